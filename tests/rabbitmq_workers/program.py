@@ -5,6 +5,7 @@ A new interpreter would take a second of the processor to load it, hundreds of t
 
 from __future__ import annotations
 
+import atexit
 import os
 import sys
 from collections.abc import Mapping, Sequence
@@ -20,6 +21,7 @@ import _workers_launcher
 import rabbitmq_workers.cli.main  # noqa: F401 - loaded once, for all that are forked
 
 HANDLERS = Path(__file__).with_name("handlers")
+WORKERS = Path(sys.executable).with_name("workers")
 TIMEOUT_SECONDS = 60.0
 
 _forks = get_context("forkserver")
@@ -84,7 +86,14 @@ def _work(
     os.environ.update(variables)
     sys.path[:0] = variables["PYTHONPATH"].split(os.pathsep)
     sys.argv = ["workers", *words]
-    _workers_launcher.main()
+    sys.orig_argv = [sys.executable, str(WORKERS), *words]
+
+    # A restart is an exit handler, which multiprocessing would skip.
+    atexit._clear()
+    try:
+        _workers_launcher.main()
+    finally:
+        atexit._run_exitfuncs()
 
 
 def _all_of(output: TextIO) -> str:

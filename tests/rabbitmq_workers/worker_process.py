@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import signal
-import sys
 import urllib.error
 import urllib.request
 from collections import Counter
@@ -21,7 +20,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from devcluster import linux
 from tests.rabbitmq_workers import program
 
-WORKERS = Path(sys.executable).with_name("workers")
+WORKERS = program.WORKERS
 TIMEOUT_SECONDS = 120.0
 """Seconds after which something that should happen has failed to."""
 POLL_INTERVAL = 0.05

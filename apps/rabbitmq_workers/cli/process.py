@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import NoReturn
 
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime import health
+from rabbitmq_workers.runtime.restart import restart
 from rabbitmq_workers.runtime.shutdown import Exit, end_children
 from rabbitmq_workers.telemetry import logs
 
@@ -21,6 +23,10 @@ EXIT_TIMEOUT_SECONDS = 3.0
 
 def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     """Run a command, report its error and exit."""
+    restart.prepare()
+    if restart.inherited:
+        health.resume(restart.inherited.listener)
+
     with suppress(OSError):  # The folder may be gone.
         sys.path.append(str(Path.cwd()))  # Last, so that a user's file can't hide a library.
 
@@ -48,6 +54,7 @@ def _exit(code: Exit) -> NoReturn:
     def force_exit() -> None:
         names = [thread.name for thread in threading.enumerate() if not thread.daemon]
         logs.event("left_running", logging.WARNING, threads=names)
+        restart.execute()
         os._exit(code)
 
     timer = threading.Timer(EXIT_TIMEOUT_SECONDS, force_exit)

@@ -135,7 +135,11 @@ class Consumer(Role):
 
     def tick(self) -> None:
         """Enforce timeouts, flush acks, and go on once everything is settled."""
-        self._metrics.status.handler_problem = self._runner.enforce_deadlines()
+        self._runner.tick()
+        if self._runner.is_retiring:
+            self.drain()
+            self._requeue(self._runner.take_back())  # A stuck handler may strand others later.
+
         self._failures.tick()
         self._collect()
         self._acks.flush()
@@ -157,7 +161,6 @@ class Consumer(Role):
         if self._draining:
             return
         self._draining = True
-        self._runner.drain()
 
         waiting = self._take_back()
         if self._isolation.suspect:

@@ -15,17 +15,20 @@ from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.restart_plan import RestartPlan
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
+from rabbitmq_workers.runtime.restart import Handover, restart
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import NO_QUEUE, Settings, find_overridden, for_queue, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics
+from rabbitmq_workers.telemetry.user_metrics import UserMetrics
 
 LIFESPAN_SHARE = 0.2
 """The part of the shutdown timeout that handlers leave for the lifespan to close."""
@@ -50,6 +53,7 @@ class Service:
         stores = dedup.split_by_queue(store, app, list(self._queue_settings))
 
         self._runners: dict[str, Runner] = {}
+        self._restart_plan = RestartPlan(self._runners, self._drain)
         self._lifespan: RunningLifespan | None = None
         try:
             for spec in specs:
@@ -82,7 +86,7 @@ class Service:
 
     def _consume(self) -> Exit:
         metrics = {queue: ConsumerMetrics() for queue in self._runners}
-        process = ProcessMetrics(metrics)
+        process = ProcessMetrics(metrics, restart.inherited.counts if restart.inherited else None)
         publisher_settings = self._settings.model_copy(update={"queue": NO_QUEUE})
         sender = BackgroundPublisher(lambda: reload_secrets(publisher_settings))
 
@@ -93,12 +97,27 @@ class Service:
                 timeout = settings.refusal_grace
                 workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
 
-            health.serve(self._settings.health_port, process.status, process.registry)
+            port = self._settings.health_port
+            server = health.serve(port, process.status, process.registry, self._user_metrics())
             futures = [_start(worker) for worker in workers]
             self._supervise(futures)
 
         exit_codes = [future.result() for future in futures]
+        has_failed = Exit.REFUSED in exit_codes or self._has_lost_lifespan
+        if self._restart_plan.is_due and not has_failed:
+            for queue in self._restart_plan.stuck_queues:
+                metrics[queue].restarts.inc()
+            restart.request(Handover(server.fileno(), process.counts), self._drain)
+
         return min((code for code in exit_codes if code is not Exit.DRAINED), default=Exit.DRAINED)
+
+    def _user_metrics(self) -> UserMetrics:
+        processes = {
+            f"{queue}-{number}": process
+            for queue, runner in self._runners.items()
+            for number, process in enumerate(runner.processes)
+        }
+        return UserMetrics(processes)
 
     def _supervise(self, futures: list[Future[Exit]]) -> None:
         """Wait for all workers. If one of them or the lifespan fails, drain the others."""
@@ -108,6 +127,7 @@ class Service:
             has_failed = any(future.exception() or future.result() for future in ended)
             if has_failed or self._has_lost_lifespan:
                 self._drain.request()
+            self._restart_plan.advance()
 
     @property
     def _has_lost_lifespan(self) -> bool:
@@ -121,7 +141,11 @@ class Service:
         for runner in self._runners.values():
             runner.close()
 
-        deadline = monotonic() + self._drain.remaining + self._lifespan_seconds
+        seconds = self._drain.remaining + self._lifespan_seconds
+        if self._restart_plan.stuck_queues:  # The lifespan may wait for the stuck handler.
+            seconds = min(seconds, LIFESPAN_SHARE * self._settings.shutdown_timeout)
+
+        deadline = monotonic() + seconds
         stops = [runner.join for runner in self._runners.values()]
         if self._lifespan:
             stops.append(self._lifespan.stop)
@@ -134,8 +158,10 @@ class Service:
                 logs.lifespan_failed(error)
                 exit_code = Exit.FAILED
             except TimeoutError:
-                seconds = self._settings.shutdown_timeout
-                detail = f"the lifespan did not end within MQ_SHUTDOWN_TIMEOUT, {seconds:g} s"
+                timeout = self._settings.shutdown_timeout
+                detail = f"the lifespan did not end within MQ_SHUTDOWN_TIMEOUT, {timeout:g} s"
+                if self._restart_plan.stuck_queues:
+                    detail = f"the lifespan did not end within {seconds:.0f} s of a stuck handler"
                 logs.event("undrained", logging.ERROR, detail=detail)
                 exit_code = Exit.UNDRAINED
 
@@ -169,4 +195,7 @@ def _resolve_settings(
         queue_settings = for_queue(settings, spec.queue, options)
         for detail in find_overridden(settings, spec.queue, spec.options):
             logs.event("setting_overridden", queue=spec.queue, detail=detail)
+        if queue_settings.max_messages_per_process and queue_settings.pool != "processes":
+            detail = 'max_messages_per_process has no effect without pool="processes"'
+            logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)
         yield spec.queue, queue_settings

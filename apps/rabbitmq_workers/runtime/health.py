@@ -4,32 +4,120 @@ from __future__ import annotations
 
 import os
 import socket
+from collections.abc import Sequence
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
-from typing import Any
+from time import monotonic
+from typing import Any, Protocol
 
-from prometheus_client import REGISTRY, CollectorRegistry, generate_latest
+from prometheus_client import REGISTRY, generate_latest
 from prometheus_client.exposition import CONTENT_TYPE_LATEST
+from prometheus_client.registry import Collector
 
 from rabbitmq_workers.amqp.forks import hide_from_forks
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.status import ProcessStatus
 
 PORT = 8080
 MAX_CONNECTIONS = 32
 
 IDLE_TIMEOUT = 5.0
 """Seconds that a client may leave its connection idle."""
+RESTART_SECONDS = 300.0
+"""How long a restart may take: as long as the chart's startup probe allows a start."""
+
+
+class Probes(Protocol):
+    """Why each probe fails, or None."""
+
+    @property
+    def stuck(self) -> str | None:
+        """The liveness probe."""
+
+    @property
+    def unready(self) -> str | None:
+        """The readiness probe."""
+
+
+class Restarting:
+    """The probes while a restarted worker loads its app. No startup probe covers that time."""
+
+    unready = "restarting"
+
+    def __init__(self) -> None:
+        self._deadline = monotonic() + RESTART_SECONDS
+
+    @property
+    def stuck(self) -> str | None:
+        """Why the process needs a restart from outside."""
+        if monotonic() < self._deadline:
+            return None
+        return f"the app has not started within {RESTART_SECONDS:g} s"
+
+
+class Handler(BaseHTTPRequestHandler):
+    """Answers one request."""
+
+    server: Server
+
+    def setup(self) -> None:
+        """Limit how long a client may be silent."""
+        self.request.settimeout(IDLE_TIMEOUT)
+        super().setup()
+
+    def do_GET(self) -> None:
+        """Answer a probe or a scrape."""
+        match self.path.partition("?")[0]:
+            case "/livez":
+                self._probe(self.server.probes.stuck)
+            case "/readyz":
+                self._probe(self.server.probes.unready)
+            case "/metrics":
+                metrics = b"".join(map(generate_latest, self.server.collectors))
+                self._respond(200, metrics, CONTENT_TYPE_LATEST)
+            case _:
+                self._respond(404, b"not found; try /livez, /readyz or /metrics\n")
+
+    def do_HEAD(self) -> None:
+        """Answer `wget --spider`."""
+        self.do_GET()
+
+    def log_message(self, *_: object) -> None:
+        """Don't log probes."""
+
+    def _probe(self, problem: str | None) -> None:
+        self._respond(503 if problem else 200, f"{problem or 'ok'}\n".encode())
+
+    def _respond(self, code: int, body: bytes, content_type: str = "text/plain") -> None:
+        self.send_response(code)
+        self.send_header("Content-Type", content_type)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        if self.command != "HEAD":
+            self.wfile.write(body)
 
 
 class Server(ThreadingHTTPServer):
-    """An HTTP server that closes its oldest connection when it has too many."""
+    """An HTTP server in a thread. It closes its oldest connection when it has too many."""
 
-    def __init__(self, handler: type[BaseHTTPRequestHandler]) -> None:
-        super().__init__(("", 0), handler, bind_and_activate=False)
+    def __init__(
+        self, listener: socket.socket, probes: Probes, collectors: Sequence[Collector]
+    ) -> None:
+        super().__init__(("", 0), Handler, bind_and_activate=False)
+        self.socket.close()
+        self.socket = listener
+        self.probes = probes
+        self.collectors = collectors
         self._open: dict[Any, None] = {}
+
+        hide_from_forks(listener.fileno())
+        Thread(target=self.serve_forever, name="health", daemon=True).start()
+
+    @property
+    def port(self) -> int:
+        """The port that it listens on."""
+        return int(self.socket.getsockname()[1])
 
     def process_request(self, request: Any, client_address: Any) -> None:
         """Answer in a thread."""
@@ -50,61 +138,44 @@ class Server(ThreadingHTTPServer):
         """Ignore clients that disconnect."""
 
 
-def serve(port: int | None, status: ProcessStatus, registry: CollectorRegistry) -> int:
-    """Serve /livez, /readyz and /metrics in a thread, and return the port.
+_resumed: Server | None = None
+
+
+def resume(descriptor: int) -> None:
+    """Answer probes on the socket from before a restart, until `serve` takes it over."""
+    global _resumed
+    os.set_inheritable(descriptor, False)
+    _resumed = Server(socket.socket(fileno=descriptor), Restarting(), [])
+
+
+def serve(
+    port: int | None, probes: Probes, registry: Collector, users: Collector = REGISTRY
+) -> Server:
+    """Serve /livez, /readyz and /metrics.
 
     Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken.
     """
+    if _resumed:
+        server = _resumed
+        server.probes = probes
+        server.collectors = [registry, users]
+    else:
+        server = Server(_open_port(port), probes, [registry, users])
 
-    class Handler(BaseHTTPRequestHandler):
-        timeout = IDLE_TIMEOUT
+    logs.event("listening", port=server.port)
+    return server
 
-        def do_GET(self) -> None:
-            match self.path.partition("?")[0]:
-                case "/livez":
-                    self._probe(status.stuck)
-                case "/readyz":
-                    self._probe(status.unready)
-                case "/metrics":
-                    metrics = generate_latest(registry) + generate_latest(REGISTRY)
-                    self._respond(200, metrics, CONTENT_TYPE_LATEST)
-                case _:
-                    self._respond(404, b"not found; try /livez, /readyz or /metrics\n")
 
-        def do_HEAD(self) -> None:  # for `wget --spider`
-            self.do_GET()
-
-        def _probe(self, problem: str | None) -> None:
-            self._respond(503 if problem else 200, f"{problem or 'ok'}\n".encode())
-
-        def _respond(self, code: int, body: bytes, content_type: str = "text/plain") -> None:
-            self.send_response(code)
-            self.send_header("Content-Type", content_type)
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            if self.command != "HEAD":
-                self.wfile.write(body)
-
-        def log_message(self, *_: object) -> None:
-            """Don't log probes."""
-
-    server = Server(Handler)
-    server.socket.close()
+def _open_port(port: int | None) -> socket.socket:
     try:
-        server.socket = _listen(PORT if port is None else port)
+        return _listen(PORT if port is None else port)
     except OSError as error:
-        if port is not None:
-            reason = os.strerror(error.errno or 0)
-            text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
-            raise ConfigError(text) from None
-        server.socket = _listen(0)
+        if port is None:
+            return _listen(0)
 
-    hide_from_forks(server.socket.fileno())
-    Thread(target=server.serve_forever, name="health", daemon=True).start()
-
-    bound: int = server.socket.getsockname()[1]
-    logs.event("listening", port=bound)
-    return bound
+        reason = os.strerror(error.errno or 0)
+        text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
+        raise ConfigError(text) from None
 
 
 def _listen(port: int) -> socket.socket:

@@ -87,6 +87,11 @@ class Drain:
         return self._requested_at is not None and monotonic() >= self._requested_at
 
     @property
+    def was_signalled(self) -> bool:
+        """True if a signal has asked the process to end."""
+        return self._signalled_at is not None
+
+    @property
     def expired(self) -> bool:
         """True once the grace period is over."""
         return self._requested_at is not None and monotonic() >= self._requested_at + self._grace
@@ -118,7 +123,12 @@ class Drain:
 def end_children() -> None:
     """Kill the handlers' child processes, since their messages go to another worker."""
     for children in Path("/proc/self/task").glob("*/children"):  # on Linux
-        for child in map(int, children.read_text().split()):
+        try:
+            listed = children.read_text()
+        except OSError:  # The thread has ended.
+            continue
+
+        for child in map(int, listed.split()):
             with suppress(ProcessLookupError):
                 leads_group = os.getpgid(child) == child
                 os.kill(-child if leads_group else child, signal.SIGKILL)

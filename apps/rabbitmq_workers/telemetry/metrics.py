@@ -77,6 +77,7 @@ class ConsumerMetrics(Metrics):
             "given_up_total", "Messages left to the broker without a confirmed copy"
         )
         self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
+        self.restarts = self._counter("restarts_total", "Restarts because of a stuck handler")
         self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
 
         self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
@@ -92,8 +93,12 @@ class ConsumerMetrics(Metrics):
 class ProcessMetrics(Collector):
     """The metrics of all queues of a process, with the label `queue`, and its readiness."""
 
-    def __init__(self, by_queue: Mapping[str, Metrics]) -> None:
+    def __init__(
+        self, by_queue: Mapping[str, Metrics], earlier: Mapping[str, float] | None = None
+    ) -> None:
+        """`earlier` are the `counts` from before a restart."""
         self._by_queue = by_queue
+        self._earlier = earlier or {}
         self.status = ProcessStatus({queue: metrics.status for queue, metrics in by_queue.items()})
         self.registry = CollectorRegistry()
         self.registry.register(self)
@@ -101,6 +106,16 @@ class ProcessMetrics(Collector):
         text = "1 while messages can flow on every queue"
         ready = Gauge("ready", text, namespace=NAMESPACE, registry=self.registry)
         ready.set_function(lambda: self.status.unready is None)
+
+    @property
+    def counts(self) -> dict[str, float]:
+        """The counters that aren't 0, by series."""
+        return {
+            _series(sample.name, sample.labels): sample.value
+            for metric in self.collect()
+            for sample in metric.samples
+            if sample.value and sample.name.endswith("_total")
+        }
 
     def collect(self) -> Iterator[Metric]:
         """Yield each metric once, with the samples of every queue."""
@@ -111,6 +126,12 @@ class ProcessMetrics(Collector):
                     source.name, Metric(source.name, source.documentation, source.type)
                 )
                 for sample in source.samples:
-                    metric.add_sample(sample.name, {**sample.labels, "queue": queue}, sample.value)
+                    labels = {**sample.labels, "queue": queue}
+                    earlier = self._earlier.get(_series(sample.name, labels), 0.0)
+                    metric.add_sample(sample.name, labels, earlier + sample.value)
 
         yield from merged.values()
+
+
+def _series(name: str, labels: Mapping[str, str]) -> str:
+    return " ".join([name, *labels.values()])

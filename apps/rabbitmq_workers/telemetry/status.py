@@ -18,8 +18,6 @@ class Status:
         self.blocked = False
         self.draining = False
         self.has_ended = False
-        self.handler_problem: str | None = None
-        """Why a handler is stuck, which only a restart can fix."""
         self.not_ready_reason: str | None = None
         """Any other reason why messages don't flow."""
 
@@ -29,7 +27,7 @@ class Status:
         silent_seconds = monotonic() - self.ticked_at
         if silent_seconds > LIVE_WITHIN:
             return f"the I/O loop has not run for {silent_seconds:.0f} s"
-        return self.handler_problem
+        return None
 
     @property
     def unready(self) -> str | None:

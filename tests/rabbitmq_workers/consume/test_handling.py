@@ -78,21 +78,6 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     assert timeouts[0]["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
 
 
-def test_uninterruptible_thread_fails_liveness_and_loses_no_message(
-    harness: WorkerHarness,
-) -> None:
-    produced = harness.produce(3)
-    consumer = harness.start("run", handler="trial:stuck_in_c", handler_timeout=0.5)
-    consumer.until(lambda: consumer.ask("/livez")[0] == 503, "the end of liveness")
-    _, words = consumer.ask("/livez")
-    assert "cannot be interrupted" in words
-    consumer.signal(signal.SIGKILL)
-    second = harness.start("run", count=1)
-    assert second.exit_code() == 0
-    assert set(second.handled) <= produced
-    assert set(consumer.handled) | set(second.handled) == produced
-
-
 def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
     harness.produce(5)
     consumer = harness.start("run", handler="trial:die_beside_a_fork", pool="processes")

@@ -17,6 +17,7 @@ from rabbitmq_workers.consume.limits import Limits
 from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners import create_runner
+from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing.fakes import make_settings
@@ -135,13 +136,18 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
         assert [each.delivery for each in wait_until(runner.collect)] == [first]
 
 
+def find_problem(runner: Runner) -> str | None:
+    runner.tick()
+    return runner.problem
+
+
 def test_runner_reports_a_thread_that_has_ended() -> None:
     with closing(
         create_runner(make_settings(), ConsumerSpec("queue", plain), None, EventLoop())
     ) as runner:
-        assert runner.enforce_deadlines() is None
+        assert find_problem(runner) is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.
-        assert wait_until(runner.enforce_deadlines) == "a thread that runs handlers has ended"
+        assert wait_until(lambda: find_problem(runner)) == "a thread that runs handlers has ended"
 
 
 def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:

@@ -48,13 +48,14 @@ def test_stalled_io_loop_fails_liveness(status: Status) -> None:
     assert status.stuck == "the I/O loop has not run for 11 s"
 
 
-def test_uninterruptible_handler_fails_liveness(status: Status) -> None:
-    status.handler_problem = "a handler has run for 60 s and cannot be interrupted"
-    assert status.stuck == status.handler_problem
+def test_restart_that_never_ends_fails_liveness(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert health.Restarting().stuck is None
+    monkeypatch.setattr(health, "RESTART_SECONDS", 0)
+    assert health.Restarting().stuck == "the app has not started within 0 s"
 
 
 def test_health_endpoints_reflect_status(status: Status) -> None:
-    port = health.serve(0, ProcessStatus({"orders": status}), CollectorRegistry())
+    port = health.serve(0, ProcessStatus({"orders": status}), CollectorRegistry()).port
     assert ask(port, "/livez") == (200, "ok\n")
     assert ask(port, "/readyz") == (200, "ok\n")
     status.blocked = True
@@ -80,7 +81,7 @@ def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(health, "IDLE_TIMEOUT", 2.0)
-    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
+    port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry()).port
     before = threading.active_count()
     clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * MAX_CONNECTIONS)]
     for client in clients:
@@ -95,7 +96,8 @@ def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(
 
 def test_default_health_port_in_use_falls_back_to_free_port() -> None:
     first, second = (
-        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()) for _ in range(2)
+        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry()).port
+        for _ in range(2)
     )
     assert first != second
     assert ask(second, "/livez") == (200, "ok\n")

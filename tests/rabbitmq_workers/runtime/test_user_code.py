@@ -86,7 +86,7 @@ from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.telemetry.status import ProcessStatus, Status
 
-port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry())
+port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry()).port
 Drain(1).listen()
 child = os.fork()
 if child == 0:

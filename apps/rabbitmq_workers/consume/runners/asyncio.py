@@ -10,7 +10,7 @@ from time import monotonic
 
 from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.runners.base import Job, Runner, describe_stuck
+from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.settings import Settings
@@ -39,10 +39,6 @@ class AsyncRunner(Runner):
             self._is_woken = True
             self._loop.call_soon(self._start_tasks)
 
-    def enforce_deadlines(self) -> str | None:
-        """Return a reason if a handler ignores its cancellation or blocks the loop."""
-        return describe_stuck(self._awaiter.stuck_for(monotonic()))
-
     def close(self) -> None:
         """Cancel the handlers that are still running. The broker redelivers their messages."""
         self._closed = self._invocation.reporter.is_muted = True
@@ -51,9 +47,18 @@ class AsyncRunner(Runner):
 
     def join(self, seconds: float) -> None:
         """Wait for the cancelled handlers, which may hold what the lifespan is about to close."""
-        if tasks := self._tasks.copy():
+        tasks = self._tasks.copy()
+        if tasks and not self._loop.is_blocked():
             with suppress(TimeoutError):
                 self._loop.run(asyncio.wait(tasks), min(seconds / 2, CANCEL_WITHIN))
+
+    def _awaits(self, job: Job) -> bool:  # noqa: ARG002 (all do)
+        return True
+
+    def _ages_of_live_jobs(self) -> list[float]:
+        if self._settings.handler_timeout is None and self._loop.is_blocked():
+            return []  # One of them may be the reason, and nothing would end the wait.
+        return super()._ages_of_live_jobs()
 
     def _cancel_tasks(self) -> None:
         for task in self._tasks:
@@ -81,6 +86,9 @@ class AsyncRunner(Runner):
 
     async def _run_job(self, job: Job) -> None:
         self._unstarted.discard(asyncio.current_task())
+        self._watch(job)
+        self._loop.assign(asyncio.current_task())
+
         started = monotonic()
         fresh = [delivery.message for delivery in job]
 

@@ -2,25 +2,40 @@
 
 from __future__ import annotations
 
+import logging
 from abc import ABC, abstractmethod
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from contextvars import copy_context
 from queue import Empty, SimpleQueue
 from time import monotonic
+from typing import Any
 
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.limits import Limits
 from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
+from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
+from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current_watch
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.user_metrics import Source
 
 Job = list[Delivery]
 """The deliveries of one call."""
+
+LOG_AFTER_SECONDS = 0.2
+"""A handler that ends this soon after its timeout needs no line but that of its failure."""
+PATIENCE_SECONDS = 1800.0
+"""How long a restart waits for a job, beyond its timeout. RabbitMQ would take its message back."""
+STUCK = (
+    "a handler did not end after its timeout, so the worker drains and starts anew; give its"
+    ' calls timeouts of their own, or set pool="processes", which stops only that handler'
+)
 
 
 class Runner(ABC):
@@ -32,9 +47,13 @@ class Runner(ABC):
         self.limits = Limits.for_handler(settings, spec.handler)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
+        self.problem: str | None = None
+        """Why the worker needs a restart."""
+        self.is_retiring = False
+        """Set from any thread, to make the consumer drain and stuck jobs fail."""
+
         self._context = copy_context()
         """Each job runs in a copy of this."""
-
         self._settings = settings
         self._loop = loop
         self._awaiter = Awaiter(loop, settings.handler_timeout)
@@ -43,6 +62,8 @@ class Runner(ABC):
 
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by identity."""
+        self._submitted_at: dict[int, float] = {}
+        self._watches: dict[int, Watch] = {}
         self._waiting: SimpleQueue[Job] = SimpleQueue()
         self._finished: deque[tuple[Job, list[Outcome]]] = deque()
         self._announced = False
@@ -58,6 +79,21 @@ class Runner(ABC):
         return False
 
     @property
+    def has_live_job(self) -> bool:
+        """True if a job may still end by itself. Thread-safe."""
+        return bool(self._ages_of_live_jobs())
+
+    @property
+    def has_long_job(self) -> bool:
+        """True if such a job has been here for seconds. Thread-safe."""
+        return any(age > GRACE_SECONDS for age in self._ages_of_live_jobs())
+
+    @property
+    def processes(self) -> Sequence[Source]:
+        """The processes that run its handlers, other than this one."""
+        return []
+
+    @property
     def deliveries(self) -> list[Delivery]:
         """The deliveries in flight."""
         return [delivery for job in self._jobs.values() for delivery in job]
@@ -70,16 +106,21 @@ class Runner(ABC):
     def submit(self, job: Job) -> None:
         """Queue a job for the next free handler."""
         self._jobs[id(job)] = job
+        self._submitted_at[id(job)] = monotonic()
         self.in_flight += len(job)
         self._waiting.put(job)
 
     def take_back(self) -> list[Delivery]:
-        """Remove and return the deliveries that no handler has started."""
+        """Remove and return the deliveries that no handler has started, or can finish."""
         taken: list[Delivery] = []
         with suppress(Empty):
             while job := self._waiting.get_nowait():
                 self._forget(job)
                 taken += job
+
+        for job in self._find_stranded_jobs():
+            self._forget(job)
+            taken += job
         return taken
 
     def collect(self) -> list[Outcome]:
@@ -89,16 +130,25 @@ class Runner(ABC):
         collected: list[Outcome] = []
         while self._finished:
             job, outcomes = self._finished.popleft()
-            self._forget(job)
-            collected += outcomes
+            if self._jobs.get(id(job)) is job:  # Otherwise it has ended after it was given up.
+                self._forget(job)
+                collected += outcomes
         return collected
 
-    @abstractmethod
-    def enforce_deadlines(self) -> str | None:
-        """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
+    def tick(self) -> None:
+        """Log the jobs that outlast their timeout, and give up on those that are stuck."""
+        if not self._watches:
+            return
 
-    def drain(self) -> None:  # noqa: B027 (only processes need it)
-        """Let handlers see that a shutdown has begun, if it has."""
+        blocker = self._loop.find_running_watch() if self._loop.is_blocked() else None
+        for key, watch in self._watches.copy().items():
+            if key not in self._jobs or watch.overdue_seconds < 0:
+                continue
+
+            if watch.task and blocker not in (None, watch):
+                watch.renew_grace()
+            else:
+                self._handle_overdue(self._jobs[key], watch)
 
     @abstractmethod
     def close(self) -> None:
@@ -107,11 +157,82 @@ class Runner(ABC):
     def join(self, seconds: float) -> None:  # noqa: B027 (threads can't be made to end)
         """Wait for what `close` began. Raises like `RunningLifespan.stop`."""
 
+    def _watch(self, job: Job) -> None:
+        """Watch the job of this context, if it has a timeout."""
+        if self._settings.handler_timeout is not None:
+            watch = self._watches[id(job)] = Watch(self._settings.handler_timeout)
+            current_watch.set(watch)
+
+    def _handle_overdue(self, job: Job, watch: Watch) -> None:
+        if watch.overdue_seconds >= LOG_AFTER_SECONDS and not watch.is_logged:
+            watch.is_logged = True
+            self._log_overdue(job, self._describe_overdue(watch))
+
+        if watch.overdue_seconds < GRACE_SECONDS:
+            return
+
+        watch.is_stuck = True
+        self.problem = STUCK
+        if self.is_retiring:  # Only in a drain, since the job still occupies its thread or task.
+            messages = [delivery.message for delivery in job]
+            failures = self._invocation.reporter.report(messages, self._describe_overdue(watch))
+            started = monotonic() - watch.overdue_seconds - watch.timeout
+            self._announce(job, messages, failures, started)
+
+    def _describe_overdue(self, watch: Watch) -> BaseException:
+        error = timeout_error(watch.timeout)
+        return error.with_traceback(self._loop.locate(watch))
+
+    def _log_overdue(self, job: Job, error: BaseException) -> None:
+        fields: dict[str, Any] = {"queue": self._settings.queue}
+        with suppress(Exception):  # The handler may have modified the messages.
+            if len(job) == 1:
+                fields |= logs.message_fields(job[0].message)
+            else:
+                fields["ids"] = [delivery.message.id for delivery in job]
+
+        detail = f"{error}, and is still running"
+        logs.event("overdue", logging.WARNING, error=error, **fields, detail=detail)
+
+    def _ages_of_live_jobs(self) -> list[float]:
+        now = monotonic()
+        patience = (self._settings.handler_timeout or 0) + PATIENCE_SECONDS
+        ages = (now - submitted_at for submitted_at in self._submitted_at.copy().values())
+        return [age for age in ages if age < patience]
+
+    def _find_stranded_jobs(self) -> list[Job]:
+        """Return the jobs that wait for the event loop, if a stuck one blocks it."""
+        if not (self.is_retiring and self._loop.is_blocked()):
+            return []
+
+        blocker = self._loop.find_running_watch()
+        if blocker is None or not blocker.is_stuck:
+            return []
+
+        finished = {id(job) for job, _ in self._finished.copy()}
+        return [
+            job
+            for key, job in self._jobs.items()
+            if key not in finished and self._watches.get(key) is not blocker and self._awaits(job)
+        ]
+
+    def _awaits(self, job: Job) -> bool:
+        """Return True if a job needs the event loop to go on."""
+        watch = self._watches.get(id(job))
+        return bool(watch and watch.task)
+
     def _forget(self, job: Job) -> None:
         del self._jobs[id(job)]
+        del self._submitted_at[id(job)]
         self.in_flight -= len(job)
 
     def _finish(self, job: Job, fresh: list[Message], failures: Failures, started: float) -> None:
+        """End a job, in its own thread or task."""
+        if watch := self._watches.pop(id(job), None):
+            watch.stop()
+        self._announce(job, fresh, failures, started)
+
+    def _announce(self, job: Job, fresh: list[Message], failures: Failures, started: float) -> None:
         """Hand a job's outcomes to the I/O thread. What isn't `fresh` was a duplicate."""
         seconds = (monotonic() - started) / len(job)
         outcomes = []
@@ -129,10 +250,3 @@ class Runner(ABC):
         if is_due and not self._announced:
             self._announced = True
             self._on_finished()
-
-
-def describe_stuck(seconds: float | None) -> str | None:
-    """Return the reason for a restart if a handler has been stuck for `seconds`."""
-    if seconds is None:
-        return None
-    return f"a handler has run for {seconds:.0f} s and cannot be interrupted"

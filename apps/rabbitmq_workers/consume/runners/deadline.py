@@ -57,21 +57,15 @@ class Deadline:
 
         return limited
 
-    def enforce(self, now: float) -> float | None:
-        """Interrupt an overdue handler. Call this periodically from another thread.
-
-        Returns its run time in seconds if it is still running after twice its timeout.
-        """
+    def enforce(self, now: float) -> None:
+        """Interrupt an overdue handler. Call this periodically from another thread."""
         with self._lock:
             if self._expires_at is None or now < self._expires_at:
-                return None
+                return
 
             if not self._interrupted:
                 self._interrupted = True
                 raise_in_thread(ctypes.c_ulong(self._thread_id), ctypes.py_object(HandlerTimeout))
-
-            overdue = now - self._expires_at
-            return self._seconds + overdue if overdue >= self._seconds else None
 
     def _begin(self) -> None:
         with self._lock:

@@ -4,21 +4,29 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import logging
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future
+from concurrent.futures import CancelledError, Future
 from contextlib import suppress
 from itertools import starmap
 from multiprocessing.pool import AsyncResult
-from threading import Lock, Thread
+from threading import Lock, Thread, get_ident
 from time import monotonic
-from types import AsyncGeneratorType, GeneratorType
+from types import AsyncGeneratorType, GeneratorType, TracebackType
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from rabbitmq_workers.consume.runners.deadline import timeout_error
+from rabbitmq_workers.consume.runners.watch import Watch, current_watch
+from rabbitmq_workers.telemetry import logs
 
 COLLECTIONS = (list, tuple, set)
 LAZY_ITERATORS = (GeneratorType, AsyncGeneratorType, map, filter, starmap)
 """Lazy iterators, which do nothing until they are consumed."""
+BLOCKED_SECONDS = 0.5
+"""How long the loop may leave a callback waiting, before it counts as blocked."""
+CLEANUP_SECONDS = 3.0
+"""How long cancelled background tasks have for their `finally` blocks."""
 
 
 def _is_pending(returned: object) -> bool:
@@ -56,7 +64,41 @@ class EventLoop:
     def __init__(self) -> None:
         self._lock = Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
+        self._thread_id: int | None = None
+        self._watches: WeakKeyDictionary[asyncio.Task[Any], Watch] = WeakKeyDictionary()
+        self._pinged_at: float | None = None
         self._closed = False
+
+    def is_blocked(self) -> bool:
+        """Return True if the loop hasn't run since an earlier call. Call this periodically."""
+        if self._loop is None or self._closed:
+            return False
+
+        pinged_at = self._pinged_at
+        if pinged_at is not None:
+            return monotonic() - pinged_at >= BLOCKED_SECONDS
+
+        self._pinged_at = monotonic()
+        self.call_soon(self._answer_ping)
+        return False
+
+    def find_running_watch(self) -> Watch | None:
+        """Return the watch of the unfinished job whose code the loop runs now. Thread-safe."""
+        task = asyncio.current_task(self._loop) if self._loop else None
+        watch = self._watches.get(task) if task else None
+        return watch if watch and not watch.has_ended else None
+
+    def locate(self, watch: Watch) -> TracebackType | None:
+        """Return where a job is, or what blocks the loop that it waits for. Thread-safe."""
+        if watch.task and (self.is_blocked() or self.find_running_watch() is watch):
+            return watch.locate(self._thread_id)
+        return watch.locate()
+
+    def assign(self, task: asyncio.Task[Any] | None) -> None:
+        """Note that a task belongs to the job of this context."""
+        watch = current_watch.get()
+        if task and watch:
+            self._watches[task] = watch
 
     def call_soon(self, callback: Callable[[], None]) -> None:
         """Run a callback on the loop. Thread-safe."""
@@ -76,22 +118,57 @@ class EventLoop:
         if error is not None:
             raise error
 
-    def close(self) -> None:
-        """Stop the loop, if there is one."""
+    def close(self, seconds: float = CLEANUP_SECONDS) -> None:
+        """Cancel the remaining tasks, wait up to `seconds` for them, and stop the loop."""
+        if self._loop and not self._closed and not self.is_blocked():
+            try:
+                self.run(self._cancel_tasks(), seconds)
+            except TimeoutError:
+                detail = f"tasks did not end within {seconds:.1f} s of their cancellation"
+                logs.event("left_running", logging.WARNING, detail=detail)
+            except (CancelledError, asyncio.CancelledError, RuntimeError):
+                pass  # User code has cancelled this too, or closed the loop.
+
         self._closed = True
         if self._loop:
             with suppress(RuntimeError):  # It has just seen `_closed`.
                 self._loop.call_soon_threadsafe(self._loop.stop)
 
+    async def _cancel_tasks(self) -> None:
+        # A task may start another in its `finally` block.
+        while tasks := [task for task in asyncio.all_tasks() if self._can_end(task)]:
+            for task in tasks:
+                if not task.cancelling():  # A second cancel would interrupt its cleanup.
+                    task.cancel()
+            await asyncio.wait(tasks)
+
+        await asyncio.get_running_loop().shutdown_asyncgens()
+
+    def _can_end(self, task: asyncio.Task[Any]) -> bool:
+        watch = self._watches.get(task)
+        return task is not asyncio.current_task() and not (watch and watch.is_stuck)
+
+    def _answer_ping(self) -> None:
+        self._pinged_at = None
+
+    def _create_task(
+        self, loop: asyncio.AbstractEventLoop, coroutine: Any, **options: Any
+    ) -> asyncio.Task[Any]:
+        task = asyncio.Task(coroutine, loop=loop, **options)
+        self.assign(task)
+        return task
+
     def _ensure_running(self) -> asyncio.AbstractEventLoop:
         with self._lock:
             if self._loop is None:
                 self._loop = asyncio.new_event_loop()
+                self._loop.set_task_factory(self._create_task)
                 Thread(target=self._run, args=(self._loop,), name="asyncio", daemon=True).start()
             return self._loop
 
     def _run(self, loop: asyncio.AbstractEventLoop) -> None:
         """Run the loop until `close`, even if a handler's tasks stop it."""
+        self._thread_id = get_ident()
         while not (self._closed or loop.is_closed()):
             with suppress(BaseException):
                 loop.run_forever()
@@ -104,11 +181,10 @@ class Awaiter:
     def __init__(self, loop: EventLoop, timeout: float | None) -> None:
         self._loop = loop
         self._timeout = timeout
-        self._started_at: dict[object, float] = {}
 
     def complete(self, returned: object) -> Awaitable[object]:
         """Await a handler's return value. Raises its error, or HandlerTimeout."""
-        if self._timeout is None:
+        if self._timeout is None and current_watch.get() is None:
             return await_all(returned)
         return self._complete_in_time(returned)
 
@@ -117,17 +193,10 @@ class Awaiter:
         if returned is not None and _is_pending(returned):
             self._loop.run(self.complete(returned))
 
-    def stuck_for(self, now: float) -> float | None:
-        """Return the run time in seconds of work that ignored its cancellation, if any."""
-        if self._timeout is None:
-            return None
-
-        seconds = now - min(self._started_at.copy().values(), default=now)
-        return seconds if seconds >= 2 * self._timeout else None
-
     async def _complete_in_time(self, returned: object) -> None:
         limit = asyncio.timeout(self._timeout)
-        self._started_at[limit] = monotonic()
+        if watch := current_watch.get():
+            watch.start(asyncio.current_task())
 
         try:
             async with limit:
@@ -136,5 +205,3 @@ class Awaiter:
             if limit.expired():
                 raise timeout_error(self._timeout, error.__cause__ or error) from None
             raise
-        finally:
-            del self._started_at[limit]

@@ -15,6 +15,7 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, await_all
+from rabbitmq_workers.consume.runners.watch import current_watch
 from rabbitmq_workers.handlers import Signature, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.contexts import ManagerFactory
@@ -73,6 +74,9 @@ class Invocation:
 
     def invoke(self, call: Call) -> object:
         """Call the handler in its message context. Returns what is left to await."""
+        if watch := current_watch.get():
+            watch.start()
+
         if self._context is None:
             return self._call_handler(call)
 

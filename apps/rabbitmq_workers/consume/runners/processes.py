@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import select
 import signal
@@ -12,8 +13,11 @@ import time
 from contextlib import suppress
 from contextvars import copy_context
 from multiprocessing.connection import Connection
-from threading import Lock, Thread
+from threading import Lock, Thread, Timer
+from types import TracebackType
 from typing import Any
+
+from prometheus_client import REGISTRY
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.forks import hide_from_forks
@@ -22,14 +26,17 @@ from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.consume.runners.inspection import Inspector, Responder
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
-from rabbitmq_workers.errors import ConfigError, LifespanError, WorkersError
+from rabbitmq_workers.consume.runners.watch import Watch, current_watch
+from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.user_metrics import BUILT_IN_COLLECTORS
 
 EXIT_TIMEOUT = 5.0
 """Seconds to wait for a process to exit before killing it."""
@@ -47,14 +54,23 @@ class ProcessCrashError(WorkersError):
 class ProcessRunner(ThreadRunner):
     """Each thread passes its jobs to its own process."""
 
+    _has_announced_shutdown = False
+
     @property
     def has_lost_lifespan(self) -> bool:
         """True if the lifespan of one of its processes has failed."""
         return any(process.has_lost_lifespan for process in self._processes)
 
-    def drain(self) -> None:
+    @property
+    def processes(self) -> list[Inspector]:
+        """The processes, as sources of users' metrics."""
+        return [process.inspector for process in self._processes]
+
+    def tick(self) -> None:
         """Pass a shutdown on to the processes."""
-        if is_shutting_down():
+        super().tick()
+        if is_shutting_down() and not self._has_announced_shutdown:
+            self._has_announced_shutdown = True
             for process in self._processes:
                 process.announce_shutdown()
 
@@ -103,6 +119,7 @@ class Process:
         self._settings = settings
         self._reporter = reporter
         self._has_lost_lifespan = False
+        self.inspector = Inspector()
         self._start()
 
     @property
@@ -143,13 +160,10 @@ class Process:
             self.wait_until_ready()
 
         self._message_count += len(messages)
-        timeout = self._settings.handler_timeout
         try:
             self._connection.send((messages, self._reporter.causes.copy()))
-            if not self._connection.poll(timeout):
-                self._kill()
-                self._clean_up()
-                raise timeout_error(timeout)
+            if not self._connection.poll(self._settings.handler_timeout):
+                raise self._stop_overdue()
             failures: dict[int, Failure] = self._connection.recv()
         except (EOFError, OSError):
             raise ProcessCrashError(self._clean_up()) from None
@@ -172,6 +186,21 @@ class Process:
             self._child.wait()
             return None
 
+    def _stop_overdue(self) -> HandlerTimeout:
+        """Kill the child, and return an error that says where its handler was."""
+        backstop = Timer(EXIT_TIMEOUT, self._kill)  # It may stall halfway through its answer.
+        backstop.start()
+        stack = self.inspector.read_stack()
+        backstop.cancel()
+
+        self._kill()
+        self._clean_up()
+
+        error = timeout_error(self._settings.handler_timeout)
+        if stack:
+            error.add_note(f"Its process was killed here:\n{stack.rstrip()}")
+        return error
+
     def _retire_if_due(self) -> None:
         """Let a child that has had its share of messages close its lifespan and exit."""
         limit = self._settings.max_messages_per_process
@@ -190,18 +219,19 @@ class Process:
         self._is_ready = False
         self._message_count = 0
         self._socket, child_socket = socket.socketpair()
-        for end in (self._socket, child_socket):
+        inspection, child_inspection = socket.socketpair()
+        for end in (self._socket, child_socket, inspection, child_inspection):
             end.setblocking(True)  # even if a handler's module has set a default timeout
 
-        with child_socket:
+        with child_socket, child_inspection:
+            descriptors = (child_socket.fileno(), child_inspection.fileno())
             # -P keeps the working directory from hiding our modules. It follows in sys.path.
-            script = f"from {__name__} import serve; serve({child_socket.fileno()})"
+            script = f"from {__name__} import serve; serve{descriptors}"
             self._child = subprocess.Popen(
-                [sys.executable, "-P", "-c", script],
-                pass_fds=[child_socket.fileno()],
-                process_group=0,
+                [sys.executable, "-P", "-c", script], pass_fds=descriptors, process_group=0
             )
 
+        self.inspector.connect(Connection(inspection.detach()))
         self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
         self._connection.send((self._settings, sys.path))
 
@@ -216,34 +246,43 @@ class Process:
         # The next message may replace the child before the service has seen its exit code.
         self._has_lost_lifespan |= code == LIFESPAN_FAILED
         self._kill()
+        self.inspector.disconnect()
 
         how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
         return f"the handler's process ended with {how}"
 
 
-def serve(descriptor: int) -> None:
+def serve(descriptor: int, inspection: int) -> None:
     """Handle messages from a connection until it closes. Runs in the child."""
     for number in SIGNALS:
         # The parent lets the handler finish. Not SIG_IGN, which its programs would inherit.
         signal.signal(number, lambda *_: begin_shutdown())
 
     # A grandchild that kept the connection would hide this process's exit.
-    os.set_inheritable(descriptor, False)
-    hide_from_forks(descriptor)
+    for each in (descriptor, inspection):
+        os.set_inheritable(each, False)
+        hide_from_forks(each)
     guard_forks()
 
-    child = Child(Connection(descriptor))
+    for collector in BUILT_IN_COLLECTORS:  # The worker reports its own.
+        REGISTRY.unregister(collector)
+
+    child = Child(Connection(descriptor), Connection(inspection))
     Thread(target=child.end_with_worker, daemon=True).start()
     with suppress(EOFError, OSError):
         child.run()
-    child.close_lifespan()
+    child.close()
 
 
 class Child:
     """The other end of a Process."""
 
-    def __init__(self, connection: Connection[Any, Any]) -> None:
+    def __init__(self, connection: Connection[Any, Any], inspection: Connection[Any, Any]) -> None:
         self._connection = connection
+        self._responder = Responder(inspection, self._locate)
+        self._loop = EventLoop()
+        self._watch = Watch(math.inf)  # The worker keeps the time. This only finds the stack.
+        self._invocation: Invocation | None = None
         self._lifespan: RunningLifespan | None = None
         self._shutdown_timeout = 0.0
         self._closing = Lock()
@@ -254,16 +293,19 @@ class Child:
         self._shutdown_timeout = settings.shutdown_timeout
         logs.set_up(settings.log_level, settings.log_format)
 
-        loop = EventLoop()
         try:
             app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
-            self._lifespan = RunningLifespan(app, loop)
+            self._lifespan = RunningLifespan(app, self._loop)
             self._lifespan.wait_until_started()
         except WorkersError as error:
             self._connection.send(error)
             return
 
-        invocation = Invocation(settings, app.consumers[settings.queue], Awaiter(loop, None))
+        awaiter = Awaiter(self._loop, None)
+        invocation = self._invocation = Invocation(settings, app.consumers[settings.queue], awaiter)
+        current_watch.set(self._watch)
+        Thread(target=self._responder.run, daemon=True).start()
+
         self._connection.send(None)
         while True:
             # All children share what is known, or each would log a retry's traceback again.
@@ -277,15 +319,23 @@ class Child:
             }
             self._connection.send(by_index)
 
-    def close_lifespan(self) -> None:
-        """Close the lifespan, and exit at once if that fails. Thread-safe."""
-        with self._closing, suppress(TimeoutError):  # The worker reports a timeout.
+    def close(self) -> None:
+        """Close the lifespan and cancel the tasks. Exits if the lifespan fails. Thread-safe."""
+        with self._closing:
+            if self._invocation:
+                self._invocation.reporter.is_muted = True
+
             try:
                 if self._lifespan:
                     self._lifespan.stop(self._shutdown_timeout)
+            except TimeoutError:
+                pass  # The worker reports it.
             except LifespanError as error:
                 logs.lifespan_failed(error)
                 os._exit(LIFESPAN_FAILED)
+
+            self._loop.close()
+            self._responder.respond()  # The final counts.
 
     def end_with_worker(self) -> None:
         """Close the lifespan and kill this process group, once the worker or lifespan is gone."""
@@ -295,6 +345,9 @@ class Child:
             if self._lifespan and self._lifespan.has_crashed:
                 break
 
-        self.close_lifespan()
+        self.close()
         time.sleep(ORPHAN_TIMEOUT)
         os.killpg(0, signal.SIGKILL)
+
+    def _locate(self) -> TracebackType | None:
+        return self._loop.locate(self._watch)

@@ -10,7 +10,7 @@ from time import monotonic
 from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.base import Job, Runner, describe_stuck
+from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
@@ -37,15 +37,15 @@ class ThreadRunner(Runner):
         for thread in self._threads:
             thread.start()
 
-    def enforce_deadlines(self) -> str | None:
-        """Interrupt overdue handlers. Returns a reason if the worker needs a restart."""
+    def tick(self) -> None:
+        """Interrupt overdue handlers."""
         if not self._closed and not all(thread.is_alive() for thread in self._threads):
-            return "a thread that runs handlers has ended"
+            self.problem = "a thread that runs handlers has ended"
 
         now = monotonic()
-        stuck_for = [deadline.enforce(now) for deadline in self._deadlines]
-        stuck_for.append(self._awaiter.stuck_for(now))
-        return describe_stuck(max(filter(None, stuck_for), default=None))
+        for deadline in self._deadlines:
+            deadline.enforce(now)
+        super().tick()
 
     def close(self) -> None:
         """Stop the threads once they are idle."""
@@ -68,6 +68,7 @@ class ThreadRunner(Runner):
             self._context.copy().run(self._run_job, call, job)
 
     def _run_job(self, call: Handle, job: Job) -> None:
+        self._watch(job)
         started = monotonic()
         fresh = [delivery.message for delivery in job]
 

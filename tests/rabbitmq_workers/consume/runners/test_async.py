@@ -16,11 +16,9 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.dedup import Recent
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.in_memory import consume
-from tests.support.waiting import wait_until
 
 ran: list[bytes] = []
 
@@ -154,22 +152,6 @@ def test_async_handler_is_cancelled_on_timeout() -> None:
     [history] = consume(forever, ["x"], retries=0, timeout=0.1).results
     assert isinstance(history.attempts[0].error, HandlerTimeout)
     assert ended == [True]
-
-
-def test_blocked_event_loop_is_detected() -> None:
-    loop, release = EventLoop(), threading.Event()
-    awaiter = Awaiter(loop, 0.05)
-
-    async def blocking(_message: Message) -> None:
-        release.wait(30)
-
-    thread = threading.Thread(target=awaiter.wait_for, args=(blocking(Message(b"")),))
-    thread.start()
-    wait_until(lambda: awaiter.stuck_for(time.monotonic()), 20)
-    release.set()
-    thread.join()
-    assert awaiter.stuck_for(time.monotonic()) is None
-    loop.close()
 
 
 def test_async_batch_handler_supports_partial_failure() -> None:

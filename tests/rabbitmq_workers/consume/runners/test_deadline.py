@@ -113,33 +113,6 @@ def test_late_interrupt_does_not_escape_handler_call() -> None:
     assert (ended, outside) == (300, 0)
 
 
-def test_uninterruptible_handler_is_reported_after_twice_the_timeout() -> None:
-    deadline, running, release = Deadline(SECONDS), Event(), Event()
-
-    def stuck(_message: object) -> None:
-        running.set()
-        while not release.is_set():
-            # It may come before the wait has begun, where it does interrupt.
-            with suppress(HandlerTimeout):
-                release.wait(30)
-
-    thread = Thread(target=lambda: suppressing(deadline, stuck))
-    thread.start()
-    assert running.wait(10)
-    now = monotonic()
-    assert deadline.enforce(now - 1) is None
-    assert deadline.enforce(now + SECONDS) is None
-    assert deadline.enforce(now + 3 * SECONDS) == pytest.approx(3 * SECONDS, abs=SECONDS)
-    release.set()
-    thread.join()
-    assert deadline.enforce(now + 60) is None
-
-
-def suppressing(deadline: Deadline, handler: object) -> None:
-    with suppress(HandlerTimeout):
-        deadline.limit(handler)(None)  # type: ignore[arg-type]
-
-
 TRACED = """
 import sys, threading, time
 from rabbitmq_workers.consume.runners.deadline import Deadline
