@@ -29,6 +29,7 @@ LONGEST = (
     "test_tutorial",
     "reconciled_broker",
     "test_autoscaling",
+    "test_hung_handlers",
     "test_everything",
     "test_migrating",
     "test_node",
