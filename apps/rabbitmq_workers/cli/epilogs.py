@@ -10,6 +10,7 @@ from rabbitmq_workers.settings import variable_groups, variables
 WIDTH = 100
 NAME_WIDTH = 26
 INTRODUCTION = "Settings are environment variables. Times are in seconds."
+QUEUE_OF_RUN = "the queue to consume; a function needs one, and an app defaults to all of its own"
 CLIENT_SETTINGS = (
     "MQ_URL",
     "MQ_USERNAME",
@@ -27,6 +28,8 @@ def for_worker(command: str) -> str:
     sections = [INTRODUCTION]
     for title, group in variable_groups().items():
         is_shared = not title.startswith("workers ")
+        if command == "run" and "MQ_QUEUE" in group:
+            group["MQ_QUEUE"] = QUEUE_OF_RUN
         if is_shared or title.startswith(f"workers {command}"):
             sections.append(f"{title}:\n{_format_settings(group)}")
 

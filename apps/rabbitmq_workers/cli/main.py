@@ -8,7 +8,7 @@ from collections.abc import Callable
 from functools import partial
 from importlib import metadata
 
-from rabbitmq_workers.cli import epilogs, produce, publish, run, wait
+from rabbitmq_workers.cli import definitions, epilogs, produce, publish, run, wait
 from rabbitmq_workers.cli.check import command as check
 from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
@@ -52,6 +52,7 @@ def _create_parser() -> argparse.ArgumentParser:
     run.add_arguments(add(run.run, epilogs.for_worker("run")))
     publish.add_arguments(add(publish.publish, client_settings))
     values.add_arguments(add(values.values))
+    definitions.add_arguments(add(definitions.definitions))
     add(produce.produce, epilogs.for_worker("produce"))
     add(wait.wait, epilogs.for_worker("wait"))
     check.add_arguments(add(check.check))

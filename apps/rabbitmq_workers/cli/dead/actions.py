@@ -31,6 +31,11 @@ Action = Callable[[Callable[[], LetterReader]], Exit]
 def list_letters(start_reading: Callable[[], LetterReader]) -> Exit:
     """Count the dead letters by cause."""
     reader = start_reading()
+    return reader.finish(*count_letters(reader))
+
+
+def count_letters(reader: LetterReader) -> tuple[report.Row, list[str]]:
+    """Read a queue for `list`, and return the result as data and as lines."""
     if reader.arguments.each:
         letters = [report.without_traceback(letter) for _, letter in reader.letters()]
         count = len(letters)
@@ -45,7 +50,7 @@ def list_letters(start_reading: Callable[[], LetterReader]) -> Exit:
     summary = f"{report.plural(count)} in {reader.scan.queue}"
     if reader.drain.requested or not reader.has_read_all:
         summary = f"at least {summary}"
-    return reader.finish({"count": count, **result}, [*lines, summary])
+    return {"count": count, **result}, [*lines, summary]
 
 
 def show(start_reading: Callable[[], LetterReader]) -> Exit:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 import sys
+from collections.abc import Callable
 from contextlib import closing
 from datetime import timedelta
 from typing import Any
@@ -19,15 +20,30 @@ from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.dead.actions import Action, list_letters, purge, redrive, show
+from rabbitmq_workers.cli.dead import report
+from rabbitmq_workers.cli.dead.actions import (
+    Action,
+    count_letters,
+    list_letters,
+    purge,
+    redrive,
+    show,
+)
 from rabbitmq_workers.cli.dead.reader import LetterReader
+from rabbitmq_workers.cli.dead.worker_queues import (
+    SUFFIX,
+    DeadLetterQueues,
+    find_dead_letter_queues,
+)
 from rabbitmq_workers.cli.scan import Scan
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import NO_QUEUE, load_settings, reload_secrets
 
-SUFFIX = ".dead"
+Read = Callable[[str], LetterReader]
+"""Starts a pass over a queue."""
+
 ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add --exact"
 SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 RECHECK_SECONDS = 0.1
@@ -42,6 +58,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
     """List, show, redrive or purge dead letters.
 
     It reads QUEUE.dead. Whatever isn't moved or deleted goes back in its order.
+    In a worker's environment, `list` needs no QUEUE: it covers all of the worker's queues.
     Exits with 1 if something was skipped, or if another reader is there.
 
     Example: workers dead redrive orders --cause KeyError
@@ -49,8 +66,11 @@ def dead(arguments: argparse.Namespace) -> Exit:
     if (arguments.max_redrives is None) != (arguments.parking is None):
         raise ConfigError("--max-redrives and --parking must be used together")
 
-    queue = _dead_letter_queue(arguments)
     settings = load_settings(queue=NO_QUEUE)
+    if arguments.queue is None:
+        queues = _dead_letter_queues_of_worker(arguments)
+    else:
+        queue = _dead_letter_queue(arguments)
     drain = terminal.set_up(settings)
 
     try:
@@ -59,15 +79,64 @@ def dead(arguments: argparse.Namespace) -> Exit:
             closing(BackgroundPublisher(lambda: reload_secrets(settings))) as publisher,
             open_link(settings) as link,
         ):
-            act: Action = arguments.act
-            return act(lambda: LetterReader(_scan_alone(link, publisher, queue), arguments, drain))
+
+            def read(name: str) -> LetterReader:
+                return LetterReader(_scan_alone(link, publisher, name), arguments, drain)
+
+            if arguments.queue is None:
+                return _list_all(queues, read, arguments)
+            return _act_on_one(queue, read, arguments)
     except LinkError as error:
         return terminal.fail(error.failure, str(error))
+
+
+def _act_on_one(queue: str, read: Read, arguments: argparse.Namespace) -> Exit:
+    act: Action = arguments.act
+    try:
+        return act(lambda: read(queue))
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error), _explain_refusal(error, queue, arguments))
     except UnreadableQueueError as error:
         print(error, file=sys.stderr)
         return Exit.FAILED
+
+
+def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespace) -> Exit:
+    """List several queues. One that can't be read is a problem, and doesn't hide the others."""
+    results: list[report.Row] = []
+    lines: list[str] = []
+    problems = list(queues.problems)
+    missing_ids = set(arguments.id)
+
+    for queue in queues.names:
+        try:
+            reader = read(queue)
+            result, queue_lines = count_letters(reader)
+        except ChannelClosedByBroker as error:
+            problems.append(_explain_refusal(error, queue, arguments) or error.reply_text)
+            continue
+        except UnreadableQueueError as error:
+            problems.append(str(error))
+            continue
+
+        results.append({"queue": queue, **result})
+        lines += queue_lines
+        missing_ids &= reader.missing_ids
+        reader.missing_ids.clear()  # Another queue may have them.
+        problems += [f"{queue}: {problem}" for problem in reader.problems()]
+        if reader.drain.requested:
+            break
+
+    if not problems:
+        problems = [f"no message has the id {missing}" for missing in sorted(missing_ids)]
+    document = {"count": sum(result["count"] for result in results), "queues": results}
+    return report.print_result(document, lines, problems, as_json=arguments.json)
+
+
+def _dead_letter_queues_of_worker(arguments: argparse.Namespace) -> DeadLetterQueues:
+    if arguments.exact:
+        raise ConfigError("--exact needs a QUEUE")
+    return find_dead_letter_queues(load_settings(needs_queue=False))
 
 
 def _dead_letter_queue(arguments: argparse.Namespace) -> str:
@@ -117,7 +186,7 @@ def _explain_refusal(
     reason = reasons.get(error.reply_code)
     if arguments.exact or reason is None:
         return None
-    if arguments.queue.endswith(SUFFIX):
+    if arguments.queue and arguments.queue.endswith(SUFFIX):
         return f"{reason}. To read {arguments.queue} itself, add --exact"
     return f"{reason}. {ANOTHER_QUEUE}"
 
@@ -127,6 +196,12 @@ def _parse_age(text: str) -> timedelta:
     if not match:
         raise argparse.ArgumentTypeError(f"{text!r}: expected an age such as 90s, 15m, 2h or 7d")
     return timedelta(seconds=int(match[1]) * SECONDS_PER_UNIT[match[2]])
+
+
+def _parse_text(text: str) -> str:
+    if not text:  # As from an unset shell variable.
+        raise argparse.ArgumentTypeError("it is empty, so it would select every letter")
+    return text
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
@@ -155,7 +230,10 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
         name, help=act.__doc__, description=act.__doc__
     )
     action.set_defaults(act=act)
-    action.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, help="such as orders")
+    queue: dict[str, Any] = {"help": "such as orders"}
+    if act is list_letters:  # What moves or deletes letters never guesses its queue.
+        queue = {"nargs": "?", "help": "such as orders; default: all of the worker's queues"}
+    action.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, **queue)
     action.add_argument(
         "--exact", action="store_true", help="QUEUE is the dead-letter queue; don't add .dead"
     )
@@ -163,6 +241,14 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
         "--cause", action="append", help="only this type, or TYPE@file.py:line as `list` shows it"
     )
     action.add_argument("--id", nargs="+", action="extend", default=[], help="only these ids")
+    action.add_argument(
+        "--body",
+        metavar="TEXT",
+        type=_parse_text,
+        action="append",
+        default=[],
+        help="only those whose body contains this text; repeat it to require several",
+    )
     action.add_argument("--older-than", metavar="AGE", type=_parse_age, help="such as 2h or 7d")
     action.add_argument("--newer-than", metavar="AGE", type=_parse_age, help="such as 15m")
     action.add_argument("--json", action="store_true", help="print JSON")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -15,7 +16,6 @@ from rabbitmq_workers.cli.dead.letter import DeadLetter
 from rabbitmq_workers.cli.scan import Scan
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.telemetry import logs
 
 Batch = list[tuple[Received, DeadLetter]]
 Letters = Iterator[tuple[Received, DeadLetter]]
@@ -29,7 +29,7 @@ class LetterReader:
         self.arguments = arguments
         self.drain = drain
         self.skipped: Counter[str] = Counter()
-        self._missing_ids = set(self.arguments.id)
+        self.missing_ids = set(self.arguments.id)
         self._now = datetime.now(UTC)
 
     def batches(self, select: bool = True) -> Iterator[Batch]:
@@ -43,9 +43,9 @@ class LetterReader:
                 (received, DeadLetter.from_message(Message.delivered(*received)))
                 for received in batch
             ]
-            self._missing_ids -= {letter.id for _, letter in letters}
+            self.missing_ids -= {letter.id for _, letter in letters}
             if select:
-                letters = [pair for pair in letters if self._is_selected(pair[1])]
+                letters = [pair for pair in letters if self._is_selected(*pair)]
             yield letters
 
     def letters(self, select: bool = True) -> Letters:
@@ -70,24 +70,21 @@ class LetterReader:
             why = "they expired, or another reader has them; run it again"
             lines.append(f"{self.scan.unread} could not be read: {why}")
         elif self.has_read_all:
-            lines += [f"no message has the id {missing}" for missing in sorted(self._missing_ids)]
+            lines += [f"no message has the id {missing}" for missing in sorted(self.missing_ids)]
         return lines
 
     def finish(self, result: dict[str, Any], lines: list[str]) -> Exit:
         """Print the result and the problems, and return the exit code."""
-        problems = self.problems()
-        if self.arguments.json:
-            document = {"queue": self.scan.queue, **result, "problems": problems}
-            print(json.dumps(document, default=report.to_json))
-        else:
-            print(*map(logs.printable, [*lines, *problems]), sep="\n")
-        return Exit.FAILED if problems else Exit.DRAINED
+        document = {"queue": self.scan.queue, **result}
+        return report.print_result(document, lines, self.problems(), as_json=self.arguments.json)
 
-    def _is_selected(self, letter: DeadLetter) -> bool:
+    def _is_selected(self, received: Received, letter: DeadLetter) -> bool:
         ids, causes = self.arguments.id, self.arguments.cause
         if ids and letter.id not in ids:
             return False
         if causes and not any(map(letter.has_cause, causes)):
+            return False
+        if not all(_contains(received.body, text) for text in self.arguments.body):
             return False
         return self._has_selected_age(letter)
 
@@ -100,3 +97,12 @@ class LetterReader:
 
         age = self._now - letter.time
         return (minimum or timedelta.min) <= age <= (maximum or timedelta.max)
+
+
+def _contains(body: bytes, text: str) -> bool:
+    r"""Find the text as it was typed, or as JSON may escape it, such as \u00fc for ü."""
+    return os.fsencode(text) in body or _escape_non_ascii(text).encode() in body
+
+
+def _escape_non_ascii(text: str) -> str:
+    return "".join(char if char.isascii() else json.dumps(char).strip('"') for char in text)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 from collections.abc import Iterable
 from dataclasses import asdict
 from datetime import datetime
@@ -12,6 +13,8 @@ from rabbitmq_workers import headers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead.letter import DeadLetter
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.telemetry import logs
 
 Row = dict[str, Any]
 MAX_MESSAGE_CHARACTERS = 60
@@ -92,7 +95,16 @@ def plural(count: int) -> str:
     return f"{count} dead letter{'' if count == 1 else 's'}"
 
 
-def to_json(value: object) -> str:
+def print_result(document: Row, lines: list[str], problems: list[str], *, as_json: bool) -> Exit:
+    """Print the document or the lines, with the problems, and return the exit code."""
+    if as_json:
+        print(json.dumps(document | {"problems": problems}, default=_to_json))
+    else:
+        print(*map(logs.printable, [*lines, *problems]), sep="\n")
+    return Exit.FAILED if problems else Exit.DRAINED
+
+
+def _to_json(value: object) -> str:
     """Convert what JSON has no type for."""
     return value.isoformat() if isinstance(value, datetime) else str(value)
 

@@ -17,17 +17,17 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import Link, Received, open_link
 from rabbitmq_workers.amqp.properties import VerbatimProperties, keep_raw_properties
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.scan import Scan
-from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
-from rabbitmq_workers.cli.transfer.dump_file import Record, Writer
-from rabbitmq_workers.cli.transfer.file_io import STANDARD, Output, create_output
-from rabbitmq_workers.cli.transfer.management import (
+from rabbitmq_workers.cli.management import (
     DEFAULT_DELIVERY_LIMIT,
     ManagementError,
     RefusedError,
     management_client,
     queue_setting,
 )
+from rabbitmq_workers.cli.scan import Scan
+from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
+from rabbitmq_workers.cli.transfer.dump_file import Record, Writer
+from rabbitmq_workers.cli.transfer.file_io import STANDARD, Output, create_output
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, Settings, load_settings, reload_secrets

@@ -20,8 +20,7 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link, LinkError, shared_loop
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
-from rabbitmq_workers.cli.transfer.management import (
+from rabbitmq_workers.cli.management import (
     DEFAULT_DELIVERY_LIMIT,
     Management,
     ManagementError,
@@ -29,6 +28,7 @@ from rabbitmq_workers.cli.transfer.management import (
     management_client,
     queue_setting,
 )
+from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings

@@ -6,12 +6,10 @@ import argparse
 import os
 import shlex
 import sys
-from collections.abc import Iterable
-from contextlib import redirect_stdout
 from pathlib import Path
 
-from rabbitmq_workers.app import App, check_app
-from rabbitmq_workers.cli.destinations import undeclared
+from rabbitmq_workers.app import App
+from rabbitmq_workers.cli.inspection import inspect_app, warn
 from rabbitmq_workers.cli.values import bundle, values_file
 from rabbitmq_workers.cli.values.compare import (
     NOT_INCLUDED,
@@ -25,7 +23,6 @@ from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.testing.capture import Capture
 
 NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 
@@ -53,9 +50,7 @@ def values(arguments: argparse.Namespace) -> Exit:
 
 
 def _print_or_check(arguments: argparse.Namespace) -> Exit:
-    with Capture(), redirect_stdout(sys.stderr):
-        app = load(arguments.app)
-    _warn(undeclared(app))
+    app = inspect_app(arguments.app)
 
     expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
     if arguments.check is not None:
@@ -73,7 +68,7 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
 
 def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
     saved = values_file.read(arguments.check)
-    _warn(find_overridden(app, expected, saved))
+    warn(find_overridden(app, expected, saved))
 
     differences = list(drift(app, expected, saved))
     files = get_value(saved, ("workerDefaults", "code", "files"))
@@ -105,11 +100,6 @@ def _format_options(arguments: argparse.Namespace, *, has_code: bool) -> str:
     return logs.printable(shlex.join(words))
 
 
-def _warn(warnings: Iterable[str]) -> None:
-    for warning in warnings:
-        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
-
-
 def _collect_code(arguments: argparse.Namespace) -> dict[str, str]:
     """Return the current folder's files. Raises ConfigError if the app is not among them."""
     name = arguments.app
@@ -126,22 +116,12 @@ def _collect_code(arguments: argparse.Namespace) -> dict[str, str]:
     code = bundle.collect(Path.cwd(), arguments.include, outputs)
     if not arguments.check:
         print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
-    _warn(code.warnings)
+    warn(code.warnings)
 
     if not code.files.keys() & sources:
         why = f"{sources[0]} is left out of the code; see whether git ignores it"
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
     return code.files
-
-
-def load(name: str) -> App:
-    """Import `module:app`. Raises ConfigError, also for a plain function."""
-    app = loader.find("", name)
-    if not isinstance(app, App):
-        why = f"it is of type {type(app).__name__}; expected an App, which names its queues"
-        raise loader.config_error("", name, why)
-    check_app(app, "", name)
-    return app
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:

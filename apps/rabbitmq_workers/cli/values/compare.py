@@ -7,20 +7,16 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import cast
 
-from rabbitmq_workers.app import App
-from rabbitmq_workers.cli.values.generate import SINGLE_ACTIVE
+from rabbitmq_workers.app import App, with_options
+from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
+from rabbitmq_workers.cli.definitions import is_dead_letter_queue
+from rabbitmq_workers.cli.values.generate import CONSUMER_TIMEOUT, SINGLE_ACTIVE
 from rabbitmq_workers.cli.values.values_file import Values
+from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import Settings
 
 Key = tuple[str, ...]
 
-FROM_OPTIONS: tuple[Key, ...] = (
-    ("deliveryLimit",),
-    ("retry", "minDelay"),
-    ("retry", "maxDelay"),
-    ("arguments", SINGLE_ACTIVE),
-)
-"""The values of a consumed queue that only the app may set."""
 WORKER_WIDE = {
     "concurrency": "concurrency",
     "prefetch": "prefetch",
@@ -28,8 +24,12 @@ WORKER_WIDE = {
     "batch": "batch",
     "batch_wait": "batchWaitSeconds",
     "handler_timeout": "handlerTimeoutSeconds",
+    "retries": "retries",
+    "backoff": "backoffSeconds",
+    "max_messages_per_process": "maxMessagesPerProcess",
 }
 """The chart's value for each option that a worker and a queue can also set."""
+SETS_CONSUMER_TIMEOUT = ("concurrency", "prefetch", "pool", "batch", "handler_timeout")
 MISSING = object()
 NOT_INCLUDED = "which ships only with --include"
 
@@ -38,8 +38,8 @@ def drift(app: App, expected: Values, saved: Values) -> Iterator[str]:
     """Yield a line for each value of `saved` that contradicts the app."""
     wanted = dict(_leaves(expected))
     for queue in app.consumers:
-        for key in FROM_OPTIONS:
-            wanted.setdefault(("queues", queue, *key), MISSING)
+        wanted.setdefault(("queues", queue, "arguments", SINGLE_ACTIVE), MISSING)
+        wanted.pop(("queues", queue, CONSUMER_TIMEOUT), None)  # A longer one is fine too.
     del wanted["producer", "enabled"]
 
     for key, value in wanted.items():
@@ -47,6 +47,7 @@ def drift(app: App, expected: Values, saved: Values) -> Iterator[str]:
         if not _is_binding(key) and _comparable(actual) != _comparable(value):
             yield f"{'.'.join(key)} is {_show(actual)}; the app has {_show(value, 'none')}"
 
+    yield from _short_consumer_timeouts(app, expected, saved)
     yield from _binding_drift(app, saved)
     yield from _leftover_workers(expected, saved)
     yield from _wrong_switches(app, expected, saved)
@@ -67,22 +68,21 @@ def find_code_drift(expected: Mapping[str, str], saved: Values) -> Iterator[str]
 
 def find_overridden(app: App, expected: Values, saved: Values) -> Iterator[str]:
     """Describe each worker-wide value in `saved` that a decorator overrides."""
-    for worker in _app_workers(expected):
-        for queue in cast("list[str]", get_value(expected, (*worker, "queues"))):
-            for option, name in WORKER_WIDE.items():
-                key = (*worker, name)
-                if get_value(saved, key) in (MISSING, None):
-                    key = ("workerDefaults", name)
-                value = get_value(saved, key)
-                decorated = app.consumers[queue].options.get(option)
+    for worker, queue in _consumed_queues(expected):
+        for option, name in WORKER_WIDE.items():
+            key = _worker_wide_key(saved, worker, name)
+            value = _read_option(saved, key)
+            decorated = app.consumers[queue].options.get(option)
+            if value is None or decorated is None:
+                continue
 
-                is_set = value not in (MISSING, None, 0, Settings.model_fields[option].default)
-                has_override = get_value(saved, ("queues", queue, name)) not in (MISSING, None)
-                if is_set and decorated not in (None, value) and not has_override:
-                    yield (
-                        f"{'.'.join(key)} is {_show(value)}, but the decorator of {queue} sets"
-                        f" {decorated}, which wins; to override it, set queues.{queue}.{name}"
-                    )
+            is_default = value == Settings.model_fields[option].default
+            has_override = _read_option(saved, ("queues", queue, name)) is not None
+            if value != decorated and not (is_default or has_override):
+                yield (
+                    f"{'.'.join(key)} is {_show(value)}, but the decorator of {queue} sets"
+                    f" {_show(decorated)}, which wins; to override it, set queues.{queue}.{name}"
+                )
 
 
 def get_value(tree: object, key: Key) -> object:
@@ -90,6 +90,63 @@ def get_value(tree: object, key: Key) -> object:
     for name in key:
         tree = tree.get(name, MISSING) if isinstance(tree, dict) else MISSING
     return tree
+
+
+def _consumed_queues(expected: Values) -> Iterator[tuple[Key, str]]:
+    """Yield each of the app's queues, after the key of its worker."""
+    for worker in _app_workers(expected):
+        for queue in cast("list[str]", get_value(expected, (*worker, "queues"))):
+            yield worker, queue
+
+
+def _worker_wide_key(saved: Values, worker: Key, name: str) -> Key:
+    """Return where a worker gets a value from."""
+    if get_value(saved, (*worker, name)) in (MISSING, None):
+        return ("workerDefaults", name)
+    return (*worker, name)
+
+
+def _read_option(saved: Values, key: Key) -> object:
+    """Return a value as a setting would hold it, or None if the chart doesn't pass it on."""
+    value = get_value(saved, key)
+    if value in (MISSING, []) or (value == 0 and key[-1] != "retries"):
+        return None
+    return tuple(value) if isinstance(value, list) else value
+
+
+def _short_consumer_timeouts(app: App, expected: Values, saved: Values) -> Iterator[str]:
+    """Find queues whose broker would take a message back while it waits or runs in the worker."""
+    for worker, queue in _consumed_queues(expected):
+        if is_dead_letter_queue(app, queue):
+            continue  # The chart has no values for its policy.
+
+        try:
+            needed = _needed_consumer_timeout(app, saved, worker, queue)
+        except ConfigError as error:
+            yield f"the worker of {queue} would not start: {error}"
+            continue
+
+        actual = get_value(saved, ("queues", queue, CONSUMER_TIMEOUT))
+        if actual is MISSING:
+            actual = get_value(saved, ("queueDefaults", CONSUMER_TIMEOUT))
+        if needed and not (isinstance(actual, int) and actual >= needed):
+            yield (
+                f"queues.{queue}.{CONSUMER_TIMEOUT} is {_show(actual)};"
+                f" its timeout and prefetch need at least {needed}"
+            )
+
+
+def _needed_consumer_timeout(app: App, saved: Values, worker: Key, queue: str) -> int | None:
+    """Derive it as `workers values` does, but with the saved values. Raises ConfigError."""
+    worker_wide, overrides = {}, {}
+    for option in SETS_CONSUMER_TIMEOUT:
+        name = WORKER_WIDE[option]
+        if value := _read_option(saved, _worker_wide_key(saved, worker, name)):
+            worker_wide[option] = value
+        if value := _read_option(saved, ("queues", queue, name)):
+            overrides[option] = value
+
+    return consumer_timeout(with_options(app.consumers[queue], **overrides), worker_wide)
 
 
 def _is_binding(key: Key) -> bool:

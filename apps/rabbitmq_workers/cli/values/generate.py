@@ -6,9 +6,12 @@ import re
 from zlib import crc32
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
+from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
+from rabbitmq_workers.cli.definitions import is_dead_letter_queue
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.errors import ConfigError
 
+CONSUMER_TIMEOUT = "consumerTimeoutSeconds"
 SINGLE_ACTIVE = "x-single-active-consumer"
 MAX_WORKER_NAME = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
@@ -54,13 +57,15 @@ def _queue_values(app: App, queue: str) -> Values:
             keys = entry.setdefault("bindings", {}).setdefault(binding.exchange, [])
             keys.append(binding.routing_key)
 
-    if queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues:
+    if is_dead_letter_queue(app, queue):
         return entry  # The chart declares it along with its source.
     if queue not in app.consumers:
-        return {"deadLetter": {"enabled": True}}  # Consumed queues have this by default.
+        return {"deadLetter": {"enabled": True}}  # An empty entry would be left out.
 
-    options = app.consumers[queue].options
-    if options.get("single_active_consumer"):
+    spec = app.consumers[queue]
+    if seconds := consumer_timeout(spec):
+        entry[CONSUMER_TIMEOUT] = seconds
+    if spec.options.get("single_active_consumer"):
         entry["arguments"] = {SINGLE_ACTIVE: True}
     return entry
 

@@ -50,10 +50,7 @@ class Management:
 
     def get(self, path: str) -> Any:
         """GET a path and return its JSON. Raises ManagementError."""
-        status, body = self._request(path)
-        if status in (401, 403):
-            raise RefusedError(f"{self.url} refuses the user {self.username} ({status})")
-
+        status, body = self._request("GET", path)
         try:
             document = json.loads(body)
         except ValueError:
@@ -62,13 +59,19 @@ class Management:
             raise ManagementError(f"{self.url}{path} answers {status}; expected RabbitMQ's JSON")
         return document
 
-    def _request(self, path: str) -> tuple[int, bytes]:
-        """Return the status and body of a GET. Raises ManagementError."""
+    def put(self, path: str, document: object) -> None:
+        """PUT a JSON document. Raises ManagementError."""
+        status, _ = self._request("PUT", path, json.dumps(document))
+        if status not in (201, 204):
+            raise ManagementError(f"{self.url}{path} answers {status}; expected 201 or 204")
+
+    def _request(self, method: str, path: str, body: str | None = None) -> tuple[int, bytes]:
+        """Return the status and body of the response. Raises ManagementError."""
         parts = urlsplit(self.url)
         host = parts.hostname or ""
         port = parts.port or PORTS[parts.scheme]
         login = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
-        headers = {"Authorization": f"Basic {login}"}
+        headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
 
         with closing(HTTPConnection(host, port, timeout=TIMEOUT_SECONDS)) as connection:
             try:
@@ -77,8 +80,11 @@ class Management:
                     connection.sock = self.files.context().wrap_socket(
                         connection.sock, server_hostname=self.server_name or host
                     )
-                connection.request("GET", f"{parts.path.rstrip('/')}{path}", headers=headers)
+                connection.request(method, f"{parts.path.rstrip('/')}{path}", body, headers)
                 response = connection.getresponse()
+                if response.status in (401, 403):
+                    refusal = f"{self.url} refuses the user {self.username} ({response.status})"
+                    raise RefusedError(refusal)
                 return response.status, response.read()
             except (OSError, HTTPException) as error:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None

@@ -1,0 +1,35 @@
+"""Imports an app for a command that describes it, and doesn't run it."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable
+from contextlib import redirect_stdout
+
+from rabbitmq_workers.app import App, check_app
+from rabbitmq_workers.cli.destinations import undeclared
+from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.testing.capture import Capture
+
+
+def inspect_app(name: str) -> App:
+    """Import `module:app`, and warn about what it publishes to but doesn't declare.
+
+    Meanwhile nothing reaches a broker or standard output. Raises ConfigError, also for a function.
+    """
+    with Capture(), redirect_stdout(sys.stderr):
+        app = loader.find("", name)
+        if not isinstance(app, App):
+            why = f"it is of type {type(app).__name__}; expected an App, which names its queues"
+            raise loader.config_error("", name, why)
+        check_app(app, "", name)
+
+    warn(undeclared(app))
+    return app
+
+
+def warn(warnings: Iterable[str]) -> None:
+    """Print warnings to standard error."""
+    for warning in warnings:
+        print(logs.printable(f"warning: {warning}"), file=sys.stderr)
