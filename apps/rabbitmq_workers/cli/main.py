@@ -31,7 +31,11 @@ def _create_parser() -> argparse.ArgumentParser:
         epilog="`workers COMMAND --help` shows a command's arguments and settings.",
     )
     parser.add_argument(
-        "--version", action="version", version=f"workers {_version()}", help="show the version"
+        "-V",
+        "--version",
+        action="version",
+        version=f"workers {_version()}",
+        help="show the version",
     )
     commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
 

@@ -12,7 +12,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import variables
 from tests.rabbitmq_workers import program
 
-COMMANDS = "dev run publish values produce wait check dead move dump load"
+COMMANDS = "dev run publish values definitions produce wait check dead move dump load"
 
 
 def settings_in_help(command: str) -> set[str]:
@@ -43,6 +43,13 @@ def test_each_command_lists_the_settings_that_it_reads() -> None:
     assert "MQ_SOURCE" in produce - run - wait
     assert {"MQ_URL", "MQ_TLS_CA"} <= dead
     assert "MQ_QUEUE" not in dead
+
+
+def test_help_requires_a_queue_for_produce_but_not_for_run() -> None:
+    required = re.compile(r"MQ_QUEUE .*\(required\)")
+
+    assert required.search(program.run("produce", "--help").stdout)
+    assert not required.search(program.run("run", "--help").stdout)
 
 
 def test_help_of_a_worker_has_defaults_and_exit_codes() -> None:

@@ -37,12 +37,13 @@ def dev(arguments: argparse.Namespace) -> Exit:
     """Run an app on your own machine, and reload it on every save.
 
     It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
-    another broker. It declares the app's queues, and retries a failed message three times within a
-    second. Stop it with Ctrl-C.
+    another broker. It declares what `workers definitions` prints, and retries a failed message
+    three times within a second. `Retry(after=)` and `delay=` take their time. Stop it with Ctrl-C.
 
     Example: workers dev shop:app
     """
     loader.split("", arguments.app)  # Refuse a malformed name before the broker starts.
+    _check_management(arguments)
     logs.set_up("warning", "human")
     for number in terminal.STOP_SIGNALS:
         signal.signal(number, signal.default_int_handler)
@@ -51,12 +52,13 @@ def dev(arguments: argparse.Namespace) -> Exit:
     try:
         with ExitStack() as stack:
             if arguments.url is None:
-                environment = _start_broker(stack, environment)
+                environment, management = _start_broker(stack, environment)
             else:
                 environment = _use_broker(arguments.url, environment)
+                management = arguments.management or ""
 
             state = stack.enter_context(TemporaryDirectory(prefix="workers-dev-"))
-            command = dev_worker.command(arguments.app, arguments.queues, Path(state))
+            command = dev_worker.command(arguments.app, arguments.queues, Path(state), management)
             _reload_on_save(command, environment)
     except BrokerError as error:
         print("\n".join(map(logs.printable, str(error).splitlines())), file=sys.stderr)
@@ -66,8 +68,15 @@ def dev(arguments: argparse.Namespace) -> Exit:
     return Exit.DRAINED
 
 
-def _start_broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, str]:
-    """Start an empty broker, and return the worker's environment."""
+def _check_management(arguments: argparse.Namespace) -> None:
+    if arguments.management and arguments.url is None:
+        raise ConfigError("--management belongs to the broker of --url; pass both, or neither")
+    if "@" in (arguments.management or ""):
+        raise ConfigError("--management: expected a URL without a login; that of --url is used")
+
+
+def _start_broker(stack: ExitStack, environment: dict[str, str]) -> tuple[dict[str, str], str]:
+    """Start an empty broker. Returns the worker's environment, and the management API's URL."""
     ignored = [name for name in dev_worker.BROKER_VARIABLES if name in environment]
     environment = {
         name: text for name, text in environment.items() if not name.startswith("MQ_TLS_")
@@ -82,7 +91,7 @@ def _start_broker(stack: ExitStack, environment: dict[str, str]) -> dict[str, st
     if broker.url != DEFAULT_URL:
         print("Its usual port is taken, so `workers publish` needs that variable too.")
     sys.stdout.flush()
-    return _with_url(environment, broker.url)
+    return _with_url(environment, broker.url), broker.management_url
 
 
 def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
@@ -165,4 +174,10 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "--url",
         help="consume from this broker instead of starting one; MQ_PASSWORD may hold its password",
+    )
+    command.add_argument(
+        "--management",
+        metavar="URL",
+        help="that broker's management API, for the policies; default: port 15672, or 15671 with"
+        " TLS, if --url has the usual port",
     )

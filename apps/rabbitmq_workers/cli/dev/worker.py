@@ -2,64 +2,62 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import os
 import signal
 import sys
 import time
 from collections.abc import Sequence
-from contextlib import suppress
 from pathlib import Path
 from threading import Thread
-from typing import Any
 
-from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
-from pika.spec import NOT_FOUND
 
+from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
-from rabbitmq_workers.amqp.link import Link, LinkError, open_link
+from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.app import (
-    BUILT_IN_EXCHANGES,
-    App,
-    Binding,
     ConsumerSpec,
     load_app,
     select_consumers,
     with_options,
 )
 from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.definitions import app_definitions
 from rabbitmq_workers.cli.destinations import undeclared
+from rabbitmq_workers.cli.dev.topology import declare
+from rabbitmq_workers.cli.management import Management, ManagementError, management_client
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import serve
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import Settings, load_settings
 from rabbitmq_workers.telemetry import logs
 
 RETRIES = 3
 RETRY_DELAY = 0.1
 """Seconds; the three retries wait 0.1, 0.2 and 0.3."""
-DELIVERY_LIMIT = 25
-"""The chart's, so that the queue also suits `workers run`."""
+MANAGEMENT_ADVICE = "check --management, and that the user has the policymaker tag"
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 POLL_SECONDS = 0.5
 
 
-def command(app: str, queues: Sequence[str], state: Path) -> list[str]:
-    """Return the command line of this process. `state` is a folder that outlives reloads."""
+def command(app: str, queues: Sequence[str], state: Path, management: str) -> list[str]:
+    """Return the command line of this process.
+
+    `state` is a folder that outlives reloads. `management` is the API's URL, or empty if unknown.
+    """
     script = f"from {__name__} import main; main()"
-    return [sys.executable, "-P", "-c", script, str(state), app, *queues]
+    return [sys.executable, "-P", "-c", script, str(state), management, app, *queues]
 
 
 def main() -> None:
     """Run what `command` describes."""
-    state, app, *queues = sys.argv[1:]
+    state, management, app, *queues = sys.argv[1:]
     Thread(target=_exit_with_parent, args=[os.getppid()], daemon=True).start()
-    run_and_exit(lambda: work(app, queues, Path(state)))
+    run_and_exit(lambda: work(app, queues, Path(state), management))
 
 
-def work(name: str, queues: Sequence[str], state: Path) -> Exit:
+def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
     settings = load_settings(needs_queue=False).model_copy(update={"handler": name, "queues": {}})
     logs.set_up(settings.log_level, settings.log_format)
@@ -75,7 +73,11 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
 
     try:
         with open_link(settings) as link:
-            declare(link, app, state / "bindings.json")
+            definitions = app_definitions(app, settings.broker.vhost, link.session.version)
+            declare(link, _find_api(settings, link.host, management), definitions, state)
+    except ManagementError as error:
+        detail = f"cannot set the queues' policies: {error}; {MANAGEMENT_ADVICE}"
+        return terminal.fail(failures.ConnectionFailure("management", detail))
     except LinkError as error:
         return terminal.fail(error.failure, str(error))
     except ChannelClosedByBroker as error:
@@ -88,61 +90,11 @@ def work(name: str, queues: Sequence[str], state: Path) -> Exit:
     return serve(settings, app, specs)
 
 
-def declare(link: Link, app: App, record: Path) -> None:
-    """Create the missing queues and exchanges, and make the bindings match the app.
-
-    `record` lists the bindings of the previous version. No other binding is removed.
-    """
-    for queue in app.queues:
-        _declare_queue(link, f"{queue}.dead", {"x-queue-type": "quorum", "x-delivery-limit": -1})
-        _declare_queue(link, queue, _queue_arguments(queue))
-
-    for exchange, kind in app.exchanges.items():
-        if exchange not in BUILT_IN_EXCHANGES:
-            link.call(Channel.exchange_declare, exchange, kind, durable=True)
-
-    _update_bindings(link, app, record)
-
-
-def _update_bindings(link: Link, app: App, record: Path) -> None:
-    previous = set()
-    if record.exists():
-        previous = {Binding(*fields) for fields in json.loads(record.read_text())}
-
-    for exchange, key, queue in previous - set(app.bindings):
-        with suppress(ChannelClosedByBroker):  # Somebody has deleted one of its ends.
-            link.call(Channel.queue_unbind, queue, exchange, key)
-
-    draft = record.with_suffix(".part")
-    draft.write_text(json.dumps(app.bindings))
-    draft.replace(record)
-
-    for exchange, key, queue in app.bindings:
-        link.call(Channel.queue_bind, queue, exchange, key)
-
-
-def _declare_queue(link: Link, name: str, arguments: dict[str, Any]) -> None:
-    """Leave an existing queue as it is: its arguments can't change, and it may hold messages."""
-    try:
-        link.call(Channel.queue_declare, name, passive=True)
-    except ChannelClosedByBroker as error:
-        if error.reply_code != NOT_FOUND:
-            raise
-        link.call(Channel.queue_declare, name, durable=True, arguments=arguments)
-
-
-def _queue_arguments(queue: str) -> dict[str, Any]:
-    return {
-        "x-queue-type": "quorum",
-        "x-delivery-limit": DELIVERY_LIMIT,
-        "x-dead-letter-exchange": "",
-        "x-dead-letter-routing-key": f"{queue}.dead",
-        "x-dead-letter-strategy": "at-least-once",
-        "x-overflow": "reject-publish",
-        "x-delayed-retry-type": "failed",
-        "x-delayed-retry-min": round(RETRY_DELAY * 1000),
-        "x-delayed-retry-max": round(RETRIES * RETRY_DELAY * 1000),
-    }
+def _find_api(settings: Settings, host: Host, url: str) -> Management | None:
+    # Beside a broker on an unusual port, the API's usual port may be another broker's.
+    if url or host.port in PORTS.values():
+        return management_client(settings, host, url)
+    return None
 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:

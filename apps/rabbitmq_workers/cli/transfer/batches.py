@@ -15,6 +15,7 @@ from rabbitmq_workers.amqp.link import Link, Received
 from rabbitmq_workers.amqp.properties import copy_for_forwarding
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Publication
 from rabbitmq_workers.amqp.session import LINGER
+from rabbitmq_workers.cli.transfer.delayed import arrival_queue
 from rabbitmq_workers.errors import UnroutableError
 from rabbitmq_workers.headers import REPUBLISHED
 from rabbitmq_workers.message import Outgoing
@@ -26,7 +27,7 @@ SETTLE_TIMEOUT_SECONDS = 5.0
 
 @dataclass
 class Queue:
-    """A queue that has the same name on both brokers, and the state of its transfer."""
+    """A queue of the source, and the state of its transfer."""
 
     name: str
     moved: int = 0
@@ -37,6 +38,11 @@ class Queue:
     """Why the transfer can't start at the moment."""
     failure: str = ""
     """Why it was given up. Retries could use up the delivery limit of a quorum queue."""
+
+    @property
+    def target(self) -> str:
+        """The target's queue that gets its messages."""
+        return arrival_queue(self.name)
 
     @property
     def problem(self) -> str:
@@ -85,7 +91,7 @@ class Transfer:
                 queue.obstacle = "it has consumers on the source; switch or stop them"
             elif queue.left:
                 side = "target"
-                self._target.call(Channel.queue_declare, queue.name, passive=True)
+                self._target.call(Channel.queue_declare, queue.target, passive=True)
         except ChannelClosedByBroker as error:
             queue.obstacle = f"{side}: {error.reply_text}"
 
@@ -99,7 +105,7 @@ class Transfer:
         try:
             channel = self._source.channel()
             try:
-                self._publish(queue.name, self._source.receive(queue.name, size))
+                self._publish(queue.target, self._source.receive(queue.name, size))
             finally:
                 if channel.is_open:  # Delivery tags mean nothing on another channel.
                     self._settle(channel, queue, size)

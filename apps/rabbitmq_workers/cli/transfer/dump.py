@@ -13,7 +13,12 @@ from time import monotonic
 from typing import Any
 from urllib.parse import quote
 
+from pika import spec
+from pika.channel import Channel
+from pika.exceptions import ChannelClosedByBroker
+
 from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.link import Link, Received, open_link
 from rabbitmq_workers.amqp.properties import VerbatimProperties, keep_raw_properties
 from rabbitmq_workers.cli import terminal
@@ -28,6 +33,7 @@ from rabbitmq_workers.cli.scan import Scan
 from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
 from rabbitmq_workers.cli.transfer.dump_file import Record, Writer
 from rabbitmq_workers.cli.transfer.file_io import STANDARD, Output, create_output
+from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, Settings, load_settings, reload_secrets
@@ -45,15 +51,17 @@ class Dump:
         self._queue: str = arguments.queue
         self._file: str = arguments.file
         self._force: bool = arguments.force
+        self._without_delayed: bool = arguments.without_delayed
         self._link = link
         self._drain = drain
         self._api = management_client(settings, link.host, arguments.management)
         vhost = quote(settings.broker.vhost, safe="")
-        self._api_path = f"/api/queues/{vhost}/{quote(self._queue, safe='')}"
+        self._queues_path = f"/api/queues/{vhost}"
 
     def run(self, publisher: BackgroundPublisher) -> int:
         """Write the file, and return the number of messages."""
         limit = self._check_queue()
+        self._check_delay_queues()
         scan = Scan(self._link, publisher, self._queue, limit)
         messages = scan.messages()
         channel = self._link.channel()
@@ -97,6 +105,37 @@ class Dump:
         if risks and not self._force:
             raise BackupError(f"{'. '.join(risks)}, or accept the risk with --force")
         return limit
+
+    def _check_delay_queues(self) -> None:
+        """Refuse to leave out messages that wait in the queue's delay queues, unless asked to."""
+        counts = {name: self._count_messages(name) for name in delay_queues(self._queue)}
+        waiting = ", ".join(f"{count} in {name}" for name, count in counts.items() if count)
+        if not waiting:
+            return
+
+        if not self._without_delayed:
+            raise BackupError(
+                f"the dump would miss messages that wait for {self._queue}: {waiting}. Dump each of"
+                f" those queues first, and then {self._queue} with --without-delayed"
+            )
+        logs.event("left_out", logging.WARNING, detail=f"not in this dump: {waiting}")
+
+    def _count_messages(self, queue: str) -> int:
+        """Return how many messages another queue has, or 0 if it doesn't exist."""
+        if len(queue.encode()) > LONGEST_SHORT_STRING:
+            return 0
+
+        try:
+            return int(self._link.call(Channel.queue_declare, queue, passive=True).message_count)
+        except ChannelClosedByBroker as error:
+            if error.reply_code == spec.NOT_FOUND:
+                return 0
+            if error.reply_code != spec.ACCESS_REFUSED:
+                raise
+
+        # The statistics need no permission on the queue, but they lag by seconds.
+        listed = self._get(f"{self._queues_path}?columns=name,messages")
+        return sum(each.get("messages", 0) for each in listed if each["name"] == queue)
 
     def _write(self, scan: Scan, messages: Iterator[Received], output: Output) -> None:
         writer = Writer(output.write, scan.total)
@@ -165,9 +204,12 @@ class Dump:
         scan.give_back()
 
     def _get_queue(self, query: str) -> Any:
+        return self._get(f"{self._queues_path}/{quote(self._queue, safe='')}?{query}")
+
+    def _get(self, path: str) -> Any:
         need = "dump needs the management API to see the delivery limit and delayed messages"
         try:
-            return self._api.get(f"{self._api_path}?{query}")
+            return self._api.get(path)
         except RefusedError as error:
             raise BackupError(f"{error}; {need}. Give the user the management tag") from None
         except ManagementError as error:
@@ -251,6 +293,11 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument("file", metavar="FILE", help="a new file, or - for standard output")
     command.add_argument(
         "--force", action="store_true", help="read a queue that has consumers or a delivery limit"
+    )
+    command.add_argument(
+        "--without-delayed",
+        action="store_true",
+        help="dump the queue although messages wait in its delay queues",
     )
     command.add_argument(
         "--management",

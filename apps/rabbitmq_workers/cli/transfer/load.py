@@ -18,6 +18,7 @@ from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, NackedError, Pu
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.scan import PROGRESS_SECONDS
 from rabbitmq_workers.cli.transfer.backup import BackupError, find_queue, run_logging_failure
+from rabbitmq_workers.cli.transfer.delayed import arrival_queue
 from rabbitmq_workers.cli.transfer.dump_file import BadFileError, Reader, Record
 from rabbitmq_workers.cli.transfer.file_io import STANDARD, Input, is_regular, open_input
 from rabbitmq_workers.errors import ConfigError, UnroutableError
@@ -193,6 +194,13 @@ def load(arguments: argparse.Namespace) -> Exit:
 
     Example: workers load orders.dump orders
     """
+    target = arrival_queue(arguments.queue)
+    if target != arguments.queue:
+        raise ConfigError(
+            f"in {arguments.queue}, the messages would start their wait again;"
+            f" load them into {target}, where they keep their due times"
+        )
+
     settings = load_settings(queue=NO_QUEUE)
     drain = terminal.set_up(settings)
 

@@ -29,6 +29,7 @@ from rabbitmq_workers.cli.management import (
     queue_setting,
 )
 from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
+from rabbitmq_workers.cli.transfer.delayed import find_owner
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings
@@ -78,6 +79,8 @@ class Move:
 
             while True:
                 self._move_backlog(transfer)
+                if not self._follow:
+                    self._move_stragglers(transfer, source_link)
                 if not self._follow or self._drain.requested:
                     return
                 if not self._movable():
@@ -107,7 +110,7 @@ class Move:
 
     def _is_selected(self, description: Mapping[str, Any]) -> bool:
         if self._names:
-            return description["name"] in self._names
+            return bool({description["name"], find_owner(description["name"])} & self._names)
         return not description.get("exclusive")
 
     def _track(self, description: Mapping[str, Any]) -> Queue:
@@ -126,9 +129,10 @@ class Move:
 
     def _move_backlog(self, transfer: Transfer) -> None:
         """Count the messages and move them. With --follow, return early to count again."""
-        for queue in self._listed:
+        for queue in self._listed:  # Sorted, so a queue comes before its delay queues.
             known = queue.problem
             transfer.inspect(queue)
+            self._hold_with_owner(queue)
             _warn(queue, known)
         self._log_progress()
 
@@ -143,6 +147,18 @@ class Move:
                 transfer.move_batch(queue)
                 _warn(queue)
                 self._log_progress()
+
+    def _hold_with_owner(self, queue: Queue) -> None:
+        """Leave waiting messages where their queue is still consumed, or can't move."""
+        owner = self.queues.get(find_owner(queue.name) or "")
+        if owner and owner.problem and queue.left and not queue.obstacle:
+            queue.obstacle = f"it moves with {owner.name}"
+
+    def _move_stragglers(self, transfer: Transfer, source: Link) -> None:
+        """Move what has gone from a delay queue to its queue since that was counted."""
+        if any(find_owner(queue.name) for queue in self._listed):
+            source.sleep(POLL_SECONDS)  # On its way, neither queue counts a message.
+            self._move_backlog(transfer)
 
     def _movable(self) -> list[Queue]:
         return [queue for queue in self._listed if queue.left and not queue.problem]
@@ -244,6 +260,7 @@ def move(arguments: argparse.Namespace) -> Exit:
     A message leaves the source only after the target confirms it. If the command is interrupted,
     run it again: up to MQ_MAX_UNCONFIRMED messages may arrive twice, marked x-republished.
     A kill counts towards the delivery limit of a quorum queue. Exits with 1 if messages are left.
+    A queue's delay queues move with it, and their messages keep their due times.
 
     Set MQ_PASSWORD to keep the password out of the process list. It applies to both brokers, like
     MQ_USERNAME and MQ_TLS_*. For one broker, write MQ_FROM_PASSWORD, MQ_TO_TLS_CA and so on.

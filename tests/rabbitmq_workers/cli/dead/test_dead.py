@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import json
 import subprocess
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
+from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Any
 
@@ -126,6 +128,88 @@ def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> N
     with keep_raw_properties():
         moved: Any = harness.fetch(harness.queue)
     assert nested(40) in moved[0][0].encoded
+
+
+def plant_bodies(harness: WorkerHarness, *bodies: bytes) -> None:
+    headers = {"x-exception-type": "KeyError", "x-failed-queue": harness.queue}
+    with harness.broker.channel() as channel:
+        channel.confirm_delivery()
+        for body in bodies:
+            channel.basic_publish("", harness.dead, body, BasicProperties(headers=headers))
+
+
+def test_text_in_the_body_selects_what_is_listed_redriven_and_purged(
+    harness: WorkerHarness,
+) -> None:
+    escaped, plain = json.dumps({"name": "Müller"}).encode(), '{"name": "Müller"}'.encode()
+    plant_bodies(harness, escaped, b"\xff shop 1", plain, b"\xff shop 2")
+
+    assert dead(harness, "list", "--body", "Müller").stdout.count("2 dead letters") == 1
+    dead(harness, "redrive", "--body", '"Müller"')
+    dead(harness, "purge", "--yes", "--body", "2", "--body", "shop")
+
+    assert [body for _, body in harness.fetch(harness.queue)] == [escaped, plain]
+    assert [body for _, body in harness.fetch(harness.dead)] == [b"\xff shop 1"]
+
+
+@pytest.mark.parametrize(
+    "words", [["purge", "orders", "--body", ""], ["purge"], ["redrive"], ["list", "--exact"]]
+)
+def test_missing_queue_or_empty_text_never_selects_everything(words: list[str]) -> None:
+    done = program.run("dead", *words, MQ_URL="amqp://u:p@127.0.0.1:9", MQ_QUEUE="orders")
+    assert done.returncode == Exit.MISCONFIGURED
+
+
+@pytest.fixture
+def other(harness: WorkerHarness) -> Iterator[WorkerHarness]:
+    """Provide a second queue."""
+    other = WorkerHarness(harness.broker)
+    other.declare()
+    yield other
+    other.end()
+
+
+def test_list_without_a_queue_covers_the_workers_queues_and_names_the_unreadable(
+    harness: WorkerHarness, other: WorkerHarness
+) -> None:
+    plant(harness, ["a"])
+    plant(other, ["b", "c"])
+    queues = {
+        "missing": {},
+        harness.queue: {},
+        "routed": {"MQ_DEAD_LETTER_EXCHANGE": "failures"},
+        "direct": {"MQ_DEAD_LETTER_ROUTING_KEY": other.dead},
+    }
+
+    done = program.run("dead", "list", MQ_URL=harness.broker.url(), MQ_QUEUES=json.dumps(queues))
+
+    assert f"1 dead letter in {harness.dead}\n" in done.stdout
+    assert f"2 dead letters in {other.dead}\n" in done.stdout
+    assert "missing.dead doesn't exist" in done.stdout
+    assert "routed dead-letters to the exchange failures" in done.stdout
+    assert done.returncode == Exit.FAILED
+
+
+def test_list_without_a_queue_finds_an_id_in_any_queue_of_the_app(
+    harness: WorkerHarness, other: WorkerHarness, tmp_path: Path
+) -> None:
+    plant(harness, ["a"])
+    plant(other, ["b"])
+    (tmp_path / "shop.py").write_text(
+        "import rabbitmq_workers\napp = rabbitmq_workers.App()\n"
+        f"app.consumer({harness.queue!r})(print)\napp.consumer({other.queue!r})(print)\n"
+    )
+    worker = {"MQ_URL": harness.broker.url(), "MQ_HANDLER": "shop:app", "PYTHONPATH": tmp_path}
+
+    found = json.loads(program.run("dead", "list", "--json", "--id", "b", "z", **worker).stdout)
+
+    assert [each["count"] for each in found["queues"]] == [0, 1]
+    assert found["problems"] == ["no message has the id z"]
+
+
+def test_list_without_a_queue_or_a_worker_asks_for_one() -> None:
+    done = program.run("dead", "list", MQ_URL="amqp://u:p@127.0.0.1:9")
+    assert (done.returncode, done.stderr[:12]) == (Exit.MISCONFIGURED, "name a QUEUE")
 
 
 def test_full_target_keeps_the_letters(harness: WorkerHarness) -> None:

@@ -21,6 +21,7 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties, keep_raw_proper
 from rabbitmq_workers.cli.scan import BATCH
 from rabbitmq_workers.cli.transfer.dump import delivery_limit
 from rabbitmq_workers.cli.transfer.dump_file import BadFileError, Reader, Record, Writer
+from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
@@ -332,3 +333,64 @@ def test_load_with_cc_and_another_user_id_moves_them_to_headers(
         "x-original-routing-key": "order.placed",
     }
     assert harness.broker.depth(harness.queue) == 0
+
+
+@pytest.fixture
+def delay_queue(harness: WorkerHarness) -> Iterator[str]:
+    """Provide a delay queue of the harness's queue, in which one message waits."""
+    name = f"{harness.queue}.delay.6h"
+    harness.broker.declare(name, **delay_queues(harness.queue)[name])
+    with harness.broker.channel() as channel:
+        channel.confirm_delivery()
+        channel.basic_publish("", name, b"later")
+    yield name
+    harness.broker.delete(name)
+
+
+def test_dump_leaves_out_waiting_messages_only_if_asked_to(
+    harness: WorkerHarness, delay_queue: str, file: Path
+) -> None:
+    fill(harness, [b"now"])
+
+    with instant_api(harness, held=1) as api:
+        refused = dump(harness, file, "--force", api=api)
+        assert (refused.returncode, file.exists()) == (Exit.FAILED, False)
+        done = dump(harness, file, "--without-delayed", api=api)
+
+    assert f"1 in {delay_queue}" in refused.stderr
+    assert f"not in this dump: 1 in {delay_queue}" in done.stderr
+    assert [record.body for record in records(file.read_bytes())] == [b"now"]
+
+
+@pytest.mark.slow
+def test_user_without_permission_on_the_delay_queues_still_hears_of_their_messages(
+    harness: WorkerHarness, delay_queue: str, file: Path
+) -> None:
+    broker, user = harness.broker, harness.queue
+    broker.ask(f"/api/users/{user}", "PUT", {"password": "x", "tags": "management"})
+    broker.permit(user, "^$", f"^{harness.queue}$")
+    words = ["dump", harness.queue, file, "--force", "--management", real_api(harness)]
+
+    wait_until(lambda: '"messages":1,' in broker.ask(f"/api/queues/%2F/{delay_queue}")[1])
+    refused = program.run(*words, MQ_URL=broker.url(user, "x"))
+    broker.delete_user(user)
+
+    assert f"1 in {delay_queue}" in refused.stderr
+
+
+@pytest.mark.slow
+def test_dumped_delay_queue_keeps_its_messages(
+    harness: WorkerHarness, delay_queue: str, file: Path
+) -> None:
+    words = ["dump", delay_queue, file, "--force", "--management", real_api(harness)]
+
+    assert program.run(*words, MQ_URL=harness.broker.url()).returncode == 0
+    assert [record.body for record in records(file.read_bytes())] == [b"later"]
+    assert harness.broker.depth(delay_queue) == 1
+
+
+def test_load_into_a_long_delay_queue_is_refused_for_the_shortest(file: Path) -> None:
+    done = program.run("load", file, "orders.delay.6h")
+
+    assert done.returncode == Exit.MISCONFIGURED
+    assert "load them into orders.delay.5s" in done.stderr

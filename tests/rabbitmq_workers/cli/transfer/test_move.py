@@ -21,6 +21,7 @@ from pika import BasicProperties
 from rabbitmq_workers.amqp.link import IDLE_SECONDS
 from rabbitmq_workers.amqp.properties import VerbatimProperties, keep_raw_properties
 from rabbitmq_workers.cli.transfer.move import broker_settings
+from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
@@ -462,3 +463,59 @@ def test_a_blocked_target_is_waited_for_beyond_the_timeout(pair: Pair) -> None:
             pair.new.ctl("set_vm_memory_high_watermark", "0.6")
         assert output.read().endswith("moved 20, left 0\n")
     assert count_duplicates(pair, 20) == 0
+
+
+def declare_with_delay_queues(*sides: Broker) -> None:
+    for side in sides:
+        side.declare(QUEUE)
+        for name, arguments in delay_queues(QUEUE).items():
+            side.declare(name, **arguments)
+
+
+def test_named_queue_takes_its_waiting_messages_along_without_a_new_long_wait(pair: Pair) -> None:
+    declare_with_delay_queues(pair.old, pair.new)
+    pair.fill(3, "orders.delay.6h")
+
+    done = pair.move(QUEUE)
+
+    assert (done.returncode, done.stdout.splitlines()[-1]) == (0, "moved 3, left 0")
+    assert pair.old.depth("orders.delay.6h") == pair.new.depth("orders.delay.6h") == 0
+    wait_until(lambda: pair.new.depth("orders.delay.5s") + pair.new.depth(QUEUE) == 3)
+
+
+def test_waiting_messages_are_reported_if_the_target_has_no_delay_queues(pair: Pair) -> None:
+    declare_with_delay_queues(pair.old)
+    pair.new.declare(QUEUE)
+    pair.fill(3, "orders.delay.6h")
+
+    done = pair.move(QUEUE)
+
+    assert (done.returncode, done.stdout.splitlines()[-1]) == (Exit.FAILED, "moved 0, left 3")
+    assert "no queue 'orders.delay.5s'" in done.stdout
+
+
+def test_waiting_messages_stay_while_their_queue_has_consumers(pair: Pair) -> None:
+    declare_with_delay_queues(pair.old, pair.new)
+    pair.fill(3, "orders.delay.6h")
+
+    with pair.old.channel() as channel:
+        channel.basic_consume(QUEUE, print)
+        done = pair.move(QUEUE)
+
+    assert "it moves with orders" in done.stdout
+    assert pair.old.depth("orders.delay.6h") == 3
+
+
+@pytest.mark.slow
+def test_messages_that_come_due_during_a_move_are_not_left_behind(pair: Pair) -> None:
+    declare_with_delay_queues(pair.old, pair.new)
+    with pair.old.channel() as channel:
+        channel.confirm_delivery()
+        for number in range(300):
+            expiring = BasicProperties(expiration=str(number * 10))
+            channel.basic_publish("", "orders.delay.6h", b"%d" % number, expiring)
+
+    done = pair.move(QUEUE, MQ_MAX_UNCONFIRMED=2)
+
+    assert (done.returncode, done.stdout.splitlines()[-1]) == (0, "moved 300, left 0")
+    assert pair.old.depth(QUEUE) == pair.old.depth("orders.delay.6h") == 0

@@ -1,0 +1,23 @@
+"""How messages that wait in a delay queue are moved and restored."""
+
+from __future__ import annotations
+
+from rabbitmq_workers.delays import TTL_SECONDS, delay_queue_name
+
+SHORTEST = next(iter(TTL_SECONDS))
+
+
+def find_owner(name: str) -> str | None:
+    """Return the queue that a delay queue belongs to, or None for any other name."""
+    owner, _, suffix = name.rpartition(delay_queue_name("", ""))
+    return owner if owner and suffix in TTL_SECONDS else None
+
+
+def arrival_queue(name: str) -> str:
+    """Return where a copy of one of this queue's messages has to go.
+
+    In a long delay queue, a copy would start its wait again, and be hours late. From the shortest
+    it soon reaches a worker, which sends it back for the time that is left.
+    """
+    owner = find_owner(name)
+    return delay_queue_name(owner, SHORTEST) if owner else name
