@@ -1,0 +1,1 @@
+"""How long failing messages delay good ones, here and in Celery and Dramatiq."""

@@ -1,0 +1,40 @@
+"""The job that every contestant runs, and the order in which it is sent."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+from time import sleep, time
+
+Job = dict[str, float]
+
+URL = os.environ["MQ_URL"]
+WAITS = Path(os.environ["BENCH_WAITS"])
+"""A line for each good message: the seconds from its publish to its handler."""
+POLL_SECONDS = 0.1
+
+
+def handle(job: Job) -> None:
+    """Fail after a while, or record how long a good message has waited."""
+    if "fails_after" in job:
+        sleep(job["fails_after"])
+        raise ConnectionError("a bad deploy")
+
+    with WAITS.open("a") as waits:
+        print(time() - job["sent_at"], file=waits)
+
+
+def send_all(send: Callable[[Job], object]) -> None:
+    """Once the worker runs, send the bad messages, and then the good ones at a steady rate."""
+    send({"sent_at": time()})
+    while not (WAITS.exists() and WAITS.read_text()):
+        sleep(POLL_SECONDS)
+    WAITS.write_text("")
+
+    for _ in range(int(os.environ["BENCH_BAD"])):
+        send({"fails_after": float(os.environ["BENCH_FAILS_AFTER"])})
+
+    for _ in range(int(os.environ["BENCH_GOOD"])):
+        send({"sent_at": time()})
+        sleep(1 / float(os.environ["BENCH_PER_SECOND"]))

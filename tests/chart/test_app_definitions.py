@@ -1,0 +1,111 @@
+"""`workers definitions` prints what the chart declares, and RabbitMQ imports it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from uuid import uuid4
+
+import pytest
+
+from chartproof import Chart, render
+from rabbitmq_workers import App
+from rabbitmq_workers.cli.definitions import app_definitions
+from rabbitmq_workers.cli.values.generate import chart_values
+from tests.admin.pod import desired
+from tests.rabbitmq_workers import program
+from tests.support.waiting import wait_until
+
+if TYPE_CHECKING:
+    from tests.support.broker import Broker
+
+SHOP = """\
+from rabbitmq_workers import App
+
+print("noise")
+app = App()
+app.consumer("orders", exchange="shop", routing_key=["order.*", "sale.#"], retries=2)(print)
+app.consumer("orders.dead")(print)
+app.consumer("reports (eu-1)", exchange="amq.direct", timeout=7200)(print)
+app.consumer("ledger", exchange="events", single_active_consumer=True)(print)
+app.declare_exchange("events", "fanout")
+app.declare_queue("receipts")
+"""
+
+
+def shop() -> App:
+    module: dict[str, Any] = {}
+    exec(SHOP, module)  # noqa: S102 - the text above
+    app: App = module["app"]
+    return app
+
+
+def comparable(entries: list[dict[str, Any]]) -> list[str]:
+    return sorted(json.dumps(entry, sort_keys=True) for entry in entries)
+
+
+@pytest.mark.parametrize("version", [(3, 13), (4, 2), (4, 3)])
+def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[int, int]) -> None:
+    values = chart_values(shop(), "shop:app") | {
+        "tests": {"enabled": False},
+        "broker": {"image": {"tag": f"{version[0]}.{version[1]}.0-management"}},
+    }
+
+    declared = desired(render(chart, values))
+    declared["policies"] += declared["queuePolicies"]
+
+    for section, entries in app_definitions(shop(), "/", version).items():
+        assert comparable(entries) == comparable(declared[section])
+
+
+@pytest.fixture
+def vhost(broker: Broker) -> Iterator[str]:
+    name = uuid4().hex
+    broker.add_vhost(name)
+    yield name
+    broker.delete_vhost(name)
+
+
+@pytest.mark.needs("broker")
+def test_rabbitmq_imports_the_definitions_twice_and_applies_every_policy(
+    broker: Broker, vhost: str, tmp_path: Path
+) -> None:
+    (tmp_path / "shop.py").write_text(SHOP)
+    printed = program.run("definitions", "shop:app", "--vhost", vhost, PYTHONPATH=tmp_path)
+    definitions = json.loads(printed.stdout)
+
+    for _ in range(2):
+        assert broker.ask("/api/definitions", "POST", definitions) == (204, "")
+
+    def read(path: str) -> Any:
+        return json.loads(broker.ask(f"/api/{path}")[1])
+
+    queues = {each["name"]: each for each in read(f"queues/{vhost}?disable_stats=true")}
+    assert {name: each["arguments"] for name, each in queues.items()} == {
+        each["name"]: each["arguments"] for each in definitions["queues"]
+    }
+    for policy in definitions["policies"]:
+        assert queues[policy["name"]]["effective_policy_definition"] == policy["definition"]
+
+    url = broker.url(vhost=vhost)
+    program.run("publish", "order.new", "x", "--exchange", "shop", MQ_URL=url)
+    reject = {"MQ_QUEUE": "orders", "MQ_HANDLER": "trial:reject", "MQ_HEALTH_PORT": 0}
+    program.run("run", MQ_URL=url, MQ_IDLE_EXIT=0.3, **reject)
+    wait_until(lambda: "Reject" in program.run("dead", "list", "orders", MQ_URL=url).stdout)
+
+
+@pytest.mark.parametrize(
+    ("words", "error"),
+    [
+        (["trial:reject"], "expected an App"),
+        (["shop:app", "--rabbitmq", "3.12"], "expected 3.13 or later"),
+        (["shop:app", "--rabbitmq", "latest"], "expected 3.13 or later"),
+    ],
+)
+def test_function_or_unknown_version_prints_no_definitions(words: list[str], error: str) -> None:
+    done = program.run("definitions", *words)
+
+    assert (done.returncode, done.stdout) == (2, "")
+    assert error in done.stderr
