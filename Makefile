@@ -146,7 +146,7 @@ bench-move: .venv/ready ## compare workers move with RabbitMQ's shovel; ends wit
 	$(BIN)/python -m tests.benchmarks.move
 
 bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
-	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.bad_deploy
+	$(BIN)/python -m tests.benchmarks.bad_deploy
 
 bench-reconciler: .venv/ready ## measure the reconciler on 2,000 queues; ends with JSON
 	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.reconciler

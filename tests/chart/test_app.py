@@ -36,21 +36,22 @@ def variables(chart: Chart, values: dict[str, Any], worker: str = "consumer") ->
     [
         {"retries": 0},
         {"retries": -1},
-        {"retries": 7, "retry_delay": 0.5, "retry_max_delay": 2},
-        {"retry_delay": 600},
+        {"retries": 7, "backoff": (0.5, 2)},
         {"single_active_consumer": True},
     ],
 )
 def test_decorator_options_survive_the_way_through_the_chart(
     chart: Chart, options: dict[str, Any]
 ) -> None:
-    given = variables(chart, chart_values(shop(**options), "shop:app"))
+    app = shop(**options)
+    given = variables(chart, chart_values(app, "shop:app"))
     given |= {"MQ_URL": "amqp://u:p@h", "MQ_SECRETS_DIR": ""}
     settings = load_settings(given, needs_queue=False)
-    orders, mails = (for_queue(settings, queue, {}) for queue in ("orders", "Mail.out"))
+
+    orders, mails = (for_queue(settings, it.queue, it.options) for it in app.consumers.values())
+
     assert {name: getattr(orders, name) for name in options} == options
-    assert (mails.retries, mails.delayed_retry) == (20, True)
-    assert (mails.dead_letter_routing_key, settings.handler) == ("Mail.out.dead", "shop:app")
+    assert (mails.retries, mails.handler) == (10, "shop:app")
 
 
 @pytest.mark.parametrize(
@@ -77,7 +78,6 @@ def test_keda_scales_each_deployment_by_its_queues(
     ("values", "error"),
     [
         ({"consumer": {"queues": ["a", "amq.b"]}}, "consumer.queues has amq.b: names that begin"),
-        ({"consumer": {"queues": ["a", "b"], "retryQueue": "c"}}, "to one queue only"),
         (
             {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"type": "stream"}}},
             "consumer.queues has b, but queues.b.type is stream",
@@ -121,9 +121,11 @@ def test_worker_with_its_own_queue_does_not_inherit_the_consumers(chart: Chart) 
 @pytest.mark.parametrize(
     ("before", "after", "line"),
     [
-        (shop(retries=3), shop(retries=4), "queues.orders.deliveryLimit is 3; the app has 4"),
-        (shop(), shop(retries=4), "queues.orders.deliveryLimit is not set; the app has 4"),
-        (shop(retries=3), shop(), "queues.orders.deliveryLimit is 3; the app has none"),
+        (
+            shop(single_active_consumer=True),
+            shop(),
+            "queues.orders.arguments.x-single-active-consumer is true; the app has none",
+        ),
         (
             shop(),
             shop(exchange=None),
@@ -137,8 +139,41 @@ def test_check_finds_added_changed_and_removed_options(before: App, after: App, 
 
 
 def test_values_never_copy_a_decorators_option_into_an_override() -> None:
-    app = shop(concurrency=2, prefetch=9, pool="processes", timeout=5, batch=3, batch_wait=1)
+    app = shop(concurrency=2, prefetch=9, pool="processes", timeout=5, retries=3, backoff=[1])
     assert chart_values(app, "shop:app") == chart_values(shop(), "shop:app")
+
+
+def test_long_timeout_gets_a_longer_consumer_timeout_that_grows_with_the_prefetch() -> None:
+    alone, behind_nine = (
+        chart_values(app, "shop:app")["queues"]["orders"]["consumerTimeoutSeconds"]
+        for app in (shop(timeout=7200), shop(timeout=7200, prefetch=10))
+    )
+    assert 7200 < alone < 10 * 7200 < behind_nine
+
+
+@pytest.mark.parametrize(
+    ("timeout", "orders", "defaults", "is_too_short"),
+    [
+        (7200, {}, {}, True),
+        (7200, {"consumerTimeoutSeconds": 7200}, {}, True),
+        (7200, {"consumerTimeoutSeconds": 50_000}, {}, False),
+        (7200, {"consumerTimeoutSeconds": 50_000, "prefetch": 10}, {}, True),
+        (7200, {"consumerTimeoutSeconds": 50_000}, {"prefetch": 10}, True),
+        (7200, {"handlerTimeoutSeconds": 60}, {}, False),
+        (None, {}, {"handlerTimeoutSeconds": 7200}, True),
+        (60, {}, {"handlerTimeoutSeconds": 7200}, False),
+    ],
+)
+def test_check_finds_a_consumer_timeout_too_short_for_the_saved_values(
+    timeout: int | None, orders: dict[str, int], defaults: dict[str, int], is_too_short: bool
+) -> None:
+    app = shop(timeout=timeout)
+    saved = chart_values(app, "shop:app") | {"workerDefaults": defaults}
+    saved["queues"]["orders"] = orders
+
+    paths = [line.split()[0] for line in drift(app, chart_values(app, "shop:app"), saved)]
+
+    assert ("queues.orders.consumerTimeoutSeconds" in paths) == is_too_short
 
 
 @pytest.mark.parametrize(
@@ -149,12 +184,20 @@ def test_values_never_copy_a_decorators_option_into_an_override() -> None:
         ({"workerDefaults": {"concurrency": 8}, "consumer": {"concurrency": 2}}, None),
         ({"consumer": {"concurrency": 8}, "queues": {"orders": {"concurrency": 4}}}, None),
         ({"consumer": {"concurrency": 0, "prefetch": 8}}, None),
+        ({"consumer": {"retries": 0}}, "consumer.retries"),
+        ({"consumer": {"retries": 5}, "queues": {"orders": {"retries": 0}}}, None),
+        ({"workerDefaults": {"backoffSeconds": [9]}}, "workerDefaults.backoffSeconds"),
+        ({"workerDefaults": {"backoffSeconds": [1, 60]}}, None),
+        ({"workerDefaults": {"backoffSeconds": [], "retries": None}}, None),
+        ({"consumer": {"maxMessagesPerProcess": 9}}, "consumer.maxMessagesPerProcess"),
     ],
 )
 def test_check_reports_a_worker_wide_value_that_a_decorator_overrides(
     added: dict[str, Any], path: str | None
 ) -> None:
-    app = shop(concurrency=2)
+    app = shop(
+        concurrency=2, retries=3, backoff=[1, 60], pool="processes", max_messages_per_process=5
+    )
     lines = find_overridden(app, chart_values(app, "shop:app"), added)
     assert [line.split()[0] for line in lines] == ([path] if path else [])
 
@@ -186,7 +229,7 @@ def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
         return program.run("values", "shop:app", "--check", file, PYTHONPATH=tmp_path).returncode
 
     assert check() == 0
-    (tmp_path / "shop.py").write_text(source.replace("'a'", "'a', retries=1"))
+    (tmp_path / "shop.py").write_text(source.replace("'a'", "'a', timeout=7200"))
     assert check() == 1
     file.write_text("a: [")
     assert check() == 2

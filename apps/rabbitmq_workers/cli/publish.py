@@ -43,6 +43,7 @@ def publish(arguments: argparse.Namespace) -> Exit:
                 type=arguments.type,
                 headers=dict(map(terminal.header, arguments.header)),
                 content_type=_guess_content_type(body),
+                delay=arguments.delay,
                 timeout=arguments.timeout,
             )
     except BadMessageError as error:
@@ -53,7 +54,8 @@ def publish(arguments: argparse.Namespace) -> Exit:
         return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
 
     target = " on ".join(filter(None, [arguments.queue, arguments.exchange]))
-    print(logs.printable(f"published {message_id} to {target}"))
+    due = f", due in {arguments.delay:g} s" if arguments.delay else ""
+    print(logs.printable(f"published {message_id} to {target}{due}"))
     return Exit.DRAINED
 
 
@@ -76,6 +78,12 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument("--type", help="the message's type, such as a class name in a union")
     command.add_argument(
         "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"
+    )
+    command.add_argument(
+        "--delay",
+        metavar="SECONDS",
+        type=float,
+        help="let it wait this long in the queue's delay queues; not with --exchange",
     )
     command.add_argument(
         "--timeout",

@@ -10,6 +10,8 @@ from tests.benchmarks.workers.report import Runs, markdown, ratios
 from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH
 
 PAGE = Path(__file__).parents[3] / "docs/workers/benchmarks.md"
+LAST_HEADING = "\n## Behind failing messages\n\n"
+"""`make bench-bad-deploy` writes what follows it."""
 
 
 def write(results: Mapping[str, Runs]) -> None:
@@ -19,6 +21,7 @@ def write(results: Mapping[str, Runs]) -> None:
         for workload, runs in results.items()
     )
     tables = "\n".join(f"## {name}\n\n{markdown(runs)}" for name, runs in results.items())
+    _, heading, last_section = PAGE.read_text().partition(LAST_HEADING)
     PAGE.write_text(f"""\
 # Worker benchmarks
 
@@ -48,4 +51,10 @@ per CPU second and at least 1 per second, on every row; a row below that misses 
 - A lone `publish()` hands its message to the connection's thread and back. That costs CPU, but
   keeps heartbeats and reconnects going between calls.
 
-{tables}""")
+{tables}{heading}{last_section}""")
+
+
+def write_last_section(text: str) -> None:
+    """Replace the page's last section, and keep the rest."""
+    rest, _, _ = PAGE.read_text().partition(LAST_HEADING)
+    PAGE.write_text(f"{rest}{LAST_HEADING}{text}")

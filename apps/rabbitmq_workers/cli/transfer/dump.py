@@ -258,7 +258,7 @@ def _unreadable_reason(description: Mapping[str, Any]) -> str:
 
 
 def dump(arguments: argparse.Namespace) -> Exit:
-    """Copy a queue's messages to a file, and leave them in the queue.
+    """Copy a queue's messages to a file, and leave them in place.
 
     Stop the queue's publishers and consumers first: it fails unless it has read every message.
     The user needs the management tag. Stop it with one Ctrl-C or SIGTERM. A kill loses nothing,

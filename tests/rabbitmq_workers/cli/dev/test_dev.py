@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import signal
 import subprocess
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -201,6 +203,89 @@ def test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c(
         terminal.end(signal.SIGINT, whole_group=True)
     assert not list(temporary.iterdir())
     assert harness.broker.depth(harness.queue) == 200
+
+
+LATER = """\
+import time
+
+from rabbitmq_workers import App, Message, Retry
+
+app = App()
+
+@app.consumer("orders", timeout={timeout})
+def book(order: dict, message: Message) -> None:
+    print("attempt", message.attempt, "at", time.time(), flush=True)
+    if message.attempt == 1:
+        raise Retry(after=0.5)
+
+app.consumer("theirs")(print)
+"""
+
+
+def test_delayed_message_and_its_retry_wait_in_the_broker_and_are_never_early(
+    tmp_path: Path, url: str
+) -> None:
+    (tmp_path / "shop.py").write_text(LATER.format(timeout=60))
+    with dev(tmp_path, "orders", "--url", url) as terminal:
+        terminal.expect("connected")
+        published_at = time.time()
+        assert program.run("publish", "orders", "{}", "--delay", 1, MQ_URL=url).returncode == 0
+
+        first, second = (float(terminal.expect(rf"attempt {n} at (\S+)\n")[1]) for n in (1, 2))
+
+    assert published_at + 1 <= first <= second - 0.5
+    assert re.findall(r"(?i)warning +(\w+)", terminal.text) == ["no_policies", "failed"]
+
+
+def test_policies_follow_the_app_and_spare_a_queue_that_existed(
+    tmp_path: Path, broker: Broker, url: str
+) -> None:
+    vhost = url.rpartition("/")[2]
+    broker.ask(f"/api/queues/{vhost}/theirs", "PUT", {"durable": True})
+    management = f"http://127.0.0.1:{broker.management_port}"
+
+    def policies() -> dict[str, dict[str, object]]:
+        listed = json.loads(broker.ask(f"/api/policies/{vhost}")[1])
+        return {policy["name"]: policy["definition"] for policy in listed}
+
+    (tmp_path / "shop.py").write_text(LATER.format(timeout=60))
+    with dev(tmp_path, "--url", url, "--management", management) as terminal:
+        terminal.expect("declared")
+        assert "consumer-timeout" not in policies()["orders"]
+
+        (tmp_path / "shop.py").write_text(LATER.format(timeout=7200))
+        wait_until(lambda: "consumer-timeout" in policies()["orders"])
+
+    assert "theirs" not in policies()
+
+
+def test_unreachable_management_api_leaves_no_queue_without_its_policy(
+    tmp_path: Path, broker: Broker, url: str
+) -> None:
+    save(tmp_path, "v1")
+    with dev(tmp_path, "--url", url, "--management", "http://127.0.0.1:9") as terminal:
+        terminal.expect("cannot set the queues' policies.*check --management")
+
+    assert broker.ask(f"/api/queues/{url.rpartition('/')[2]}") == (200, "[]")
+
+
+@pytest.mark.parametrize(
+    ("options", "code", "error"),
+    [
+        (["--delay", "5"], 3, "orders.delay.5s"),
+        (["--delay", "5", "--exchange", "amq.topic"], 2, "exchange"),
+        (["--delay", "-1"], 2, "delay"),
+        (["--delay", "nan"], 2, "delay"),
+    ],
+)
+def test_delay_that_cannot_work_is_refused_in_one_line(
+    url: str, options: list[str], code: int, error: str
+) -> None:
+    done = program.run("publish", "orders", "one", *options, MQ_URL=url)
+
+    [line] = done.stderr.splitlines()
+    assert done.returncode == code
+    assert error in line
 
 
 def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -> None:
