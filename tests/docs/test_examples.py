@@ -32,11 +32,11 @@ def test_example_prints_what_its_readme_shows(
     folder = shutil.copytree(EXAMPLES, tmp_path / "examples", ignore=LEFTOVERS) / name
     (port,) = free_ports(1)
     page = (folder / "README.md").read_text("utf-8").replace("8000", str(port))
-    if "$ curl" in page:
-        installed("curl", "curl")
+    installed("curl", "curl")
     for key, text in re.findall(r" (MQ_\w+)=(\S+)", (EXAMPLES / "README.md").read_text("utf-8")):
         monkeypatch.setenv(key, text)
     monkeypatch.setenv("MQ_URL", broker.url(vhost=name))
+    monkeypatch.setenv("IMPORT_URL", broker.import_url(name))
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     monkeypatch.syspath_prepend(folder)
     monkeypatch.chdir(folder)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import re
 import runpy
 import sqlite3
@@ -9,6 +10,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING
+from uuid import uuid4
 
 import pytest
 
@@ -17,6 +19,7 @@ from rabbitmq_workers.testing import produce
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, section, steps
+from tests.support.tools import installed
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -34,12 +37,15 @@ LATE_GAUGES = {
 
 @pytest.fixture
 def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Broker]:
-    """Provide the broker at MQ_URL, and remove the page's queues afterwards."""
-    monkeypatch.setenv("MQ_URL", broker.url())
+    """Provide an empty virtual host at MQ_URL."""
+    shop = copy.copy(broker)
+    shop.vhost = uuid4().hex
+    broker.add_vhost(shop.vhost)
+    monkeypatch.setenv("MQ_URL", shop.url())
+    monkeypatch.setenv("IMPORT_URL", shop.import_url(shop.vhost))
     monkeypatch.setenv("MQ_HEALTH_PORT", "0")
-    yield broker
-    broker.delete("orders")
-    broker.delete("orders.dead")
+    yield shop
+    broker.delete_vhost(shop.vhost)
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
@@ -62,13 +68,15 @@ def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.Mo
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (7,)
 
 
+@pytest.mark.slow
 @pytest.mark.needs("broker")
 @pytest.mark.usefixtures("shop_broker")
 def test_app_without_the_chart_records_the_cause_of_a_dead_letter(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     page = section(RUNNING, "Without the chart")
-    (export,) = (line for line in shell_lines(page) if line.startswith("export "))
+    installed("curl", "curl")
+    (export,) = (line for line in shell_lines(page) if line.startswith("export MQ_"))
     for name, value in re.findall(r"(\w+)=(\S+)", export):
         if name != "MQ_URL":
             monkeypatch.setenv(name, value)

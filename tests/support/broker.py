@@ -91,6 +91,11 @@ class Broker:
         login = f"{quote(user, safe='')}:{quote(password, safe='')}"
         return f"amqp://{login}@{self.address}:{self.amqp_port}/{quote(vhost, safe='')}"
 
+    def import_url(self, vhost: str) -> str:
+        """Return where to POST definitions for a virtual host, with the login."""
+        api = f"http://{LOGIN}:{LOGIN}@{self.address}:{self.management_port}/api"
+        return f"{api}/definitions/{quote(vhost, safe='')}"
+
     def tls(self) -> dict[str, Any]:
         """Return the worker settings for a TLS connection."""
         certificate, key = self.authority.issue("worker")

@@ -5,10 +5,12 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from rabbitmq_workers import Message, Publishing
+from rabbitmq_workers import App, Message, Publishing
 
 TABLE = "create table if not exists orders (id integer primary key, customer text, cents integer)"
 INSERT = "insert into orders values (:id, :customer, :cents) on conflict (id) do nothing"
+
+app = App()
 
 # Handlers run in threads, and each thread needs its own connection.
 local = threading.local()
@@ -20,6 +22,7 @@ def read() -> Iterator[Publishing]:
             yield Publishing(json.dumps(row), id=f"order-{row['id']}")
 
 
+@app.consumer("imports", concurrency=4)
 def store(message: Message) -> None:
     if not hasattr(local, "database"):
         local.database = sqlite3.connect("orders.db")

@@ -1,7 +1,8 @@
 import time
 
-from rabbitmq_workers import Message
+from rabbitmq_workers import App, Message
 
+app = App()
 first_seen: dict[str, float] = {}
 
 
@@ -12,6 +13,7 @@ def send(address: str) -> None:
         raise ConnectionError("451 try again later")
 
 
+@app.consumer("mail", retries=5, backoff=[1, 10, 60])
 def handle(message: Message) -> None:
     address = message.body.decode()
     send(address)  # no loop and no sleep: an exception triggers a retry

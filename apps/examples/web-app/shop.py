@@ -3,6 +3,7 @@ from flask import Flask, request
 import rabbitmq_workers
 
 app = Flask(__name__)
+worker = rabbitmq_workers.App()
 
 
 @app.put("/orders/<int:number>")
@@ -16,5 +17,6 @@ def order(number: int) -> tuple[str, int]:
     return "accepted\n", 202
 
 
+@worker.consumer("checkout")
 def ship(message: rabbitmq_workers.Message) -> None:
     print(f"shipping {message.id}: {message.body.decode()}")

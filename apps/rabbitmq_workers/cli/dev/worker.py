@@ -35,7 +35,7 @@ from rabbitmq_workers.telemetry import logs
 
 RETRIES = 3
 RETRY_DELAY = 0.1
-"""Seconds; the three retries wait 0.1, 0.2 and 0.3."""
+"""Seconds before each retry."""
 MANAGEMENT_ADVICE = "check --management, and that the user has the policymaker tag"
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 POLL_SECONDS = 0.5
@@ -104,7 +104,7 @@ def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
         retries=retries if 0 <= retries < RETRIES else RETRIES,
         backoff=RETRY_DELAY,
         dead_letter_exchange=None,
-        dead_letter_routing_key=f"{spec.queue}.dead",
+        dead_letter_routing_key=None,
     )
 
 

@@ -2,15 +2,9 @@
 
 from __future__ import annotations
 
-from rabbitmq_workers.delays import TTL_SECONDS, delay_queue_name
+from rabbitmq_workers.delays import TTL_SECONDS, delay_queue_name, find_owner
 
 SHORTEST = next(iter(TTL_SECONDS))
-
-
-def find_owner(name: str) -> str | None:
-    """Return the queue that a delay queue belongs to, or None for any other name."""
-    owner, _, suffix = name.rpartition(delay_queue_name("", ""))
-    return owner if owner and suffix in TTL_SECONDS else None
 
 
 def arrival_queue(name: str) -> str:

@@ -29,7 +29,7 @@ from rabbitmq_workers.cli.management import (
     queue_setting,
 )
 from rabbitmq_workers.cli.transfer.batches import Queue, Transfer
-from rabbitmq_workers.cli.transfer.delayed import find_owner
+from rabbitmq_workers.delays import find_owner
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, Settings, load_settings

@@ -81,6 +81,17 @@ def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: Wor
     assert found == [("Reject", 0, 1), ("Reject", 1, 1), ("Reject", 1, 1)]
 
 
+def test_redriven_letter_gets_all_its_retries_again(harness: WorkerHarness) -> None:
+    consumer = harness.start("run", handler="scripted:handle", retries=2)
+    harness.publish(b"bad")
+    wait_until(lambda: harness.dead_letters)
+
+    assert dead(harness, "redrive").returncode == Exit.DRAINED
+
+    consumer.until(lambda: len(consumer.find("dead_lettered")) == 2, "second dead letter")
+    assert [line["attempt"] for line in consumer.find("started")] == [1, 2, 3, 1, 2, 3]
+
+
 def test_looking_and_redriving_some_keep_the_order_of_the_rest(harness: WorkerHarness) -> None:
     planted = [f"m{number}" for number in range(2 * BATCH + 50)]
     plant(harness, planted)
