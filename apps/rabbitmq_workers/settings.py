@@ -85,7 +85,9 @@ class Settings(BaseModel):
         description="name to expect in the broker's certificate; default: the URL's host",
     )
     queue: str = Field(max_length=255, description="the queue's name")
-    count: int = Field(0, ge=0, description="exit after this many messages of each queue; 0: never")
+    count: int = Field(
+        0, ge=0, description="exit after this many messages, of all queues together; 0: never"
+    )
     rate: float = Field(
         1.0, ge=0, allow_inf_nan=False, description="messages to publish per second; 0: no limit"
     )
@@ -128,7 +130,13 @@ class Settings(BaseModel):
         ge=1,
         le=LARGEST_PREFETCH,
         description="maximum unacknowledged messages; default: 4 x MQ_CONCURRENCY, or with"
-        " batches 2 x MQ_CONCURRENCY x MQ_BATCH",
+        " batches 2 x MQ_CONCURRENCY x MQ_BATCH; less if MQ_HANDLER_TIMEOUT is over 5 minutes",
+    )
+    prefetch_bytes: int = Field(
+        64 * 1024 * 1024,
+        ge=1,
+        description="take fewer messages if their bodies would exceed this many bytes; the"
+        " worker's queues get equal shares",
     )
     single_active_consumer: bool = Field(
         False,
@@ -157,7 +165,7 @@ class Settings(BaseModel):
     )
     idle_exit: Seconds | None = Field(
         None,
-        description="leave a queue that is idle this long, and exit after the last; default: never",
+        description="exit once all queues have been idle this long; default: never",
     )
     dedup: str | None = Field(
         None,

@@ -26,6 +26,7 @@ CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 LEFT_OUT = {
     "MQ_COUNT": "the pods of a Deployment are to run on; `helm test` sets it",
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
+    "MQ_PREFETCH_BYTES": "the default fits the default memory limit",
     "MQ_CONFIRM_TIMEOUT": "the default suits all but very slow disks",
     "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
     "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",

@@ -62,6 +62,8 @@ class Acks:
     def __init__(self, prefetch: int, audits: bool) -> None:
         self.answered_at = 0.0
         """The time of the last ack, nack or reject."""
+        self.held_bytes = 0
+        """The size of the bodies that are not settled."""
         self.ack_every = max(1, prefetch // ACK_SHARE)
         self._audits = audits
         self._unaudited: list[Message] = []
@@ -87,6 +89,7 @@ class Acks:
     def begin(self, session: Session) -> None:
         """Switch to a new session. Delivery tags restart at 1."""
         self._session = session
+        self.held_bytes = 0
         self._tags = OpenTags()
 
     def end(self) -> None:
@@ -96,6 +99,7 @@ class Acks:
     def expect(self, delivery: Delivery) -> None:
         """Track a delivery."""
         self._tags.add(delivery.tag)
+        self.held_bytes += len(delivery.body)
 
     def audit(self, message: Message) -> None:
         """Name a handled message in the next audit line, with MQ_AUDIT."""
@@ -105,19 +109,20 @@ class Acks:
     def ack(self, delivery: Delivery) -> None:
         """Acknowledge a message with the next `flush`."""
         self._tags.handle(delivery.tag)
+        self.held_bytes -= len(delivery.body)
 
     def reject(self, delivery: Delivery, requeue: bool) -> None:
         """Return a message as failed, or have the broker dead-letter it."""
         if delivery.session is self.session:
             delivery.session.channel.basic_reject(delivery.tag, requeue=requeue)
-            self._forget(delivery.tag)
+            self._forget(delivery)
 
     def requeue(self, deliveries: Iterable[Delivery]) -> None:
         """Return messages that no handler started."""
         for delivery in deliveries:
             if delivery.session is self.session:
                 delivery.session.channel.basic_nack(delivery.tag, requeue=True)
-                self._forget(delivery.tag)
+                self._forget(delivery)
 
     def flush(self) -> None:
         """Acknowledge handled messages, after writing their audit line."""
@@ -137,8 +142,9 @@ class Acks:
                 session.channel.basic_ack(tag)
             self.answered_at = monotonic()
 
-    def _forget(self, tag: int) -> None:
-        self._tags.remove(tag)
+    def _forget(self, delivery: Delivery) -> None:
+        self._tags.remove(delivery.tag)
+        self.held_bytes -= len(delivery.body)
         self.answered_at = monotonic()
 
 

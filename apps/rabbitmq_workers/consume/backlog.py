@@ -69,6 +69,8 @@ class Backlog:
         self._throttle = throttle
         self._throttled: deque[Delivery] = deque()
         self._ready: deque[Delivery] = deque()
+        self._has_alone = False
+        """False if no ready delivery must run alone, which saves a search for each message."""
         self._partial_at = 0.0
         """When the ready deliveries have waited long enough for more."""
 
@@ -97,7 +99,9 @@ class Backlog:
             self._make_ready(self._throttled.popleft())
 
         size = min(self._batch, limit)
-        if len(self._ready) < size:
+        if size > 1 and (alone := self._find_alone(size)) is not None:
+            size = max(1, alone)
+        elif len(self._ready) < size:
             if not allow_partial or monotonic() < self._partial_at:
                 return []
             size = len(self._ready)
@@ -110,7 +114,19 @@ class Backlog:
         self._throttled.clear()
         return deliveries
 
+    def _find_alone(self, size: int) -> int | None:
+        """Return the position of the first delivery of the next batch that must run alone."""
+        if not self._has_alone:
+            return None
+
+        for position, delivery in enumerate(self._ready):
+            if delivery.runs_alone:
+                return position if position < size else None
+        self._has_alone = False
+        return None
+
     def _make_ready(self, delivery: Delivery) -> None:
         if not self._ready:
             self._partial_at = monotonic() + self._batch_wait
         self._ready.append(delivery)
+        self._has_alone |= delivery.runs_alone

@@ -10,12 +10,16 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, Throttle
+from rabbitmq_workers.consume.batches import Split, is_final
 from rabbitmq_workers.consume.failures import FailurePath
+from rabbitmq_workers.consume.isolation import Isolation, is_suspect, log_suspect
 from rabbitmq_workers.consume.parking import Turn
+from rabbitmq_workers.consume.prefetch import Prefetch
 from rabbitmq_workers.consume.queue_check import inspect_queue
+from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners.base import Runner
-from rabbitmq_workers.consume.subscription import Isolation, Subscription
+from rabbitmq_workers.consume.subscription import Subscription
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
@@ -30,12 +34,18 @@ class Consumer(Role):
     """Acknowledges each message after its handler returns. Needs `keep_raw_properties()`."""
 
     def __init__(
-        self, settings: Settings, runner: Runner, metrics: ConsumerMetrics, sender: Sender
+        self,
+        settings: Settings,
+        runner: Runner,
+        metrics: ConsumerMetrics,
+        sender: Sender,
+        quota: Quota | None = None,
     ) -> None:
         limits = runner.limits
         self._settings = settings
         self._runner = runner
         self._metrics = metrics
+        self._quota = quota or Quota(settings)
 
         self._acks = Acks(limits.prefetch, settings.audit)
         self._failures = FailurePath(settings, self._acks, sender, metrics)
@@ -43,11 +53,14 @@ class Consumer(Role):
         self._throttle = Throttle(settings.throttle_rate, settings.queue)
         self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
         self._subscription = Subscription(self._on_delivery)
-        retries = settings.retries if settings.retries >= 0 else None
-        self._isolation = Isolation(self._subscription, limits.prefetch, retries)
+        self._prefetch = Prefetch(
+            self._subscription, self._acks, limits.prefetch, settings.prefetch_bytes
+        )
+        self._isolation = Isolation()
+        self._splits: dict[int, Split] = {}
+        """The failed batches, by the tag of the message that runs alone now."""
 
         self._handled = 0
-        self._busy_at = 0.0
         self._draining = False
         self._timer_is_set = False
         self._is_inspected = False
@@ -68,25 +81,55 @@ class Consumer(Role):
         message.attempt = turn.attempt
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
+        self._prefetch.measure(body)
         if message.redelivered:
             self._metrics.redelivered.inc()
 
-        if self._draining or not self._subscription.is_active:
+        is_wanted = self._subscription.is_active or self._isolation.keeps_late_deliveries(session)
+        if self._draining or not is_wanted:
             self._requeue([delivery])
         elif turn.due_at > time():
             self._postpone(delivery, turn)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.result, 0.0)
-        elif not self._settings.single_active_consumer and self._isolation.intercept(delivery):
-            self._requeue(self._take_back())
+        elif is_suspect(delivery):
+            self._isolate(delivery)
         else:
-            self._backlog.add(delivery)
-            self._dispatch()
+            self._accept(delivery)
+
+    def _accept(self, delivery: Delivery) -> None:
+        if not self._settings.single_active_consumer:
+            self._prefetch.adjust(delivery.session)
+
+        # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
+        if delivery.attempt > 1 and self._failures.policy.is_last(delivery.attempt):
+            delivery = delivery._replace(runs_alone=True)
+        self._backlog.add(delivery)
+        self._dispatch()
+
+    def _isolate(self, suspect: Delivery) -> None:
+        """Run a suspect if nothing else can run. Otherwise stop the deliveries, and let it wait."""
+        if self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
+            self._run_alone(suspect)
+        elif self._settings.single_active_consumer:
+            self._accept(suspect)  # A cancel would hand the queue over.
+        else:
+            self._subscription.cancel(suspect.session)
+            self._isolation.add(suspect)
+
+    def _run_alone(self, suspect: Delivery) -> None:
+        log_suspect(suspect)
+        self._backlog.add(suspect._replace(runs_alone=True))
+        self._dispatch()
 
     def _dispatch(self) -> None:
         """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
+        if self._splits and self._settings.single_active_consumer:
+            return  # Later messages would overtake the rest of the failed batch.
+
         while self._backlog:
-            job = self._backlog.take(self._wanted, allow_partial=self._runner.has_room)
+            limit = self._claim(self._runner.limits.batch)
+            job = self._backlog.take(limit, allow_partial=self._runner.has_room)
             if not job:
                 self._set_timer()
                 return
@@ -111,7 +154,6 @@ class Consumer(Role):
             self._requeue([delivery])
         else:
             self._failures.settle(delivery, failure)
-            self._isolation.end(delivery.session)
 
     @property
     def in_flight(self) -> int:
@@ -121,7 +163,6 @@ class Consumer(Role):
     def begin(self, session: Session) -> None:
         """Subscribe, unless draining."""
         self._acks.begin(session)
-        self._busy_at = monotonic()
         session.closes_abruptly = self._settings.single_active_consumer  # See `drain`.
         if self._draining:
             session.ready = True
@@ -131,7 +172,11 @@ class Consumer(Role):
         if not self._is_inspected:
             self._is_inspected = True
             inspect_queue(session)
-        self._subscription.start(session, self._runner.limits.prefetch)
+
+        if self._settings.single_active_consumer:  # A new subscription would hand the queue over.
+            self._subscription.start(session, self._runner.limits.prefetch)
+        else:
+            self._prefetch.start(session)
 
     def tick(self) -> None:
         """Enforce timeouts, flush acks, and go on once everything is settled."""
@@ -144,8 +189,7 @@ class Consumer(Role):
         self._collect()
         self._acks.flush()
 
-        if self._is_idle():
-            self.drain()
+        self._note_activity()
 
         if self._draining:
             self._requeue(self._parking.release())
@@ -153,7 +197,7 @@ class Consumer(Role):
         session = self._acks.session
         if session:
             self._make_room(session)
-        if session and self._is_settled:
+        if session:
             self._continue(session)
 
     def drain(self) -> None:
@@ -163,8 +207,6 @@ class Consumer(Role):
         self._draining = True
 
         waiting = self._take_back()
-        if self._isolation.suspect:
-            waiting.append(self._isolation.suspect)
 
         # A cancel activates the next single consumer, which would overtake what is held here.
         session = self._acks.session
@@ -178,15 +220,14 @@ class Consumer(Role):
         self._acks.end()
         self._failures.end()
         self._subscription.forget()
-        self._isolation.suspect = None
         self._timer_is_set = False
 
-    @property
-    def _wanted(self) -> int:
-        """How many more messages handlers may get."""
-        if not self._settings.count:
-            return self._runner.limits.batch
-        return max(0, self._settings.count - self._handled - self._runner.in_flight)
+    def _claim(self, wanted: int) -> int:
+        """Return how many of `wanted` more messages handlers may get."""
+        running = self._runner.in_flight
+        for split in self._splits.values():
+            running += len(split.waiting)
+        return self._quota.claim(self._settings.queue, self._handled, running, wanted)
 
     @property
     def _is_settled(self) -> bool:
@@ -195,16 +236,18 @@ class Consumer(Role):
         return not is_busy and self._acks.have_arrived
 
     def _continue(self, session: Session) -> None:
-        """Finish a drain, or take the next step of an isolation."""
+        """Finish a drain, run the next suspect, or let deliveries start again."""
         if self._draining:
-            session.close()
-            return
-        if self._subscription.is_active:
+            if self._is_settled:
+                session.close()
             return
 
-        if suspect := self._isolation.advance(session):
-            self._backlog.add(suspect)
-            self._dispatch()
+        if self._isolation.is_on and self._is_settled and (suspect := self._isolation.take()):
+            self._run_alone(suspect)
+
+        is_stopped = not (self._subscription.is_active or self._subscription.is_cancelling)
+        if is_stopped and not self._isolation.is_on and self._prefetch.has_room:
+            self._prefetch.start(session)
 
     def _postpone(self, delivery: Delivery, turn: Turn) -> None:
         """Make an early message wait again. A retry on a single-active queue keeps its place."""
@@ -221,19 +264,14 @@ class Consumer(Role):
         is_starved = self._runner.has_room and not self._backlog
         if is_starved and self._parking.claim_room():
             self._subscription.start(session, self._subscription.prefetch)
+        elif self._parking.held and not self._runner.in_flight:
+            self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
 
-    def _is_idle(self) -> bool:
-        """Return True after MQ_IDLE_EXIT without work. Time while disconnected doesn't count."""
-        if self._settings.idle_exit is None:
-            return False
-
-        now = monotonic()
+    def _note_activity(self) -> None:
+        """Keep MQ_IDLE_EXIT from ending the process. Time while disconnected doesn't count."""
         has_work = self.in_flight or self._backlog or self._parking.held
-        if has_work or not self._subscription.is_active:
-            self._busy_at = now
-
-        idle_seconds = now - max(self._busy_at, self._acks.answered_at)
-        return idle_seconds >= self._settings.idle_exit
+        is_idle = self._subscription.is_active and not has_work
+        self._quota.note_activity(self._acks.answered_at if is_idle else monotonic())
 
     def _wake(self) -> None:
         """Schedule `_collect`. Runs in a handler's thread."""
@@ -241,14 +279,56 @@ class Consumer(Role):
             session.call_threadsafe(self._collect)
 
     def _collect(self) -> None:
+        failed_batch = []
         for outcome in self._runner.collect():
+            is_current = outcome.delivery.session is self._acks.session
+            if outcome.failure and outcome.failure.is_shared and is_current:
+                failed_batch.append(outcome)
+                continue
+
             self.settle(outcome)
-        if 0 < self._settings.count <= self._handled:
-            self.drain()
+            if self._splits and is_current:
+                self._continue_split(outcome)
+
+        if failed_batch:
+            self._split(failed_batch)
 
         self._dispatch()
+        self._claim(0)
+        if self._quota.is_used_up:
+            self.drain()
+
         if self._acks.is_due or not self._runner.in_flight:
             self._acks.flush()
+
+    def _split(self, batch: list[Outcome]) -> None:
+        """Look for the bad messages of a failed batch, unless no handler may start any more."""
+        policy = self._failures.policy
+        if not self._draining:
+            self._advance(Split(batch, policy, self._settings.single_active_consumer))
+            return
+
+        for outcome in batch:
+            if outcome.result is not Result.TIMEOUT:
+                self._requeue([outcome.delivery])
+            elif is_final(outcome, policy):
+                self._acks.reject(outcome.delivery, requeue=True)  # Counts, and so isolates it.
+            else:
+                self.settle(outcome)
+
+    def _continue_split(self, outcome: Outcome) -> None:
+        if split := self._splits.pop(outcome.delivery.tag, None):
+            split.count(outcome.result)
+            self._advance(split)
+
+    def _advance(self, split: Split) -> None:
+        for outcome in split.give_up():
+            self.settle(outcome)
+
+        if split.waiting:
+            delivery = split.take()
+            self._splits[delivery.tag] = split
+            self._runner.submit([delivery])
 
     def _set_timer(self) -> None:
         """Dispatch again when the throttle or a partial batch is due."""
@@ -266,7 +346,12 @@ class Consumer(Role):
         self._dispatch()
 
     def _take_back(self) -> list[Delivery]:
-        return [*self._runner.take_back(), *self._backlog.clear()]
+        """Remove and return the messages that wait for a handler."""
+        waiting = self._runner.take_back()
+        for split in self._splits.values():
+            waiting += [outcome.delivery for outcome in split.waiting]
+        self._splits.clear()
+        return [*waiting, *self._backlog.clear(), *self._isolation.clear()]
 
     def _requeue(self, deliveries: list[Delivery]) -> None:
         """Requeue messages. Without a cancel they would return here, so the close does it."""

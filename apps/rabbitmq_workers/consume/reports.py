@@ -48,6 +48,12 @@ class Reporter:
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Return the failure of each message that a call's exception applies to."""
+        if len(messages) > 1 and not isinstance(error, PartialBatchFailure):
+            failure = describe(error, self._package)
+            if failure.result not in (Result.RETRY, Result.INTERRUPTED):
+                self._log_batch(len(messages), failure)
+                return dict.fromkeys(messages, failure._replace(is_shared=True))
+
         described: dict[int, Failure] = {}
         failures: Failures = {}
 
@@ -76,6 +82,12 @@ class Reporter:
             unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
             return dict.fromkeys(messages, _as_exception(unknown, error))
         return {message: _as_exception(cause, error) for message, cause in error.errors.items()}
+
+    def _log_batch(self, size: int, failure: Failure) -> None:
+        """Only warn: the batch is split, and a message that fails alone gets the error."""
+        if not self.is_muted:
+            fields: dict[str, Any] = {"queue": self._queue, "size": size, "detail": failure.detail}
+            logs.event("batch_failed", logging.WARNING, error=failure.error, **fields)
 
     def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
         if self.is_muted:

@@ -19,6 +19,8 @@ class Delivery(NamedTuple):
     body: bytes
     attempt: int
     message: Message
+    runs_alone: bool = False
+    """True if it must not share a batch."""
 
     @property
     def tag(self) -> int:
@@ -49,6 +51,8 @@ class Failure(NamedTuple):
     """The exception itself, unless it was raised in another process."""
     retry_after: float | None = None
     """Seconds that the handler asked for with Retry."""
+    is_shared: bool = False
+    """True if a whole batch failed with it, so that this message may be innocent."""
 
     @property
     def detail(self) -> str:

@@ -15,6 +15,7 @@ from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.restart_plan import RestartPlan
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
@@ -91,20 +92,21 @@ class Service:
         sender = BackgroundPublisher(lambda: reload_secrets(publisher_settings))
 
         with keep_raw_properties(), closing(sender):
+            quota = Quota(self._settings)
             workers = []
             for queue, settings in self._queue_settings.items():
-                consumer = Consumer(settings, self._runners[queue], metrics[queue], sender)
+                consumer = Consumer(settings, self._runners[queue], metrics[queue], sender, quota)
                 timeout = settings.refusal_grace
                 workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
 
             port = self._settings.health_port
             server = health.serve(port, process.status, process.registry, self._user_metrics())
             futures = [_start(worker) for worker in workers]
-            self._supervise(futures)
+            self._supervise(futures, quota)
 
         exit_codes = [future.result() for future in futures]
         has_failed = Exit.REFUSED in exit_codes or self._has_lost_lifespan
-        if self._restart_plan.is_due and not has_failed:
+        if self._restart_plan.is_due and not (has_failed or quota.is_used_up):
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()
             restart.request(Handover(server.fileno(), process.counts), self._drain)
@@ -119,13 +121,13 @@ class Service:
         }
         return UserMetrics(processes)
 
-    def _supervise(self, futures: list[Future[Exit]]) -> None:
-        """Wait for all workers. If one of them or the lifespan fails, drain the others."""
+    def _supervise(self, futures: list[Future[Exit]], quota: Quota) -> None:
+        """Wait for all workers. Drain them after a failure, or at the end of the quota."""
         running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
             has_failed = any(future.exception() or future.result() for future in ended)
-            if has_failed or self._has_lost_lifespan:
+            if has_failed or self._has_lost_lifespan or quota.is_used_up:
                 self._drain.request()
             self._restart_plan.advance()
 
@@ -198,4 +200,6 @@ def _resolve_settings(
         if queue_settings.max_messages_per_process and queue_settings.pool != "processes":
             detail = 'max_messages_per_process has no effect without pool="processes"'
             logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)
-        yield spec.queue, queue_settings
+
+        share = max(1, settings.prefetch_bytes // len(specs))
+        yield spec.queue, queue_settings.model_copy(update={"prefetch_bytes": share})

@@ -51,6 +51,11 @@ class FakeSession(Session):
         """RabbitMQ's default, in bytes."""
         return spec.FRAME_MAX_SIZE
 
+    @property
+    def version(self) -> tuple[int, ...]:
+        """The version of RabbitMQ that the fakes follow."""
+        return (4, 3)
+
     def call_later(self, _seconds: float, _callback: Callable[[], None]) -> None:
         """Leave it to the next tick."""
 

@@ -81,9 +81,38 @@ def test_function_consumes_several_queues(shop: AppHarness) -> None:
     shop.first.publish(b"one")
     shop.second.publish(b"two")
     source = "def app(body: str): say('got', body=body)"
-    worker = shop.run(source, f"{shop.first.queue} {shop.second.queue}", count=1)
+    worker = shop.run(source, f"{shop.first.queue} {shop.second.queue}", count=2)
     assert worker.exit_code() == 0
     assert {line["body"] for line in worker.find("got")} == {"one", "two"}
+
+
+@pytest.mark.parametrize("waiting", [0, 20])
+def test_count_ends_the_process_after_that_many_messages_of_all_queues(
+    shop: AppHarness, waiting: int
+) -> None:
+    shop.first.publish(*[b"one"] * 20)
+    if waiting:
+        shop.second.publish(*[b"two"] * waiting)
+
+    queues = f"{shop.first.queue} {shop.second.queue}"
+    worker = shop.run("def app(body: str): say('got')", queues, count=10, concurrency=4)
+    assert worker.exit_code() == 0
+    assert len(worker.find("got")) == 10
+
+
+def test_idle_exit_keeps_an_idle_queue_while_another_is_busy(shop: AppHarness) -> None:
+    shop.first.publish(b"1.5")
+    source = """
+    def app(body: str):
+        for _ in range(2):
+            time.sleep(float(body) / 2)
+            say("half", body=body)
+    """
+    worker = shop.run(source, f"{shop.first.queue} {shop.second.queue}", idle_exit=0.5)
+    worker.wait_for("half")
+    shop.second.publish(b"0")
+    assert worker.exit_code() == 0
+    assert worker.find("half", body="0")
 
 
 def test_chart_variables_override_decorator_with_a_warning(shop: AppHarness) -> None:

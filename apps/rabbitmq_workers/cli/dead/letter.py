@@ -12,6 +12,11 @@ from rabbitmq_workers.headers import read_count, read_text
 from rabbitmq_workers.message import Message
 
 UNKNOWN = "unknown"
+EXPLANATIONS = {
+    "delivery_limit": "consumers kept losing or returning it, so it may crash them;"
+    " look for its id in the workers' `isolating` lines"
+}
+"""What RabbitMQ's reasons mean."""
 
 
 @dataclass(frozen=True)
@@ -58,6 +63,7 @@ class DeadLetter:
                 time=_time(death.get("time")),
                 attempts=None,
                 redrives=redrives,
+                message=EXPLANATIONS.get(read_text(death, "reason") or UNKNOWN),
                 exchange=read_text(death, "exchange"),
                 routing_key=_first_text(death.get("routing-keys")),
             )

@@ -1,0 +1,69 @@
+"""A batch that fails as a whole is split, so that only its bad messages fail."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import Message, Reject, Retry
+from rabbitmq_workers.testing import Consumed
+from tests.rabbitmq_workers.in_memory import consume
+
+ROWS = [str(number) for number in range(50)]
+
+
+def store(
+    bad: list[str], error: Exception, **options: Any
+) -> tuple[Consumed, list[tuple[int, list[str]]]]:
+    """Deliver ROWS to a handler that fails on `bad`. Returns each call's attempt and rows too."""
+    calls = []
+
+    def handler(rows: list[str], messages: list[Message]) -> None:
+        calls.append((messages[0].attempt, rows))
+        if set(rows) & set(bad):
+            raise error
+
+    return consume(handler, ROWS, **options), calls
+
+
+def dead_rows(consumed: Consumed) -> list[str]:
+    return [message.body.decode() for message in consumed.dead]
+
+
+@pytest.mark.parametrize("error", [ValueError("constraint"), Reject("constraint")])
+@pytest.mark.parametrize("retries", [0, 2])
+@pytest.mark.parametrize("bad", [["17"], ["0", "1", "2", "3", "49"]])
+@pytest.mark.parametrize("is_ordered", [False, True])
+def test_only_the_bad_rows_of_a_batch_become_dead_letters(
+    error: Exception, retries: int, bad: list[str], is_ordered: bool
+) -> None:
+    consumed, _ = store(bad, error, retries=retries, single_active_consumer=is_ordered)
+    assert dead_rows(consumed) == bad
+
+
+def test_good_rows_of_a_failed_batch_are_handled_in_their_first_attempt() -> None:
+    consumed, _ = store(["17"], ValueError(), retries=2)
+    assert [message.body for message in consumed.retried] == [b"17"]
+
+
+def test_outage_costs_a_batch_three_single_calls_and_its_last_attempt_runs_alone() -> None:
+    _, calls = store(ROWS, ConnectionError(), retries=1)
+    assert [len(rows) for attempt, rows in calls if attempt == 1] == [50, 1, 1, 1]
+    assert [len(rows) for attempt, rows in calls if attempt == 2] == [1] * 50
+
+
+def test_three_bad_rows_at_the_front_do_not_hold_up_the_rest_twice() -> None:
+    consumed, _ = store(["0", "1", "2"], ValueError(), retries=5)
+    assert max(len(result.attempts) for result in consumed.results if result.acked) == 2
+
+
+def test_batch_that_raises_retry_is_not_split() -> None:
+    _, calls = store(ROWS, Retry(after=1), retries=1)
+    assert [len(rows) for attempt, rows in calls if attempt == 1] == [50]
+
+
+def test_split_on_a_single_active_queue_keeps_the_order() -> None:
+    options = {"batch": 10, "prefetch": 30, "single_active_consumer": True}
+    _, calls = store(["3"], Reject("constraint"), **options)
+    assert [row for _, rows in calls[1:] for row in rows] == ROWS

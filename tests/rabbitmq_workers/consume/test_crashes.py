@@ -1,0 +1,122 @@
+"""Messages that kill the process, or that would fill its memory."""
+
+from __future__ import annotations
+
+from itertools import accumulate
+
+import pytest
+from pika import BasicProperties
+
+from rabbitmq_workers import Message
+from rabbitmq_workers.cli.dead.letter import DeadLetter
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("broker")
+
+LIMIT = 5
+KB = 1000
+SLEEPER = """
+async def app(body: bytes):
+    say("started", size=len(body))
+    await asyncio.sleep(0.1)
+    say("finished", size=len(body))
+"""
+
+
+def handled(*workers: WorkerProcess) -> set[str]:
+    return {line["body"] for each in workers for line in each.find("finished", handled=True)}
+
+
+def peak(worker: WorkerProcess, field: str | None = None) -> int:
+    """Return the most handlers that ran at once, or the highest sum of their `field`."""
+    signs = {"started": 1, "finished": -1}
+    steps = [
+        signs[line["event"]] * line.get(field or "", 1)
+        for line in worker.lines
+        if line["event"] in signs
+    ]
+    return int(max(accumulate(steps)))
+
+
+def run_sleeper(shop: AppHarness, bodies: list[bytes]) -> WorkerProcess:
+    shop.first.publish(*bodies)
+    worker = shop.run(SLEEPER, shop.first.queue, prefetch_bytes=1000 * KB, count=len(bodies))
+    assert worker.exit_code() == 0
+    assert len(worker.find("finished")) == len(bodies)
+    return worker
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("handler", ["scripted:handle", "scripted:handle_async"])
+def test_deadly_message_is_named_before_the_third_crash_and_dies_alone(
+    harness: WorkerHarness, handler: str
+) -> None:
+    harness.redeclare(delivery_limit=LIMIT)
+    good = [f"slow 0.02 {number}" for number in range(20)]
+    harness.publish(*map(str.encode, good[:5]))
+    harness.publish(b"crash", properties=BasicProperties(message_id="deadly"))
+    harness.publish(*map(str.encode, good[5:]))
+
+    workers = [harness.start("run", handler=handler, concurrency=4)]
+
+    def is_done() -> bool:
+        if workers[-1].ended:
+            workers.append(harness.start("run", handler=handler, concurrency=4))
+        return handled(*workers) == set(good) and harness.dead_letters > 0
+
+    wait_until(is_done, within_s=60)
+
+    assert sum(bool(each.find("started", body="crash")) for each in workers) == LIMIT + 1
+    events = [(line["event"], line.get("id") or line.get("body")) for line in workers[2].lines]
+    assert events.index(("isolating", "deadly")) < events.index(("started", "crash"))
+
+    [(properties, body)] = harness.fetch(harness.dead)
+    letter = DeadLetter.from_message(Message(body, headers=properties.headers))
+    assert (body, letter.type) == (b"crash", "delivery_limit")
+    assert "may crash" in str(letter.message)
+
+
+def test_suspects_that_reach_a_busy_worker_run_alone_and_then_it_widens_again(
+    harness: WorkerHarness,
+) -> None:
+    harness.redeclare(delivery_limit=LIMIT)
+    harness.publish(*[b"slow 0.05 suspect"] * 3)
+    with harness.broker.channel() as channel:
+        for _ in range(3):
+            channel.basic_get(harness.queue)
+        for tag in (1, 2, 3):
+            channel.basic_reject(tag)
+        for _ in range(3):
+            wait_until(lambda: channel.basic_get(harness.queue)[0])
+
+        worker = harness.start("run", handler="scripted:handle", concurrency=4)
+        harness.publish(b"slow 0.5 busy")
+        worker.wait_for("started")
+
+    worker.until(lambda: len(worker.find("finished")) == 4, "the suspects")
+    assert (peak(worker), len(worker.find("isolating"))) == (1, 3)
+
+    harness.publish(*[b"slow 0.3"] * 4)
+    worker.until(lambda: peak(worker) == 4, "the full concurrency")
+
+
+def test_backlog_of_large_messages_stays_within_the_bytes_and_the_log_says_what_to_lower(
+    shop: AppHarness,
+) -> None:
+    worker = run_sleeper(shop, [b"x" * 50 * KB] * 60)
+    assert 10 <= peak(worker) <= 11
+    [line] = worker.find("large_messages", prefetch=10)
+    assert "lower `prefetch` and `concurrency`" in line["detail"]
+
+
+def test_large_messages_behind_small_ones_stay_within_the_bytes(shop: AppHarness) -> None:
+    worker = run_sleeper(shop, [b"x"] * 20 + [b"x" * 50 * KB] * 60)
+    assert peak(worker, "size") <= 1051 * KB
+    assert not worker.find("isolating")
+
+
+def test_one_large_message_does_not_slow_the_worker_for_good(shop: AppHarness) -> None:
+    assert peak(run_sleeper(shop, [b"x" * 2000 * KB] + [b"x"] * 300)) >= 50
