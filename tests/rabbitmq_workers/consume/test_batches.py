@@ -64,6 +64,6 @@ def test_batch_that_raises_retry_is_not_split() -> None:
 
 
 def test_split_on_a_single_active_queue_keeps_the_order() -> None:
-    options = {"batch": 10, "prefetch": 30, "single_active_consumer": True}
+    options = {"batch": 10, "single_active_consumer": True}
     _, calls = store(["3"], Reject("constraint"), **options)
     assert [row for _, rows in calls[1:] for row in rows] == ROWS
