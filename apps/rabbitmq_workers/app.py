@@ -129,7 +129,7 @@ class App:
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
             concurrency: Calls that run at the same time. Default: 1, or 100 if it is async.
-            prefetch: Maximum unacknowledged messages. Default: 4 x concurrency.
+            prefetch: Maximum unacknowledged messages. Default: 4 x concurrency; less for long jobs.
             timeout: Interrupt a call and fail its message after this long. Default: no limit.
             retries: Retries before a message is dead-lettered; -1: no limit. Default: 10.
             backoff: The delay before each retry, as seconds or timedeltas; the last repeats.

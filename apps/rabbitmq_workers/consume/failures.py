@@ -29,7 +29,8 @@ LONGEST_TRACEBACK = 16 * 1024
 """Bytes."""
 TAKEN_BACK = (
     "the broker took the message back, as it does after the queue's consumer timeout;"
-    " raise consumer-timeout, or lower MQ_PREFETCH if messages wait for others"
+    " give the handler a timeout and apply `workers values` or `workers definitions` again, which"
+    " raises that, or lower MQ_PREFETCH if messages wait for others"
 )
 
 
