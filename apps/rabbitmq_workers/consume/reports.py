@@ -50,7 +50,7 @@ class Reporter:
         """Return the failure of each message that a call's exception applies to."""
         if len(messages) > 1 and not isinstance(error, PartialBatchFailure):
             failure = describe(error, self._package)
-            if failure.result not in (Result.RETRY, Result.INTERRUPTED):
+            if self._needs_split(messages, failure):
                 self._log_batch(len(messages), failure)
                 return dict.fromkeys(messages, failure._replace(is_shared=True))
 
@@ -82,6 +82,12 @@ class Reporter:
             unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
             return dict.fromkeys(messages, _as_exception(unknown, error))
         return {message: _as_exception(cause, error) for message, cause in error.errors.items()}
+
+    def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
+        """Retry is meant for the whole batch, unless that would make dead letters."""
+        if failure.result is Result.RETRY:
+            return any(self._policy.is_last(message.attempt) for message in batch)
+        return failure.result is not Result.INTERRUPTED
 
     def _log_batch(self, size: int, failure: Failure) -> None:
         """Only warn: the batch is split, and a message that fails alone gets the error."""

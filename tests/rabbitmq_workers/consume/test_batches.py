@@ -31,7 +31,7 @@ def dead_rows(consumed: Consumed) -> list[str]:
     return [message.body.decode() for message in consumed.dead]
 
 
-@pytest.mark.parametrize("error", [ValueError("constraint"), Reject("constraint")])
+@pytest.mark.parametrize("error", [ValueError("constraint"), Reject("constraint"), Retry(after=1)])
 @pytest.mark.parametrize("retries", [0, 2])
 @pytest.mark.parametrize("bad", [["17"], ["0", "1", "2", "3", "49"]])
 @pytest.mark.parametrize("is_ordered", [False, True])

@@ -1,4 +1,4 @@
-"""Random sequences of messages, cuts, drains and kills lose nothing.
+"""Random sequences of messages, failures, delays, cuts, drains, kills and alarms do no harm.
 
 For a long run, set SEQUENCES to the number of examples.
 """
@@ -7,102 +7,191 @@ from __future__ import annotations
 
 import os
 import signal
+import time
+from collections.abc import Iterator
 from itertools import accumulate
 from typing import Any
 
 import pytest
 from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
+from hypothesis.stateful import (
+    RuleBasedStateMachine,
+    initialize,
+    precondition,
+    rule,
+    run_state_machine_as_test,
+)
 
+from rabbitmq_workers import Publisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.handlers.scripted import RETRY_AFTER
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.broker import Broker
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 
-KINDS = ("good", "bad", "flaky", "reject", "slow 0.05", "odd")
-MAY_BE_DEAD = ("bad", "flaky", "reject", "odd")
+KINDS = ("good", "slow 0.05", "flaky", "later", "bad", "slow-bad 0.1", "reject", "odd")
+ALWAYS_FAIL = ("bad", "slow-bad", "reject", "odd", "hang", "crash")
+FAIL_ONCE = ("flaky", "later")
+DELIVERY_LIMIT = 5
+CRASHES_UNTIL_ISOLATED = 2
+MAX_COSTLY = 2
+"""Crashing and hanging messages in a sequence. Each takes seconds."""
 
 
 class ConsumerMachine(RuleBasedStateMachine):
-    """One real consumer at a time. The model is the set of published bodies."""
+    """One real consumer at a time. The model is the published bodies, and when each is due."""
 
     def __init__(self, broker: Broker) -> None:
         super().__init__()
-        self.harness = WorkerHarness(broker, delivery_limit=25)
+        self.harness = WorkerHarness(broker, delivery_limit=DELIVERY_LIMIT)
         self.harness.declare()
+        self.harness.declare_delay_queues()
         self.proxy = FaultProxy(broker.amqp_port)
-        self.published: set[str] = set()
         self.workers: list[WorkerProcess] = []
         self.variables: dict[str, Any] = {}
 
+        self.due_at: dict[str, float] = {}
+        self.dead: dict[str, bool] = {}
+        """Whether it was the broker's delivery limit that made each dead letter."""
+        self.interruptions = 0
+        self.costly = 0
+        self.has_alarm = False
+        self.had_alarm = False
+
     @initialize(
-        handler=st.sampled_from(["scripted:handle", "scripted:handle_async"]),
+        handler=st.sampled_from(["handle", "handle_async", "handle_batch"]),
         concurrency=st.integers(1, 4),
-        retries=st.integers(0, 3),
-        backoff=st.sampled_from([0, 0.02]),
+        retries=st.integers(0, 2),
+        backoff=st.sampled_from([0, 0.2]),
     )
-    def configure(self, **variables: Any) -> None:
-        self.variables = variables
+    def configure(self, handler: str, **variables: Any) -> None:
+        self.variables = {"handler": f"scripted:{handler}", "handler_timeout": 1, **variables}
+        if handler == "handle_batch":
+            self.variables["batch"] = 4
         self.start()
 
     def start(self) -> None:
-        route: dict[str, Any] = {
-            "url": self.proxy.url,
-            "dead_letter_routing_key": self.harness.dead,
-        }
-        worker = self.harness.start("run", reconnect_wait=0.05, **route, **self.variables)
+        worker = self.harness.start(
+            "run", url=self.proxy.url, reconnect_wait=0.05, **self.variables
+        )
         self.workers.append(worker)
         worker.wait_for("connected")
 
+    def restart_if_crashed(self) -> None:
+        if self.workers[-1].ended:
+            assert self.workers[-1].exit_code() == -signal.SIGKILL
+            self.start()
+
+    def name(self, kind: str, delay: float = 0.0) -> bytes:
+        """Add a message to the model, and return its body."""
+        body = f"{kind} {len(self.due_at)}"
+        self.due_at[body] = time.time() + delay
+        return body.encode()
+
+    @precondition(lambda self: not self.has_alarm)
     @rule(kinds=st.lists(st.sampled_from(KINDS), min_size=1, max_size=12))
     def publish(self, kinds: list[str]) -> None:
+        self.restart_if_crashed()
         with self.harness.broker.channel() as channel:
             channel.confirm_delivery()
             for kind in kinds:
-                body = f"{kind} {len(self.published)}"
                 properties = RawHeaders(nested(40)) if kind == "odd" else None
-                channel.basic_publish("", self.harness.queue, body.encode(), properties)
-                self.published.add(body)
+                channel.basic_publish("", self.harness.queue, self.name(kind), properties)
+
+    @precondition(lambda self: not self.has_alarm and self.costly < MAX_COSTLY)
+    @rule(kind=st.sampled_from(["crash", "hang"]))
+    def publish_costly_among_good(self, kind: str) -> None:
+        self.costly += 1
+        if kind == "crash":
+            self.interruptions += CRASHES_UNTIL_ISOLATED
+        self.publish(["slow 0.05", "good", kind, "good", "slow 0.05"])
+
+    @precondition(lambda self: not self.has_alarm)
+    @rule(kind=st.sampled_from(["good", "flaky", "bad"]), delay=st.sampled_from([0.1, 0.5, 1.5]))
+    def publish_delayed(self, kind: str, delay: float) -> None:
+        with Publisher(self.harness.broker.url()) as publisher:
+            publisher.publish(self.name(kind, delay), self.harness.queue, delay=delay)
 
     @rule()
     def cut_connection(self) -> None:
+        self.interruptions += 1
         self.proxy.cut()
 
     @rule(ending=st.sampled_from([signal.SIGTERM, signal.SIGKILL]))
     def restart(self, ending: signal.Signals) -> None:
+        self.interruptions += ending == signal.SIGKILL
         self.workers[-1].signal(ending)
         assert self.workers[-1].exit_code() in (0, -signal.SIGKILL)
         self.start()
 
+    @precondition(lambda self: not self.had_alarm)
+    @rule()
+    def raise_alarm(self) -> None:
+        # These fail during the alarm, however long it takes to raise it.
+        for delay in (1.0, 2.0, 3.0):
+            self.publish_delayed("flaky", delay)
+        self.has_alarm = self.had_alarm = True
+        self.harness.broker.ctl("set_vm_memory_high_watermark", "0")
+
+    @precondition(lambda self: self.has_alarm)
+    @rule()
+    def clear_alarm(self) -> None:
+        self.harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
+        self.has_alarm = False
+
     def teardown(self) -> None:
         try:
+            if self.has_alarm:
+                self.clear_alarm()
             if self.workers:
-                assert self.workers[-1].stop() == 0
-                self.check_messages()
+                self.check_none_is_lost()
+                self.check_no_good_one_is_dead()
+                self.check_none_is_early()
                 self.check_concurrency()
         finally:
             self.harness.end()
             self.proxy.close()
 
-    def check_messages(self) -> None:
-        """Each message was handled, or is a dead letter, or is still queued."""
-        lines = [line for each in self.workers for line in each.find("finished", handled=True)]
-        found, dead = {line["body"] for line in lines}, set[str]()
+    def check_none_is_lost(self) -> None:
+        """Each message ends up handled, or as a dead letter."""
 
-        def all_are_found() -> bool:  # The broker may still be requeuing or dead-lettering.
+        def find_missing() -> set[str]:
+            self.restart_if_crashed()
             with keep_raw_properties():
-                dead.update(body.decode() for _, body in self.harness.fetch(self.harness.dead))
-                found.update(body.decode() for _, body in self.harness.fetch(self.harness.queue))
-            return found | dead == self.published
+                for properties, body in self.harness.fetch(self.harness.dead):
+                    reason = (properties.headers or {}).get("x-last-death-reason")
+                    self.dead[body.decode()] = reason == "delivery_limit"
+            return self.due_at.keys() - self.handled() - self.dead.keys()
 
-        wait_until(all_are_found, within_s=20, every_s=0.1)
-        assert all(body.startswith(MAY_BE_DEAD) for body in dead)
+        try:
+            wait_until(lambda: not find_missing(), within_s=90, every_s=0.1)
+        finally:
+            assert not find_missing(), self.workers[-1].lines[-10:]
+
+    def check_no_good_one_is_dead(self) -> None:
+        may_fail = ALWAYS_FAIL if self.variables["retries"] else ALWAYS_FAIL + FAIL_ONCE
+        for body, is_over_limit in self.dead.items():
+            is_excused = is_over_limit and self.interruptions > DELIVERY_LIMIT
+            assert body.startswith(may_fail) or is_excused, body
+
+    def check_none_is_early(self) -> None:
+        first_starts: dict[tuple[str, int], float] = {}
+        for body, attempt, at in self.starts():
+            assert at >= self.due_at[body], body
+            first_starts.setdefault((body, attempt), at)
+
+        for (body, attempt), at in first_starts.items():
+            delay = self.variables["backoff"]
+            if body.startswith("later") and attempt == 2 and "batch" not in self.variables:
+                delay = RETRY_AFTER
+            if attempt > 1:
+                assert at >= first_starts[body, attempt - 1] + delay, body
 
     def check_concurrency(self) -> None:
         steps = {"started": 1, "finished": -1}
@@ -110,9 +199,24 @@ class ConsumerMachine(RuleBasedStateMachine):
             running = accumulate(steps.get(line["event"], 0) for line in worker.lines)
             assert max(running) <= self.variables["concurrency"]
 
+    def handled(self) -> set[str]:
+        lines = [line for each in self.workers for line in each.find("finished", handled=True)]
+        return {body for line in lines for body in line.get("bodies") or [line["body"]]}
 
-def test_random_sequences_lose_nothing_and_keep_the_concurrency(broker: Broker) -> None:
-    examples = int(os.environ.get("SEQUENCES", "5"))
+    def starts(self) -> Iterator[tuple[str, int, float]]:
+        """Yield the body, the attempt and the time of each message that a handler got."""
+        for worker in self.workers:
+            for line in worker.find("started"):
+                bodies = line.get("bodies") or [line["body"]]
+                attempts = line.get("attempts") or [line["attempt"]]
+                for body, attempt in zip(bodies, attempts, strict=True):
+                    yield body, attempt, line["at"]
+
+
+def test_random_sequences_lose_nothing_spare_good_messages_and_run_none_early(
+    broker: Broker,
+) -> None:
+    examples = int(os.environ.get("SEQUENCES", "3"))
     # A race doesn't replay, so shrinking would only take time.
     once = settings(
         max_examples=examples,

@@ -9,14 +9,16 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from rabbitmq_workers import Message, Reject
+from rabbitmq_workers import Message, Reject, Retry
 from rabbitmq_workers.telemetry import logs
+
+RETRY_AFTER = 0.3
 
 
 def handle(message: Message) -> None:
     """Follow the script in a thread or process."""
     with logged(message):
-        time.sleep(seconds(message))
+        sleep(message)
 
 
 async def handle_async(message: Message) -> None:
@@ -25,10 +27,51 @@ async def handle_async(message: Message) -> None:
         await asyncio.sleep(seconds(message))
 
 
+def handle_batch(messages: list[Message]) -> None:
+    """Follow each script, and fail as a whole."""
+    bodies = [message.body.decode() for message in messages]
+    attempts = [message.attempt for message in messages]
+    logs.event("started", bodies=bodies, attempts=attempts, at=time.time())
+    is_handled = False
+    try:
+        for message in messages:
+            sleep(message)
+            finish(message)
+        is_handled = True
+    finally:
+        logs.event("finished", bodies=bodies, handled=is_handled, at=time.time())
+
+
+def sleep(message: Message) -> None:
+    """Take as long as the body says. A timeout can interrupt `hang`, but not `slow`."""
+    while message.body.startswith(b"hang"):
+        time.sleep(0.01)
+    time.sleep(seconds(message))
+
+
 def seconds(message: Message) -> float:
     """Return how long a body such as `slow 0.1` takes."""
     action, *rest = message.body.split()
-    return float(rest[0]) if action == b"slow" else 0.0
+    if action == b"hang":
+        return 3600.0
+    return float(rest[0]) if action in (b"slow", b"slow-bad") else 0.0
+
+
+def finish(message: Message) -> None:
+    """Fail if the body says so."""
+    match message.body.split()[0]:
+        case b"bad" | b"slow-bad":
+            raise KeyError("price")
+        case b"flaky" if message.attempt == 1:
+            raise ConnectionError("the database restarts")
+        case b"later" if message.attempt == 1:
+            raise Retry(after=RETRY_AFTER)
+        case b"reject":
+            raise Reject("no such shop")
+        case b"crash":
+            os.kill(os.getpid(), signal.SIGKILL)
+        case b"noisy":
+            raise ValueError("\x1b[2J\ud800" + "x" * 200_000)
 
 
 @contextmanager
@@ -39,17 +82,7 @@ def logged(message: Message) -> Iterator[None]:
     is_handled = False
     try:
         yield
-        match body.split()[0]:
-            case "bad":
-                raise KeyError("price")
-            case "flaky" if message.attempt == 1:
-                raise ConnectionError("the database restarts")
-            case "reject":
-                raise Reject("no such shop")
-            case "crash":
-                os.kill(os.getpid(), signal.SIGKILL)
-            case "noisy":
-                raise ValueError("\x1b[2J\ud800" + "x" * 200_000)
+        finish(message)
         is_handled = True
     finally:
         logs.event("finished", body=body, handled=is_handled, at=time.time())
