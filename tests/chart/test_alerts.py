@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import subprocess
+from collections import ChainMap
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
@@ -13,7 +14,9 @@ import yaml
 
 from chartproof import Chart, Release
 from chartproof import render as render_chart
+from rabbitmq_workers.delays import delay_queues
 from tests.chart import metrics
+from tests.support import promql
 from tests.support.tools import PROMTOOL
 from tests.support.words import Words
 
@@ -23,6 +26,7 @@ Series = Mapping[str, str]
 RUNBOOK = Path(__file__).parents[2] / "docs/chart/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
+    "queues": {"theirs.v1": {"delayedRetry": {"type": "all", "minSeconds": 1, "maxSeconds": 60}}},
     "monitoring": {
         "prometheusRule": {
             "enabled": True,
@@ -61,7 +65,20 @@ def queue(metric: str, values: str, name: str = "test") -> Series:
 
 def worker(metric: str, values: str, name: str = "producer", **labels: str) -> Series:
     """A series of a worker's pod."""
-    return {series(f"workers_{metric}", job="workers", worker=name, pod=name, **labels): values}
+    labels = {"pod": name, **labels}
+    if metric != "ready":
+        labels.setdefault("queue", "test")
+    return {series(f"workers_{metric}", job="workers", worker=name, **labels): values}
+
+
+def holding(name: str, *, ready: int = 0, unacked: int = 0, others: int = 0) -> Series:
+    """The series of a queue without consumers."""
+    return {
+        **queue("messages", constant(ready + unacked + others), name),
+        **queue("messages_ready", constant(ready), name),
+        **queue("messages_unacked", constant(unacked), name),
+        **queue("consumers", constant(0), name),
+    }
 
 
 def constant(value: float) -> str:
@@ -95,12 +112,9 @@ WELL: Series = {
     **everywhere("rabbitmq_global_messages_unroutable_dropped_total", constant(7)),
     **everywhere("rabbitmq_auth_attempts_failed_total", constant(70), protocol="amqp091"),
     **everywhere("rabbitmq_connections_opened_total", growing(60)),
-    **queue("messages_ready", constant(10000)),
-    **queue("messages", constant(10000)),
+    **holding("test", ready=10000, unacked=5),
     **queue("consumers", constant(1)),
-    **queue("messages", constant(0), "test.dead"),
-    **queue("messages_ready", constant(0), "test.dead"),
-    **queue("consumers", constant(0), "test.dead"),
+    **holding("test.dead"),
     **worker("ready", constant(1)),
     **worker("ready", constant(1), "consumer"),
     **worker("blocked", constant(0)),
@@ -175,17 +189,21 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
     "messages pile up": (queue("messages_ready", constant(10001)), {"RabbitMQQueueBacklog"}),
     "nobody consumes": (queue("consumers", constant(0)), {"RabbitMQQueueUnconsumed"}),
-    "failed messages wait in a retry queue": (
-        {
-            **queue("messages_ready", constant(5), "test.retry"),
-            **queue("consumers", constant(0), "test.retry"),
-        },
+    "many messages wait in each delay queue": (
+        dict(ChainMap(*(dict(holding(name, ready=20000)) for name in delay_queues("test")))),
         set(),
     ),
-    "a message was given up": (
-        queue("messages", constant(1), "test.dead"),
-        {"RabbitMQDeadLetters"},
+    "nobody consumes a queue that only sounds like a delay queue": (
+        holding("flights.delay.notices", ready=1),
+        {"RabbitMQQueueUnconsumed"},
     ),
+    "a full queue doesn't take its delayed messages back": (
+        holding("test.delay.5s", others=1),
+        {"RabbitMQMessagesStuck"},
+    ),
+    "a dead-letter queue is missing": (holding("mails", others=1), {"RabbitMQMessagesStuck"}),
+    "RabbitMQ's delayed retry holds messages": (holding("theirs.v1", others=1), set()),
+    "a message was given up": (holding("test.dead", ready=1), {"RabbitMQDeadLetters"}),
     "the consumer is gone": (worker("ready", GONE, "consumer"), {"WorkersMissing"}),
     "the consumer cannot connect": (
         worker("ready", constant(0), "consumer"),
@@ -200,12 +218,39 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         worker("disconnects_total", growing(1), reason="closed_by_broker"),
         {"WorkerSessionsEnd"},
     ),
+    "each of ten queues loses one connection": (
+        {
+            name: "0x110 1x10"
+            for number in range(10)
+            for name in worker("disconnects_total", "", queue=f"q{number}", reason="heartbeat")
+        },
+        set(),
+    ),
+    "one of two producers gets no confirms": (
+        {
+            **worker("published_total", growing(1), pod="other"),
+            **worker("confirmed_total", constant(5), pod="other"),
+        },
+        {"ProducerUnconfirmed"},
+    ),
     "nothing is confirmed": (worker("confirmed_total", constant(5)), {"ProducerUnconfirmed"}),
     "messages come back": (worker("returned_total", growing(1)), {"ProducerReturned"}),
     "messages are refused": (worker("nacked_total", growing(1)), {"ProducerRefused"}),
     "handlers fail": (
         worker("consumed_total", growing(6), "consumer", result="failed"),
         {"ConsumerFails"},
+    ),
+    "a quiet queue always fails beside a busy one": (
+        worker("consumed_total", growing(0.1), "consumer", queue="quiet", result="timeout"),
+        {"ConsumerFails"},
+    ),
+    "a quiet queue is slow beside a busy one": (
+        {
+            **worker("handler_seconds_bucket", constant(0), "consumer", queue="quiet", le="10"),
+            **worker("handler_seconds_bucket", growing(0.1), "consumer", queue="quiet", le="30"),
+            **worker("handler_seconds_bucket", growing(0.1), "consumer", queue="quiet", le="+Inf"),
+        },
+        {"ConsumerSlow"},
     ),
     "handlers are slow": (
         {
@@ -266,6 +311,40 @@ def test_failure_fires_only_its_alert(
     monitored: Release, tmp_path: Path, fault: Series, alerts: set[str]
 ) -> None:
     assert firing(tmp_path, monitored, {**WELL, **fault}) == alerts
+
+
+@pytest.mark.needs("promtool")
+def test_dashboard_shows_delay_queues_only_as_their_queues_delayed(
+    render: Render, tmp_path: Path
+) -> None:
+    release = render({"monitoring": {"dashboards": {"enabled": True}}})
+    [dashboard] = (it for it in metrics.dashboards(release).values() if "broker" in it["title"])
+    panels = {panel["title"]: panel for panel in metrics.panels(dashboard)}
+
+    scraped = {"namespace": "chosen", "service": "chosen"}
+    counts = {"test": 1, **dict.fromkeys(delay_queues("test"), 10)}
+    given = {series("rabbitmq_queue_messages_ready", **scraped): 41}
+    for metric in ("rabbitmq_detailed_queue_messages", "rabbitmq_detailed_queue_messages_ready"):
+        given |= {series(metric, **scraped, queue=name): count for name, count in counts.items()}
+
+    def shows(title: str, labels: str, value: int) -> dict[str, Any]:
+        expression = panels[title]["targets"][0]["expr"].replace("$queue", ".+")
+        samples = [{"labels": labels, "value": value}]
+        return {"expr": promql.filled(expression), "exp_samples": samples}
+
+    test = {
+        "interval": "1m",
+        "input_series": [{"series": name, "values": str(count)} for name, count in given.items()],
+        "promql_expr_test": [
+            shows("Messages ready", "{}", 1),
+            shows("Ready, by queue", '{queue="test"}', 1),
+            shows("Delayed, by queue", '{target="test"}', 40),
+        ],
+    }
+    (tmp_path / "tests.yaml").write_text(json.dumps({"tests": [test]}))
+    command: Words = [PROMTOOL.path(), "test", "rules", tmp_path / "tests.yaml"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
 
 
 def test_every_alert_has_a_test_scenario(monitored: Release) -> None:

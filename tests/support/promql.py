@@ -10,7 +10,7 @@ import promql_parser
 
 # What Grafana fills in before Prometheus sees an expression.
 DURATION = "$__rate_interval"
-VARIABLE = re.compile(r"\$\w+")
+VARIABLE = re.compile(r"\$[a-z]\w*")
 
 
 @dataclass
@@ -29,6 +29,7 @@ def filled(expression: str) -> str:
 def query(expression: str) -> Query:
     """Return an expression's metrics and labels. Raises ValueError if it is invalid."""
     found = Query()
+    made: set[str] = set()
 
     def visit(part: promql_parser.Expr) -> None:
         if isinstance(part, promql_parser.VectorSelector):
@@ -36,8 +37,11 @@ def query(expression: str) -> Query:
             found.labels |= {each.name for each in part.matchers.matchers}
         elif isinstance(part, promql_parser.AggregateExpr) and part.modifier:
             found.labels |= set(part.modifier.labels)
+        elif isinstance(part, promql_parser.Call) and part.func.name == "label_replace":
+            made.add(str(part.args[1]).strip('"'))
 
     promql_parser.walk(promql_parser.parse(expression), visit)
+    found.labels -= made
     return found
 
 

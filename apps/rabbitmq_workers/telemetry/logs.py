@@ -35,13 +35,20 @@ def event(
 
     The record has the attributes `event` and `fields`. In a worker, no configuration of `logging`
     can silence it: if no other handler writes it to the console, the worker's own does.
-    Secrets in the traceback and in the field `detail` are masked. Sentry gets an ERROR's exception.
+    Secrets in the traceback and in the field `detail` are masked. An ERROR also goes to Sentry.
     """
     if "detail" in fields and isinstance(fields["detail"], str):
         fields["detail"] = mask_secrets(fields["detail"])
-    if error is not None and level >= logging.ERROR:
-        sentry.capture(error, fields)
 
+    if level < logging.ERROR:
+        _log(name, level, error, fields)
+        return
+
+    with sentry.reporting(name, error, fields):
+        _log(name, level, error, fields)
+
+
+def _log(name: str, level: int, error: BaseException | None, fields: dict[str, Any]) -> None:
     logger = logging.getLogger(NAME)
     if _handler is None:  # Not a worker: the program's own configuration decides.
         if logger.isEnabledFor(level):

@@ -3,21 +3,33 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
 
-def capture(error: BaseException, fields: Mapping[str, Any]) -> None:
-    """Send an exception with the fields of its log line. Never raises.
+@contextmanager
+def reporting(name: str, error: BaseException | None, fields: Mapping[str, Any]) -> Iterator[None]:
+    """Send one event for the error that the block logs.
 
-    Since version 3, sentry-sdk makes no events of log records by default. Where it does, it drops
-    the record's event as a duplicate of this one.
+    By default sentry-sdk 2 makes an event of a log record, and 3 doesn't. So we send our own, and
+    drop the record's.
     """
     sentry_sdk = sys.modules.get("sentry_sdk")
     if sentry_sdk is None:
+        yield
         return
 
-    tags = {"queue": fields["queue"]} if "queue" in fields else {}
-    with suppress(Exception):  # Monitoring must not stop the worker.
-        sentry_sdk.capture_exception(error, tags=tags, contexts={"rabbitmq_workers": dict(fields)})
+    with ExitStack() as stack:
+        with suppress(Exception):  # Monitoring must not stop the worker.
+            scope = stack.enter_context(sentry_sdk.new_scope())
+            scope.set_context("rabbitmq_workers", dict(fields))
+            if "queue" in fields:
+                scope.set_tag("queue", fields["queue"])
+
+            if error is None:
+                sentry_sdk.capture_message(name, level="error")
+            else:
+                sentry_sdk.capture_exception(error)
+            scope.add_event_processor(lambda _event, _hint: None)
+        yield

@@ -9,6 +9,10 @@
 {{- range .facts.workers -}}
 {{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
+{{- $delayedRetry := list -}}
+{{- range $name, $queue := .Values.queues -}}
+{{- if and $queue $queue.delayedRetry }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
+{{- end -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
@@ -17,6 +21,7 @@
       "reconciler" $reconciler
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
+      "delayedRetryQueues" (join "|" $delayedRetry | quote)
       "absentWorkers" (join " or " $absent) -}}
 {{- /* Which alerts apply, by their `to` field. `queues` means per-queue metrics. */ -}}
 {{- $subjects := dict

@@ -16,6 +16,10 @@ class PrintingTransport(sentry_sdk.Transport):
         if event is None:
             return
 
+        if "exception" not in event:
+            logs.audit("sentry", message=event.get("message"), sdk=sentry_sdk.VERSION)
+            return
+
         [error] = event["exception"]["values"]
         functions = [frame["function"] for frame in error["stacktrace"]["frames"]]
         logs.audit("sentry", type=error["type"], functions=functions, tags=event.get("tags"))

@@ -106,7 +106,7 @@
   description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
 - alert: RabbitMQQueueBacklog
   to: queues
-  expr: max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.]dead"}) > $threshold
+  expr: max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
   for: 15m
   threshold: 10000
   severity: warning
@@ -115,7 +115,7 @@
 - alert: RabbitMQQueueUnconsumed
   to: queues
   expr: |
-    max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|retry|helm-test)"}) > 0
+    max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
     and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{$broker}) == 0
   for: 15m
   severity: warning
@@ -129,6 +129,20 @@
   severity: warning
   summary: Messages were dead-lettered
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+# RabbitMQ doesn't export `messages_dlx`. It is what remains of a queue's messages, unless delayed retry holds some too.
+- alert: RabbitMQMessagesStuck
+  to: queues
+  expr: |
+    max by (vhost, queue) (
+      rabbitmq_detailed_queue_messages{$broker,queue!~$delayedRetryQueues}
+      - rabbitmq_detailed_queue_messages_ready{$broker}
+      - rabbitmq_detailed_queue_messages_unacked{$broker}
+    ) > $threshold
+  for: 10m
+  threshold: 0
+  severity: warning
+  summary: Delayed or dead messages cannot reach their queue
+  description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
 - alert: RabbitMQDrift
   to: reconciler
   expr: sum(rabbitmq_reconciler_drift{$reconciler}) > 0

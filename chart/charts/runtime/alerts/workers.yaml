@@ -1,4 +1,4 @@
-# Worker alerts, in the same format as broker.yaml.
+# Worker alerts, in the same format as broker.yaml. Never add up queues: a busy one would hide a quiet one.
 - alert: WorkersMissing
   to: constant workers
   expr: $absentWorkers
@@ -29,21 +29,21 @@
   description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
 - alert: WorkerSessionsEnd
   to: workers
-  expr: sum by (worker, reason) (increase(workers_disconnects_total{$workers}[15m])) > $threshold
+  expr: max by (worker, queue, reason) (increase(workers_disconnects_total{$workers}[15m])) > $threshold
   for: 0m
   threshold: 5
   severity: warning
   summary: A worker keeps losing its connection
-  description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
+  description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
 - alert: ProducerUnconfirmed
   to: workers
   expr: |
-    sum by (worker) (rate(workers_published_total{$workers}[5m])) > 0
-    unless sum by (worker) (rate(workers_confirmed_total{$workers}[5m])) > 0
+    sum by (worker, pod) (rate(workers_published_total{$workers}[5m])) > 0
+    unless sum by (worker, pod) (rate(workers_confirmed_total{$workers}[5m])) > 0
   for: 5m
   severity: critical
   summary: The broker is not confirming messages
-  description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
+  description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
 - alert: ProducerReturned
   to: workers
   expr: sum by (worker) (increase(workers_returned_total{$workers}[10m])) > $threshold
@@ -63,20 +63,20 @@
 - alert: ConsumerFails
   to: workers
   expr: |
-    100 * sum by (worker) (rate(workers_consumed_total{$workers,result!="handled"}[10m]))
-    / sum by (worker) (rate(workers_consumed_total{$workers}[10m]))
+    100 * sum by (worker, queue) (rate(workers_consumed_total{$workers,result=~"failed|timeout|rejected"}[10m]))
+    / sum by (worker, queue) (rate(workers_consumed_total{$workers}[10m]))
     > $threshold
   for: 10m
   threshold: 5
   severity: warning
   summary: Handlers are failing
-  description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
+  description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
 - alert: ConsumerSlow
   to: workers
   expr: |
-    histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{$workers}[10m]))) > $threshold
+    histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{$workers}[10m]))) > $threshold
   for: 15m
   threshold: 10
   severity: warning
   summary: Handlers are slow
-  description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'
+  description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
