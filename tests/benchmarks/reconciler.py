@@ -31,10 +31,11 @@ def main() -> None:
 
 def large_values() -> dict[str, Any]:
     """Return the values. Classic queues are cheaper for the broker, and the same for us."""
-    limits = [{"maxLength": 1000}] * POLICIES + [{}] * (QUEUES - POLICIES)
+    limits: list[dict[str, Any]] = [{"maxLength": 1000}] * POLICIES + [{}] * (QUEUES - POLICIES)
+    queue = {"type": "classic", "deadLetter": {"enabled": False}}  # NAME.dead is a quorum queue.
     user = {"password": "password", "permissions": {"/": {"read": ".*"}}}
     return {
-        "queues": {f"queue-{n}": {"type": "classic", **each} for n, each in enumerate(limits)},
+        "queues": {f"queue-{n}": queue | each for n, each in enumerate(limits)},
         "users": {f"user-{n}": user for n in range(USERS)},
     }
 

@@ -190,7 +190,7 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
     assert "successfully rolled out" in demo.runs(f"kubectl rollout status {CONSUMER}")
     listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")
     assert "\norders\t2\n" in listed
-    assert "test" not in listed.split()
+    assert re.findall(r"^test(?:\.dead|\.delay\S+)?\t", listed, re.M) == []
 
 
 @pytest.mark.needs("registry")

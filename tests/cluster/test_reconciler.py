@@ -27,7 +27,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
 CHART = REPOSITORY / "chart"
 NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
-FIRST = "users.app.password=one,queues.audit.messageTtlSeconds=3"
+# Without dead letters, the TTL is all that the queue's policy holds.
+AUDIT_QUEUE = "queues.audit.messageTtlSeconds=3,queues.audit.deadLetter.enabled=false"
+FIRST = f"users.app.password=one,{AUDIT_QUEUE}"
 POLICIES = "networkPolicy.enabled=true"
 BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
 # The reconciler's own client, which costs far less than rabbitmqctl.

@@ -18,6 +18,7 @@ import pytest
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, name
+from rabbitmq_workers.delays import delay_queues
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.releases import (
@@ -59,7 +60,7 @@ OLD_VALUES = UNCHANGED_VALUES | {
     "consumer": {"replicas": 2},
 }
 CONVERTED_VALUES = UNCHANGED_VALUES | {
-    "queueDefaults": {"deliveryLimit": 5},
+    "workerDefaults": {"retries": 5},
     "queues": {
         "events": {"messageTtlSeconds": 600, "bindings": {"amq.topic": ["order.*"]}},
         **QUEUES_FOR_EXTERNAL_WORKERS,
@@ -68,6 +69,7 @@ CONVERTED_VALUES = UNCHANGED_VALUES | {
     "consumer": {"replicas": 2, "queues": ["orders"]},
     "tests": {"queue": "orders.helm-test"},
 }
+ADDED_QUEUES = {"events.dead", "remote.helm-test.dead", *delay_queues("orders")}
 
 # As docs/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
@@ -125,11 +127,15 @@ def helm_test(target: Target) -> str:
     return helm(HELM4, target.cluster, target.namespace, "test", target.release, "--logs")
 
 
-def read_topology(target: Target) -> list[list[str]]:
-    """Return the broker's queues, bindings and policies."""
+def read_topology(target: Target) -> list[set[str]]:
+    """Return the broker's queues, bindings and policies, each as a set of rows."""
     watch = Watch(target)
     commands = (["list_queues", "name", "type"], ["list_bindings"], ["list_policies"])
-    return [sorted(rabbitmqctl(watch, *command).splitlines()) for command in commands]
+    return [set(rabbitmqctl(watch, *command).splitlines()) for command in commands]
+
+
+def policy_names(rows: set[str]) -> set[str]:
+    return {row.split("\t")[1] for row in rows if row.startswith("/\t")}
 
 
 @pytest.fixture(scope="module")
@@ -144,11 +150,17 @@ def production(cluster: NodeCluster) -> Iterator[Target]:
 @pytest.fixture(scope="module")
 def upgraded(production: Target) -> Target:
     """Upgrade that release to this chart and to TLS, and check that no message is lost."""
-    topology = read_topology(production)
+    old_queues, old_bindings, old_policies = read_topology(production)
     with loses_nothing(production):
         values = json.dumps(CONVERTED_VALUES)
         upgrade_from_previous(production, "--set-json", values, "--set", ADD_TLS)
-    assert read_topology(production) == topology
+
+    queues, bindings, policies = read_topology(production)
+    assert queues == old_queues | {f"{queue}\tquorum" for queue in ADDED_QUEUES}
+    assert bindings >= old_bindings
+    assert policy_names(policies) >= policy_names(old_policies)
+    assert any("^events$" in row and '"message-ttl":600000' in row for row in policies)
+    assert not any("delayed-retry" in row for row in policies)
     return production
 
 
