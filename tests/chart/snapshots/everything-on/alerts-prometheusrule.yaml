@@ -149,7 +149,7 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.]dead"}) > 250000'
+          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 250000'
           for: 30m
           labels:
             severity: critical
@@ -160,7 +160,7 @@ spec:
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|retry|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{job="rabbitmq"}) == 0
           for: 15m
           labels:
@@ -173,6 +173,21 @@ spec:
             summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{job="rabbitmq",queue=~".+[.]dead"}) > 0'
           for: 0m
+          labels:
+            severity: warning
+            team: orders
+        - alert: RabbitMQMessagesStuck
+          annotations:
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqmessagesstuck'
+            summary: Delayed or dead messages cannot reach their queue
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_detailed_queue_messages{job="rabbitmq",queue!~""}
+              - rabbitmq_detailed_queue_messages_ready{job="rabbitmq"}
+              - rabbitmq_detailed_queue_messages_unacked{job="rabbitmq"}
+            ) > 0
+          for: 10m
           labels:
             severity: warning
             team: orders
@@ -240,22 +255,22 @@ spec:
             team: orders
         - alert: WorkerSessionsEnd
           annotations:
-            description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
+            description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersessionsend'
             summary: A worker keeps losing its connection
-          expr: 'sum by (worker, reason) (increase(workers_disconnects_total{job="workers"}[15m])) > 5'
+          expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="workers"}[15m])) > 5'
           for: 0m
           labels:
             severity: warning
             team: orders
         - alert: ProducerUnconfirmed
           annotations:
-            description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
+            description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerunconfirmed'
             summary: The broker is not confirming messages
           expr: |-
-            sum by (worker) (rate(workers_published_total{job="workers"}[5m])) > 0
-            unless sum by (worker) (rate(workers_confirmed_total{job="workers"}[5m])) > 0
+            sum by (worker, pod) (rate(workers_published_total{job="workers"}[5m])) > 0
+            unless sum by (worker, pod) (rate(workers_confirmed_total{job="workers"}[5m])) > 0
           for: 5m
           labels:
             severity: critical
@@ -282,12 +297,12 @@ spec:
             team: orders
         - alert: ConsumerFails
           annotations:
-            description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
+            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#consumerfails'
             summary: Handlers are failing
           expr: |-
-            100 * sum by (worker) (rate(workers_consumed_total{job="workers",result!="handled"}[10m]))
-            / sum by (worker) (rate(workers_consumed_total{job="workers"}[10m]))
+            100 * sum by (worker, queue) (rate(workers_consumed_total{job="workers",result=~"failed|timeout|rejected"}[10m]))
+            / sum by (worker, queue) (rate(workers_consumed_total{job="workers"}[10m]))
             > 5
           for: 10m
           labels:
@@ -295,10 +310,10 @@ spec:
             team: orders
         - alert: ConsumerSlow
           annotations:
-            description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'
+            description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#consumerslow'
             summary: Handlers are slow
-          expr: 'histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{job="workers"}[10m]))) > 10'
+          expr: 'histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{job="workers"}[10m]))) > 10'
           for: 15m
           labels:
             severity: warning

@@ -142,7 +142,7 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/chart/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.]dead"}) > 10000'
+          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
           for: 15m
           labels:
             severity: warning
@@ -152,7 +152,7 @@ spec:
             runbook_url: 'docs/chart/alerts.md#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|retry|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}) == 0
           for: 15m
           labels:
@@ -164,6 +164,20 @@ spec:
             summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue=~".+[.]dead"}) > 0'
           for: 0m
+          labels:
+            severity: warning
+        - alert: RabbitMQMessagesStuck
+          annotations:
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesstuck'
+            summary: Delayed or dead messages cannot reach their queue
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~""}
+              - rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker"}
+              - rabbitmq_detailed_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-broker"}
+            ) > 0
+          for: 10m
           labels:
             severity: warning
         - alert: RabbitMQDrift
@@ -224,21 +238,21 @@ spec:
             severity: warning
         - alert: WorkerSessionsEnd
           annotations:
-            description: '{{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections in 15 minutes. Reason: {{ $labels.reason }}.'
+            description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
             runbook_url: 'docs/chart/alerts.md#workersessionsend'
             summary: A worker keeps losing its connection
-          expr: 'sum by (worker, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
+          expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
           labels:
             severity: warning
         - alert: ProducerUnconfirmed
           annotations:
-            description: '{{ $labels.worker }} is publishing but has received no confirms for 5 minutes.'
+            description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
             runbook_url: 'docs/chart/alerts.md#producerunconfirmed'
             summary: The broker is not confirming messages
           expr: |-
-            sum by (worker) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
-            unless sum by (worker) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            unless sum by (worker, pod) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
           for: 5m
           labels:
             severity: critical
@@ -262,22 +276,22 @@ spec:
             severity: warning
         - alert: ConsumerFails
           annotations:
-            description: '{{ printf "%.0f" $value }}% of deliveries to {{ $labels.worker }} are failing.'
+            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
             runbook_url: 'docs/chart/alerts.md#consumerfails'
             summary: Handlers are failing
           expr: |-
-            100 * sum by (worker) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result!="handled"}[10m]))
-            / sum by (worker) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
+            100 * sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
+            / sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
             > 5
           for: 10m
           labels:
             severity: warning
         - alert: ConsumerSlow
           annotations:
-            description: 'The 99th percentile handler time of {{ $labels.worker }} is {{ printf "%.1f" $value }} s.'
+            description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
             runbook_url: 'docs/chart/alerts.md#consumerslow'
             summary: Handlers are slow
-          expr: 'histogram_quantile(0.99, sum by (worker, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
+          expr: 'histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m
           labels:
             severity: warning
