@@ -30,7 +30,8 @@ def location(*stack: tuple[str, str]) -> str:
         function()
     error = caught.value.with_traceback(caught.tb.tb_next)  # without this test's frame
 
-    settings = Settings(url="amqp://localhost", queue="orders", handler="shop.worker:app")
+    variables = {"url": "amqp://localhost", "queue": "orders", "handler": "shop.worker:app"}
+    settings = Settings.model_validate(variables)
     reporter = Reporter(settings, in_batches=False)
     [failure] = reporter.report([Message(b"")], error).values()
     return failure.location
