@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-reconciler bench-workers soak-workers chaos drills bench-sizing
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-delays bench-reconciler bench-workers soak-workers chaos drills bench-sizing
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -147,6 +147,9 @@ bench-move: .venv/ready ## compare workers move with RabbitMQ's shovel; ends wit
 
 bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
 	$(BIN)/python -m tests.benchmarks.bad_deploy
+
+bench-delays: .venv/ready ## delay 100,000 messages on three brokers, and kill a leader; ends with JSON
+	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.delays
 
 bench-reconciler: .venv/ready ## measure the reconciler on 2,000 queues; ends with JSON
 	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.reconciler

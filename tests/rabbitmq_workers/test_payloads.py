@@ -66,8 +66,9 @@ def received(annotation: Any, body: Any) -> object:
         got.append(payload)
 
     handle.__annotations__["payload"] = annotation
-    [result] = consume(handle, [body]).results
-    assert len(result.attempts) == 1
+    [result] = consume(handle, [body], retries=1).results
+    kind = result.dead.headers["x-exception-type"] if result.dead else None
+    assert len(result.attempts) == (2 if kind == "InvalidPayloadError" else 1)
     return result.dead.headers["x-exception-message"] if result.dead else got[0]
 
 
@@ -136,10 +137,18 @@ def test_union_without_a_type_takes_the_member_that_fits() -> None:
         ),
     ],
 )
-def test_invalid_payload_is_dead_lettered_at_once_naming_its_field(
+def test_invalid_payload_is_dead_lettered_naming_its_field(
     annotation: Any, body: Any, cause: str
 ) -> None:
     assert str(received(annotation, body)).startswith(cause)
+
+
+@pytest.mark.parametrize(("body", "attempts"), [(b"{", 1), (b"\xff", 1), (b"{}", 3), (b"[]", 3)])
+def test_only_a_well_formed_body_of_the_wrong_shape_is_retried(body: bytes, attempts: int) -> None:
+    def handle(_order: Order) -> None: ...
+
+    [result] = consume(handle, [body], retries=2).results
+    assert len(result.attempts) == attempts
 
 
 def test_dead_letter_of_invalid_payload_does_not_quote_body() -> None:
@@ -153,7 +162,7 @@ def test_dead_letter_of_invalid_payload_does_not_quote_body() -> None:
 
 @settings(max_examples=25, deadline=None)
 @given(st.binary(max_size=30) | st.sampled_from([b"[" * 100_000, b'{"id": 1e999}', b"null"]))
-def test_any_body_is_handled_or_rejected_without_a_retry(body: bytes) -> None:
+def test_any_body_is_handled_or_dead_lettered(body: bytes) -> None:
     assert isinstance(received(Order | Shipped, body), Order | str)
 
 

@@ -52,9 +52,9 @@ INVALID_VALUES = [
     ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
     ("MQ_RETRIES", "-2", "it should be greater than or equal to -1"),
     (
-        "MQ_RETRY_QUEUE",
-        "test",
-        "it is the same queue as MQ_QUEUE; expected one that dead-letters to it",
+        "MQ_BACKOFF",
+        "5 60",
+        "expected seconds with commas between them, such as 5,5,60",
     ),
     ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
 ]

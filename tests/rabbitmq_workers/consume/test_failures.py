@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 import struct
-from collections.abc import Iterator
 from datetime import datetime
 from typing import Any
 
@@ -25,12 +24,11 @@ RUNNERS: dict[str, dict[str, Any]] = {
     "asyncio": {"handler": "scripted:handle_async"},
     "processes": {"pool": "processes", "concurrency": 2},
 }
-HOUR_MS = 3_600_000
 
 
 def start(harness: WorkerHarness, **variables: Any) -> WorkerProcess:
-    """Start a consumer that knows its dead-letter queue."""
-    given = {"handler": "scripted:handle", "dead_letter_routing_key": harness.dead, **variables}
+    """Start a consumer whose handler does what each body says."""
+    given = {"handler": "scripted:handle", **variables}
     return harness.start("run", **given)
 
 
@@ -45,46 +43,26 @@ def dead_letter(harness: WorkerHarness) -> tuple[Any, bytes]:
     return found
 
 
-def delay_retries(harness: WorkerHarness, milliseconds: int = HOUR_MS) -> None:
-    harness.replace_queue(
-        x_queue_type="quorum",
-        x_delivery_limit=25,
-        x_delayed_retry_type="failed",
-        x_delayed_retry_min=milliseconds,
-        x_delayed_retry_max=milliseconds,
-    )
-
-
-@pytest.fixture
-def retry_queue(harness: WorkerHarness) -> Iterator[str]:
-    """Make the queue classic, and give it a retry queue."""
-    name = f"{harness.queue}.retry"
-    harness.replace_queue(x_queue_type="classic")
-    route = {"x_dead_letter_exchange": "", "x_dead_letter_routing_key": harness.queue}
-    harness.broker.declare(name, x_queue_type="quorum", x_message_ttl=100, **route)
-    yield name
-    harness.broker.delete(name)
-
-
 @pytest.mark.parametrize("runner", [{}, *RUNNERS.values()], ids=["default", *RUNNERS])
 def test_good_messages_overtake_the_retries_of_bad_ones(
     harness: WorkerHarness, runner: dict[str, Any]
 ) -> None:
-    delay_retries(harness)
+    harness.declare_delay_queues()
     harness.publish(*[b"bad"] * 15, *[b"good"] * 30)
-    consumer = start(harness, retries=20, delayed_retry=True, retry_delay=10, **runner)
+    consumer = start(harness, retries=3, backoff="60,600", **runner)
     consumer.until(lambda: len(handled(consumer)) == 30, "all good messages")
     consumer.until(lambda: len(consumer.find("failed")) == 15, "one failure each")
-    assert consumer.find("failed")[0]["retry"] == "1 of 20 in 10 s; the last in 35 min"
+    assert consumer.find("failed")[0]["retry"] == "1 of 3 in 60 s; the last in 21 min"
+    wait_until(lambda: harness.delayed("1m") == 15)
     assert harness.dead_letters == 0
 
 
 def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
     harness: WorkerHarness,
 ) -> None:
-    delay_retries(harness)
+    harness.declare_delay_queues()
     harness.publish(*[b"bad"] * 12)
-    consumer = start(harness, retries=20, delayed_retry=True)
+    consumer = start(harness, backoff=600)
     consumer.wait_for("throttled", per_second=20)
     consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "readiness")
     assert consumer.metric("throttled") == 1
@@ -111,6 +89,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
         "x-exception-type": "KeyError",
         "x-exception-message": "'price'",
         "x-attempts": 3,
+        "x-republished": True,
         "x-failed-by": socket.gethostname(),
         "x-failed-queue": harness.queue,
         "x-original-exchange": "",
@@ -118,19 +97,20 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     }
     assert (body, harness.broker.depth(harness.queue)) == (b"bad", 0)
     assert ["traceback" in line for line in consumer.find("failed")] == [True, False, False]
-    assert len(consumer.find("dead_lettered", annotated=True)) == 1
+    assert len(consumer.find("dead_lettered")) == 1
     [event] = consumer.find("sentry")
     assert (event["type"], event["functions"][-1]) == ("KeyError", "logged")
     assert event["tags"] == {"queue": harness.queue}
 
 
-def test_retry_queue_counts_attempts_and_keeps_the_origin(
-    harness: WorkerHarness, retry_queue: str
+def test_delay_queue_counts_attempts_and_keeps_the_origin(
+    harness: WorkerHarness,
 ) -> None:
+    harness.declare_delay_queues()
     with harness.broker.channel() as channel:
         channel.queue_bind(harness.queue, "amq.topic", harness.queue + ".*")
         channel.basic_publish("amq.topic", harness.queue + ".paid", b"bad")
-    consumer = start(harness, retries=2, retry_queue=retry_queue)
+    consumer = start(harness, retries=2, backoff=0.05)
     headers = dead_letter(harness)[0].headers
     assert [line["attempt"] for line in consumer.find("started")] == [1, 2, 3]
     origin = headers["x-original-exchange"], headers["x-original-routing-key"]
@@ -139,11 +119,12 @@ def test_retry_queue_counts_attempts_and_keeps_the_origin(
 
 
 def test_int16_header_is_unchanged_by_retry_and_dead_letter(
-    harness: WorkerHarness, retry_queue: str
+    harness: WorkerHarness,
 ) -> None:
+    harness.declare_delay_queues()
     header = b"\x01ns" + struct.pack(">h", 7)
     harness.publish(b"bad \xff", properties=RawHeaders(header))
-    start(harness, retries=1, retry_queue=retry_queue)
+    start(harness, retries=1, backoff=0.05)
     with keep_raw_properties():
         properties, body = dead_letter(harness)
     assert (header in properties.encoded, body) == (True, b"bad \xff")
@@ -180,7 +161,9 @@ def test_message_is_rejected_if_its_copy_is_refused(
     harness.publish(b"reject")
     consumer = start(harness, **target)
     assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
-    assert "missing" in consumer.wait_for("dead_lettered", annotated=False)["reason"]
+    assert "missing" in consumer.wait_for("given_up")["reason"]
+    assert not consumer.find("dead_lettered")
+    assert consumer.metric("dead_lettered_total") == 0
 
 
 @pytest.mark.slow
@@ -191,26 +174,28 @@ def test_message_is_rejected_if_its_copy_is_not_confirmed(harness: WorkerHarness
     proxy.to_broker.cut_after = 5000  # Only the copy is that large.
     harness.publish(b"reject " + b"x" * 10_000)
     assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
-    assert "not confirmed" in consumer.wait_for("dead_lettered", annotated=False)["reason"]
+    assert "not confirmed" in consumer.wait_for("given_up")["reason"]
+    assert not consumer.find("dead_lettered")
+    assert consumer.metric("dead_lettered_total") == 0
     proxy.close()
 
 
-def test_worker_without_delayed_retry_waits_and_warns(harness: WorkerHarness) -> None:
+def test_worker_without_delay_queues_waits_and_warns(harness: WorkerHarness) -> None:
     harness.publish(b"bad", b"good")
-    consumer = start(harness, retry_delay=300)
-    consumer.wait_for("no_delayed_retry")
+    consumer = start(harness, backoff=300)
+    consumer.wait_for("no_delay_queues")
     consumer.until(lambda: handled(consumer), "the good message")
     assert consumer.stop() == 0
     assert len(consumer.find("failed")) == 1
     wait_until(lambda: harness.broker.depth(harness.queue))
-    assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [1]
+    assert [failed_deliveries(each) for each, _ in harness.fetch(harness.queue)] == [0]
 
 
 def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> None:
     harness.replace_queue(x_queue_type="classic")
     forged = BasicProperties(message_id="a", headers={"x-delivery-count": 1})
     harness.publish(b"bad", properties=forged)
-    start(harness, retries=2)
+    start(harness, retries=2, backoff=0.05)
     assert dead_letter(harness)[0].headers["x-attempts"] == 3
 
 
@@ -221,7 +206,7 @@ def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
     # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.
     harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=0)
     harness.publish(b"slow 4")
-    consumer = start(harness, retry_delay=10, reconnect_wait=0.1)
+    consumer = start(harness, retries=0, reconnect_wait=0.1)
     assert dead_letter(harness)[1] == b"slow 4"
     assert "consumer timeout" in consumer.wait_for("timeout")["detail"]
 

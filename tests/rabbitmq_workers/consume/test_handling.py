@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 from pika import BasicProperties
 
-from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness, failed_deliveries
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested, timestamp
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 
 POOLS = ["threads", "processes"]
-RETRY_MS = 300
+BACKOFF = 0.05
 
 
 @pytest.mark.parametrize("pool", POOLS)
@@ -47,7 +47,7 @@ def test_batch_handler_can_fail_and_reject_individual_messages(
     assert consumer.stop() == 0
     assert len(consumer.handled) == 16
     assert len(consumer.find("dead_lettered", detail="Reject: no threes")) == 2
-    assert len(consumer.find("failed")) == 2 * (DELIVERY_LIMIT + 1)
+    assert len(consumer.find("failed")) == 2 * (RETRIES + 1)
     dead = sorted(body for _, body in harness.fetch(harness.dead))
     assert dead == [b"Hello World %d!" % n for n in (13, 17, 3, 7)]
 
@@ -74,7 +74,7 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     assert consumer.stop() == 0
     assert len(consumer.handled) == 4
     timeouts = consumer.find("timeout")
-    assert len(timeouts) == DELIVERY_LIMIT + 1
+    assert len(timeouts) == RETRIES + 1
     assert timeouts[0]["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
 
 
@@ -108,62 +108,10 @@ def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarne
     assert len({line["process"] for line in consumer.find("ran")}) == 2
 
 
-def delay_retries(harness: WorkerHarness, milliseconds: int) -> None:
-    """Replace the queue by one that holds failed messages back."""
-    harness.broker.delete(harness.queue)
-    harness.broker.declare(
-        harness.queue,
-        x_queue_type="quorum",
-        x_delivery_limit=2,
-        x_dead_letter_exchange="",
-        x_dead_letter_routing_key=harness.dead,
-        x_delayed_retry_type="failed",
-        x_delayed_retry_min=milliseconds,
-        x_delayed_retry_max=2 * milliseconds,
-    )
-
-
-def test_broker_delayed_retry_delays_only_failed_messages(
+def test_failed_message_returns_unchanged_from_delay_queue(
     harness: WorkerHarness,
 ) -> None:
-    delay_retries(harness, 3_600_000)
-    harness.produce(3)
-    consumer = harness.start("run", handler="trial:fail_on_poison")
-    consumer.wait_for("failed")
-    later = harness.produce(2)
-    consumer.until(lambda: later <= consumer.handled.keys(), "messages that overtake the retry")
-    assert consumer.stop() == 0
-    assert len(consumer.find("failed")) == 1
-
-
-def test_delayed_retries_count_towards_the_delivery_limit(harness: WorkerHarness) -> None:
-    delay_retries(harness, RETRY_MS)
-    harness.produce(3)
-    consumer = harness.start("run", handler="trial:fail_on_poison")
-    consumer.until(lambda: len(consumer.find("failed")) == 3, "two retries")
-    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
-    assert consumer.stop() == 0
-
-
-@pytest.fixture
-def rest(harness: WorkerHarness) -> str:
-    """Give a retry queue beside the queue."""
-    name = f"{harness.queue}.retry"
-    harness.broker.declare(
-        name,
-        x_queue_type="quorum",
-        x_message_ttl=RETRY_MS,
-        x_dead_letter_exchange="",
-        x_dead_letter_routing_key=harness.queue,
-        x_dead_letter_strategy="at-least-once",
-        x_overflow="reject-publish",
-    )
-    return name
-
-
-def test_failed_message_returns_unchanged_from_retry_queue(
-    harness: WorkerHarness, rest: str
-) -> None:
+    harness.declare_delay_queues()
     # Another user has signed it, and had a copy sent to a second queue.
     given = {"price": 19.99, "CC": [harness.dead]}
     with harness.broker.channel() as channel:
@@ -172,10 +120,9 @@ def test_failed_message_returns_unchanged_from_retry_queue(
     user = f"other-{harness.queue}"
     harness.broker.add_user(user, "s3cret")
     url = harness.broker.url(user, "s3cret")
-    consumer = harness.start("run", url=url, handler="trial:spoil", retry_queue=rest, count=1)
+    consumer = harness.start("run", url=url, handler="trial:spoil", backoff=BACKOFF, count=1)
     assert consumer.exit_code() == 0
     harness.broker.delete_user(user)
-    harness.broker.delete(rest)
     assert consumer.handled == {"a-1": 1}
     assert [(line["price"], line["body"]) for line in consumer.find("came")] == [(19.99, "x")] * 3
     assert len(consumer.find("failed")) == 2
@@ -218,10 +165,11 @@ def test_no_process_of_a_handler_outlives_its_worker(
 
 
 def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
-    harness: WorkerHarness, rest: str
+    harness: WorkerHarness,
 ) -> None:
+    harness.declare_delay_queues()
     harness.produce(5)
-    consumer = harness.start("run", handler="trial:fail_on_poison", retry_queue=rest, retries=2)
+    consumer = harness.start("run", handler="trial:fail_on_poison", backoff=BACKOFF, retries=2)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.metric("retried_total") == 2
     assert consumer.stop() == 0
@@ -230,9 +178,8 @@ def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
     [(properties, body)] = harness.fetch(harness.dead)
     assert body == b"Hello World 3!"
     assert properties.headers is not None
-    assert properties.headers["x-retries"] == 2
-    assert (harness.broker.depth(harness.queue), harness.broker.depth(rest)) == (0, 0)
-    harness.broker.delete(rest)
+    assert properties.headers["x-attempts"] == 3
+    assert (harness.broker.depth(harness.queue), harness.delayed("5s")) == (0, 0)
 
 
 def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
@@ -255,32 +202,31 @@ def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
     assert harness.broker.depth(harness.queue) == 0
 
 
-def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness, rest: str) -> None:
-    produced = harness.produce(40)
+def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness) -> None:
+    harness.declare_delay_queues()
+    harness.produce(100)
     harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:
-        # No more than ten are given out before the broker reads an ack.
-        consumer = harness.start(
-            "run", handler="trial:fail_on_poison", retry_queue=rest, prefetch=10, retry_delay=1
-        )
-        consumer.until(lambda: len(consumer.handled) == 36, "all but the four that fail")
-        consumer.wait_for("blocked")
+        # The ten that fail would fill the prefetch five times.
+        consumer = harness.start("run", handler="trial:fail_on_poison", prefetch=2, backoff=600)
+        consumer.until(lambda: len(consumer.handled) == 90, "all but the ten that fail")
+        consumer.wait_for("delays_stalled")
     finally:
         harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
-    consumer.until(lambda: harness.broker.depth(rest) > 0, "a retry")
+
+    consumer.until(lambda: harness.delayed("10m") == 10, "a copy of each")
     assert consumer.stop() == 0
-    left = [*harness.fetch(rest), *harness.fetch(harness.queue), *harness.fetch(harness.dead)]
-    assert len(consumer.handled) + len(left) >= len(produced)
-    harness.broker.delete(rest)
+    assert len(consumer.find("failed")) == 10
+    assert (harness.broker.depth(harness.queue), harness.dead_letters) == (0, 0)
 
 
-def test_a_retry_queue_that_is_missing_loses_no_message(harness: WorkerHarness) -> None:
+def test_missing_delay_queue_loses_no_message(harness: WorkerHarness) -> None:
     harness.produce(5)
     with harness.broker.channel() as channel:
         channel.basic_publish("", harness.queue, b"without an id 3!")
-    consumer = harness.start("run", handler="trial:fail_on_poison", retry_queue="no-such-queue")
+    consumer = harness.start("run", handler="trial:fail_on_poison", backoff=BACKOFF)
     consumer.until(lambda: harness.dead_letters == 2, "two dead letters")
-    consumer.wait_for("retry_queue_failed", queue="no-such-queue")
+    consumer.wait_for("no_delay_queues")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 4
     for properties, _ in harness.fetch(harness.dead):
@@ -288,14 +234,15 @@ def test_a_retry_queue_that_is_missing_loses_no_message(harness: WorkerHarness) 
         assert "x-retries" not in properties.headers
 
 
-def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
-    harness: WorkerHarness, rest: str
+def test_a_connection_lost_on_the_way_to_the_delay_queue_loses_no_message(
+    harness: WorkerHarness,
 ) -> None:
+    harness.declare_delay_queues()
     produced = harness.produce(100)
     consumer = harness.start(
         "run",
         handler="trial:fail_at_first",
-        retry_queue=rest,
+        backoff=BACKOFF,
         concurrency=4,
         throttle_rate=0,
         reconnect_wait=0.1,
@@ -313,8 +260,7 @@ def test_a_connection_lost_on_the_way_to_the_retry_queue_loses_no_message(
         consumer.until(partial(lost, times), "a new connection")
     consumer.until(lambda: produced <= consumer.handled.keys(), "all of them handled")
     assert consumer.stop() == 0
-    left = harness.fetch(harness.queue) + harness.fetch(rest)
-    harness.broker.delete(rest)
+    left = harness.fetch(harness.queue) + harness.fetch(f"{harness.queue}.delay.5s")
     assert all(
         properties.headers and (properties.headers.get("x-republished")) for properties, _ in left
     )

@@ -77,18 +77,18 @@ def test_long_timeout_lowers_the_default_prefetch_and_raises_the_consumer_timeou
 @pytest.mark.parametrize(
     ("given", "text"),
     [
-        ({"retries": 20}, "1 of 20 in 10 s; the last in 35 min"),
-        ({"retries": 4, "retry_max_delay": 25}, "1 of 4 in 10 s; the last in 80 s"),
+        ({"retries": 20}, "1 of 20 in 5 s; the last in 3 h"),
+        ({"retries": 4, "backoff": "10,20"}, "1 of 4 in 10 s; the last in 70 s"),
         ({"retries": 0}, "none left"),
-        ({"retries": -1}, "in 10 s, without a limit"),
-        ({}, "in 10 s, up to the queue's delivery limit; 20 retries last 35 min"),
+        ({"retries": -1}, "in 5 s, without a limit"),
+        ({}, "1 of 10 in 5 s; the last in 53 min"),
     ],
 )
 def test_first_failure_says_how_long_retries_last(given: dict[str, Any], text: str) -> None:
     assert RetryPolicy(make_settings(**given)).describe(attempt=1) == text
 
 
-def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_throttle_slows_first_attempts_and_retries(monkeypatch: pytest.MonkeyPatch) -> None:
     now = [100.0]
     monkeypatch.setattr("rabbitmq_workers.consume.backlog.monotonic", lambda: now[0])
     throttle = Throttle(rate=20, queue="queue")
@@ -100,9 +100,9 @@ def test_throttle_slows_first_attempts_but_not_retries(monkeypatch: pytest.Monke
     for _ in range(FAILURES_IN_A_ROW):
         assert not throttle.is_on
         throttle.count(Result.FAILED)
-    for attempt in [1] * 50 + [2] * 5:
+    for attempt in [2] * 2 + [1] * 48:
         backlog.add(delivery(attempt))
-    assert started() == [2] * 5 + [1] * 2
+    assert started() == [2] * 2
     for _ in range(20):
         assert backlog.due_in == pytest.approx(0.05)
         now[0] = throttle.next_at

@@ -115,12 +115,11 @@ def test_idle_exit_keeps_an_idle_queue_while_another_is_busy(shop: AppHarness) -
     assert worker.find("half", body="0")
 
 
-def test_chart_variables_override_decorator_with_a_warning(shop: AppHarness) -> None:
+def test_chart_variables_override_decorator(shop: AppHarness) -> None:
     shop.first.publish(b"fail")
     own = {"MQ_RETRIES": 0, "MQ_DEAD_LETTER_ROUTING_KEY": shop.first.dead}
     worker = shop.run(TWO, queues=json.dumps({shop.first.queue: own}), concurrency=7)
-    worker.wait_for("dead_lettered", attempts=1, annotated=True)
-    assert "asks for 1 retries, but MQ_QUEUES has 0" in worker.wait_for("values_differ")["detail"]
+    worker.wait_for("dead_lettered", attempts=1)
     assert worker.metric("concurrency") == 2
     assert not worker.find("connected", queue=shop.second.queue)
 
@@ -172,7 +171,7 @@ def test_id_handled_on_one_queue_is_no_duplicate_on_another(shop: AppHarness) ->
     ("arguments", "variables", "error"),
     [
         ("nope", {}, "the app has no consumer for the queue 'nope'; it consumes "),
-        ("", {"retry_queue": "later"}, "MQ_RETRY_QUEUE=later: it can return messages to one queue"),
+        ("", {"retry_queue": "later"}, "MQ_RETRY_QUEUE: retries now wait in delay queues"),
         ("", {"queues": "a,b"}, "MQ_QUEUES=a,b: it is not JSON"),
         ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b: MQ_QUEUES is set too"),
     ],

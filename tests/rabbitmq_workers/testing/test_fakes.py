@@ -248,11 +248,7 @@ def test_deliver_returns_result_per_message_in_input_order() -> None:
     assert [message.body for message in consumed.retried] == [b"bad"]
     assert consumed.results[2].results == [FAILED] * 3
     assert str(consumed.results[2].attempts[0].error) == "bad order"
-    assert [attempt.message.redelivered for attempt in consumed.results[2].attempts] == [
-        False,
-        True,
-        True,
-    ]
+    assert [attempt.message.attempt for attempt in consumed.results[2].attempts] == [1, 2, 3]
 
 
 def test_dead_letter_in_memory_carries_its_cause() -> None:
@@ -309,7 +305,7 @@ def test_memory_broker_without_functions_by_queue_shows_what_it_expects(app: Any
         MemoryBroker(app)
 
 
-def test_plain_functions_consume_their_queues_with_the_charts_retries() -> None:
+def test_plain_functions_consume_their_queues_with_the_default_retries() -> None:
     def forward(anything) -> None:  # type: ignore[no-untyped-def]
         Publisher().publish(anything, "second")
 
@@ -317,7 +313,7 @@ def test_plain_functions_consume_their_queues_with_the_charts_retries() -> None:
         assert broker.deliver("first", ["bad"]).acked
 
     [history] = broker.consumed("second").results
-    assert (history.reason, len(history.attempts)) == ("delivery_limit", 21)
+    assert (history.reason, len(history.attempts)) == ("delivery_limit", 11)
 
 
 def test_hanging_handler_raises_timeout_error() -> None:
