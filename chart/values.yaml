@@ -42,7 +42,8 @@ queueDefaults:
 vhosts: []
 # -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
 # `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), the limits `maxLength`,
-# `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds` and `overflow`, and for its consumers
+# `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit` and
+# `consumerTimeoutSeconds`, `delayedRetry` for other consumers than the workers, and for the workers
 # `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
 # `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
 queues: {}

@@ -33,6 +33,7 @@ queues:
   orders.new:
     deliveryLimit: 5
     backoffSeconds: [1, 30]
+    maxMessagesPerProcess: 1000
     deadLetter:
       enabled: true
 queueDefaults:

@@ -26,6 +26,8 @@ workerDefaults:
 consumer:
   queues: [orders.new]
   retries: 3
+  backoffSeconds: [0.5, 60]
+  maxMessagesPerProcess: 1000
   autoscaling:
     type: hpa
   podDisruptionBudget:

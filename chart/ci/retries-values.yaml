@@ -15,9 +15,6 @@ tests:
 queues:
   test: # only its dead letters are consumed
     deliveryLimit: 20
-    backoffSeconds: [1, 30]
-    deadLetter:
-      enabled: true
   mails: # shares a dead-letter queue
     type: classic
     deadLetter:
@@ -26,8 +23,11 @@ queues:
     arguments:
       x-single-active-consumer: true
       x-delivery-limit: 3
-  clicks: # has its own backoff
+  clicks: # has its own backoff, and dead-letters to an exchange
     backoffSeconds: [1, 30]
+    deadLetter:
+      exchange: amq.topic
+      routingKey: clicks.failed
 workers:
   mails:
     role: consumer

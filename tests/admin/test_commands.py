@@ -126,14 +126,41 @@ def test_broker_restarts_without_the_reconciler_and_is_refilled_when_emptied(
         line.split()[1] for line in pod.log.read_text()[logged:].splitlines() if "created" in line
     ]
     assert max(kinds.index("binding"), kinds.index("policy")) < kinds.index("user")
-    assert kinds.count("queue") == 3
+    assert kinds.count("queue") == 7
+
+
+@pytest.mark.slow
+def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes_them(
+    running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    running.pod.status()
+    running.publish("test.delay.10m", 2)
+    running.publish("test.delay.6h")
+    running.publish("test")
+    running.send("PUT", "policies", "/", "tidy", pattern=".*6h", definition={"expires": 600_000})
+
+    def settled_report() -> Report | None:
+        report = doctor(running, monkeypatch, consumed_queues=[])
+        queue = next(it for it in report.queues if it.name == "test")
+        return report if (queue.ready, queue.delayed) == (1, 3) and codes(report) else None
+
+    report = wait_until(settled_report, every_s=0.5)
+    running.send("DELETE", "queues", "/", "test", "contents")
+    for name in ("test.delay.10m", "test.delay.6h"):
+        running.send("DELETE", "queues", "/", name, "contents")
+
+    assert codes(report) == ["expires"]
+    assert not any(queue.dead for queue in report.queues if queue.delays_for)
+    show_report(report)
+    (line,) = (line for line in capsys.readouterr().out.splitlines() if ".delay." in line)
+    assert line.startswith("error: queue test.delay.6h: a policy has `expires`")
 
 
 def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    retry = {"type": "failed", "minDelay": 600_000, "maxDelay": 600_000}
-    deploy(running, {"queues": {"jobs": {"retry": retry, "deadLetter": {"enabled": True}}}})
+    retry = {"type": "failed", "minSeconds": 600, "maxSeconds": 600}
+    deploy(running, {"queues": {"jobs": {"delayedRetry": retry}}})
     running.pod.status()
     running.publish("jobs", 7)
     with running.broker.connection(OPERATOR, OPERATOR) as connection:

@@ -153,11 +153,17 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
     assert deployment.get("definitions") == before
 
 
-def test_leftover_retry_queue_still_returns_its_messages(deployment: Deployment) -> None:
-    consumer = {"role": "consumer", "queues": ["mails"]}
-    queue = {"type": "classic", "retry": {"minDelay": 100, "maxDelay": 100}}
-    deployment.upgrade({"workers": {"mails": consumer}, "queues": {"mails": queue}})
-    deployment.upgrade({})
+def test_retry_queue_of_the_previous_chart_still_returns_its_messages(
+    deployment: Deployment,
+) -> None:
+    # What chart 0.3.0 declared for a classic queue.
+    retry_queue = {"messageTtlSeconds": 0.1, "deadLetter": {"queue": "mails"}}
+    deployment.upgrade({"queues": {"mails": {"type": "classic"}, "mails.retry": retry_queue}})
+
+    (finding,) = deployment.upgrade({"queues": {"mails": {"type": "classic"}}})
+    assert finding.subject == "queue mails.retry"
+    assert "return to their queue by themselves" in finding.next_step
+
     deployment.publish("mails.retry")
     wait_until(lambda: deployment.depth("mails") == 1)
 

@@ -173,7 +173,9 @@ class Upgrades(RuleBasedStateMachine):
         assert status.drift == []
         leftovers = {finding.subject for finding in status.findings if finding.code == LEFTOVER}
         assert leftovers == {
-            f"queue {name}" for name in self.declared.keys() - self.values["queues"]
+            f"queue {name}{suffix}"
+            for name in self.declared.keys() - self.values["queues"]
+            for suffix in ("", ".dead")
         }
         definitions = self.deployment.get("definitions")
         assert _users(definitions) == self._expected_users()
@@ -221,8 +223,12 @@ class Upgrades(RuleBasedStateMachine):
         for name, limits in self.declared.items():
             is_leftover = name not in self.values["queues"]
             kept = limits.keys() & ({"deliveryLimit"} if is_leftover else POLICY_KEYS.keys())
-            if kept:
-                policies[name] = {POLICY_KEYS[key]: limits[key] for key in kept}
+            policies[f"{name}.dead"] = {"delivery-limit": -1}
+            policies[name] = {POLICY_KEYS[key]: limits[key] for key in kept} | {
+                "dead-letter-exchange": f"{name}.dead",
+                "dead-letter-strategy": "at-least-once",
+                "overflow": "reject-publish",
+            }
             if "messageTtlSeconds" in kept:
                 policies[name]["message-ttl"] *= 1000
         return policies

@@ -14,6 +14,7 @@ from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
 from chartproof import Release
+from tests.admin.pod import desired
 
 Render = Callable[..., Release]
 
@@ -23,13 +24,6 @@ def configuration(release: Release) -> dict[str, str]:
     files = release.get("ConfigMap", "broker").body["data"]
     text = "\n".join(files[name] for name in sorted(files) if name.endswith(".conf"))
     return dict(re.findall(r"^([\w.]+) = (.*)$", text, re.MULTILINE))
-
-
-def topology(release: Release) -> dict[str, Any]:
-    """Return the definitions that the broker imports."""
-    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
-    definitions: dict[str, Any] = json.loads(text)
-    return definitions
 
 
 @pytest.mark.parametrize(
@@ -153,15 +147,12 @@ def test_users_config_file_is_rendered_unchanged(
 
 
 def test_default_queue_dead_letters_to_its_own_dead_letter_queue(release: Release) -> None:
-    defined = topology(release)
+    defined = desired(release)
     (policy,) = (each for each in defined["policies"] if each["name"] == "test")
     (exchange,) = defined["exchanges"]
     (binding,) = defined["bindings"]
     assert policy["definition"] == {
-        "delivery-limit": 25,
-        "delayed-retry-type": "failed",
-        "delayed-retry-min": 10000,
-        "delayed-retry-max": 300000,
+        "delivery-limit": 5,
         "dead-letter-exchange": exchange["name"],
         "dead-letter-strategy": "at-least-once",
         "overflow": "reject-publish",
@@ -171,7 +162,7 @@ def test_default_queue_dead_letters_to_its_own_dead_letter_queue(release: Releas
 
 
 def test_queue_policy_matches_only_its_queue(render: Render) -> None:
-    policies = topology(render({"consumer": {"queues": ["orders.new"]}}))["policies"]
+    policies = desired(render({"consumer": {"queues": ["orders.new"]}}))["policies"]
     (policy,) = (each for each in policies if each["name"] == "orders.new")
     assert re.match(policy["pattern"], "orders.new")
     assert not re.match(policy["pattern"], "orders.new.dead")
@@ -179,14 +170,14 @@ def test_queue_policy_matches_only_its_queue(render: Render) -> None:
 
 
 def test_every_queue_is_a_durable_quorum_queue(release: Release) -> None:
-    for queue in topology(release)["queues"]:
+    for queue in desired(release)["queues"]:
         assert queue["durable"] is True
         assert queue["arguments"]["x-queue-type"] == "quorum"
 
 
 def test_disabled_dead_letters_leave_no_queue_or_policy_key(render: Render) -> None:
     release = render({"queueDefaults": {"deadLetter": {"enabled": False}}})
-    assert "dead" not in json.dumps(topology(release) | {"users": []})
+    assert "dead" not in json.dumps(desired(release) | {"users": []})
     assert "a message that fails more than 20 times is dropped" in release.notes
 
 

@@ -62,6 +62,13 @@ def test_broker_uses_the_ip_family_of_its_pod(
     assert others == [listens, f"{tmp_path}/inetrc" if family == "inet6" else ""]
 
 
+def test_broker_offers_refused_dead_letters_again_after_five_seconds(
+    release: Release, tmp_path: Path
+) -> None:
+    broker, *_ = erlang(release, tmp_path, "10.0.0.1")
+    assert " -rabbit dead_letter_worker_publisher_confirm_timeout 5000 " in broker
+
+
 def test_extra_port_is_open_in_pods_and_service(render: Render) -> None:
     service = {"type": "NodePort", "nodePorts": {"mqtt": 31883}}
     release = render({"broker": {"extraPorts": [MQTT], "service": service}})

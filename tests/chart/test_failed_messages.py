@@ -7,6 +7,7 @@ import subprocess
 import sys
 from typing import Any
 
+import pika
 import pytest
 
 from tests.chart.running import ChartBroker
@@ -46,7 +47,7 @@ def publish(broker: ChartBroker, queue: str, body: bytes) -> None:
 
 
 def assert_that_a_dead_letter_outlives_its_readers(
-    broker: ChartBroker, queue: str = "test", limit: int = 25
+    broker: ChartBroker, queue: str = "test", limit: int = 5
 ) -> None:
     """Have a message fail so often that it is given up, and then a few times more."""
     publish(broker, queue, b"poison")
@@ -63,7 +64,7 @@ def assert_that_a_dead_letter_outlives_its_readers(
         channel.basic_ack(tag)
 
 
-@pytest.mark.parametrize(("queue", "limit"), [("test", 25), ("orders", 3)])
+@pytest.mark.parametrize(("queue", "limit"), [("test", 5), ("orders", 3)])
 def test_dead_letter_survives_repeated_redelivery(
     broker: ChartBroker, queue: str, limit: int
 ) -> None:
@@ -115,7 +116,7 @@ def workers_dead(broker: ChartBroker, command: str) -> str:
 
 def test_workers_user_may_redrive_dead_letters(broker: ChartBroker) -> None:
     publish(broker, "test", b"mended")
-    fail(broker, "test", 26)
+    fail(broker, "test", 6)
     assert workers_dead(broker, "list")
     assert "mended" in workers_dead(broker, "show")
     assert workers_dead(broker, "redrive") == "moved 1 from test.dead: 1 to test\n"
@@ -141,7 +142,7 @@ def test_a_failed_message_waits_longer_after_each_failure(broker: ChartBroker) -
     assert retried == [b"fails once", b"fails three times"]
 
 
-def test_own_retry_queue_returns_expired_messages(broker: ChartBroker) -> None:
+def test_expired_message_moves_to_the_dead_letter_queue_of_the_values(broker: ChartBroker) -> None:
     publish(broker, "pause", b"later")
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
@@ -151,12 +152,12 @@ def test_own_retry_queue_returns_expired_messages(broker: ChartBroker) -> None:
         channel.basic_ack(tag)
 
 
-def test_the_retry_queue_of_a_classic_queue_returns_a_message_after_its_delay(
-    broker: ChartBroker,
-) -> None:
-    publish(broker, "thumbnails.retry", b"later")
+def test_workers_user_may_park_a_message_and_gets_it_back(broker: ChartBroker) -> None:
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
+        channel.confirm_delivery()
+        soon = pika.BasicProperties(expiration="50")
+        channel.basic_publish("", "thumbnails.delay.5s", b"later", soon, mandatory=True)
         tag, headers, body = taken(channel, "thumbnails")
         channel.basic_ack(tag)
     assert (headers["x-first-death-reason"], body) == ("expired", b"later")

@@ -253,36 +253,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.prefetch=2", "consumer.batch=4"],
             ["consumer.batch is 4", "consumer.prefetch, 2"],
         ),
-        (["consumer.retryQueue=test"], ["consumer.retryQueue is test", "use a separate queue"]),
-        (
-            ["consumer.retryQueue=rest"],
-            ["consumer.retryQueue is rest", "not in queues", "queueDefaults.retry"],
-        ),
-        (
-            ["consumer.retryQueue=rest", "queues.rest.deadLetter.queue=test"],
-            ["consumer.retryQueue is rest", "queues.rest.messageTtlSeconds is not set"],
-        ),
-        (
-            ["consumer.retryQueue=rest", "queues.rest.messageTtlSeconds=1"],
-            ["consumer.retryQueue is rest", "queues.rest.deadLetter.queue is not set"],
-        ),
-        (
-            [
-                "consumer.retryQueue=rest",
-                "queues.rest.messageTtlSeconds=1",
-                "queues.rest.deadLetter.queue=test.dead",
-            ],
-            ["queues.rest.deadLetter.queue is test.dead", "would not return to test"],
-        ),
-        (
-            [
-                "vhosts[0]=a",
-                "consumer.retryQueue=rest",
-                "queues.rest.messageTtlSeconds=1",
-                "queues.rest.vhost=a",
-            ],
-            ["consumer.retryQueue is rest", "not in queues for the virtual host /"],
-        ),
         (
             ["producer.source=lines:/data/orders.txt"],
             ["producer.source is lines:/data/orders.txt", "producer.resume.type is none"],
@@ -533,14 +503,9 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         [EXTERNAL, "externalBroker.url=amqp://[::1]:5672/", "externalBroker.existingSecret=theirs"],
         [EXTERNAL, "externalBroker.url=amqp://u:p@one\\,two:5673\\,[::1]:5672/v"],
         [EXTERNAL, "externalBroker.existingSecret=theirs"],
-        [EXTERNAL, EXTERNAL_LOGIN, "consumer.retryQueue=theirs"],
+        [EXTERNAL, EXTERNAL_LOGIN, "queues.test.retries=3"],
         ["consumer.prefetch=4", "consumer.batch=4"],
         ["consumer.concurrency=200", "consumer.batch=500"],
-        [
-            "consumer.retryQueue=rest",
-            "queues.rest.arguments.x-message-ttl=1000",
-            "queues.rest.deadLetter.exchange=amq.direct",
-        ],
         ["producer.maxBody=17Mi", "broker.extraConfig=max_message_size = 17825792"],
         ["producer.maxBody=17Mi", EXTERNAL, EXTERNAL_LOGIN],
         ["producer.resume.type=volume", "producer.replicas=0"],

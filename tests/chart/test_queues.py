@@ -22,7 +22,8 @@ EXTERNAL = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://use
 
 
 def queue_types(release: Release) -> dict[str, str]:
-    queues = desired(release)["queues"]
+    """Return the type of each queue, except the delay queues."""
+    queues = [queue for queue in desired(release)["queues"] if ".delay." not in queue["name"]]
     return {queue["name"]: queue["arguments"]["x-queue-type"] for queue in queues}
 
 
@@ -51,7 +52,7 @@ def test_default_type_applies_unless_a_queue_has_its_own(render: Render) -> None
         "b": "stream",
         "test": "classic",
         "test.dead": "quorum",
-        "test.retry": "quorum",
+        "a.dead": "quorum",
         "test.helm-test": "quorum",
     }
 
@@ -189,9 +190,8 @@ def test_consumer_settings_of_a_queue_reach_only_its_entry_in_mq_queues(
 
 
 def test_retry_variable_in_a_workers_env_is_left_out_of_mq_queues(render: Render) -> None:
-    variables = queue_settings(render({"consumer": {"env": {"MQ_RETRIES": 3}}}), "consumer")
-    assert "MQ_RETRIES" not in variables
-    assert variables["MQ_DELAYED_RETRY"] == "true"
+    consumer = {"queues": ["test.dead"], "env": {"MQ_RETRIES": 3}}
+    assert "MQ_RETRIES" not in queue_settings(render({"consumer": consumer}), "consumer")
 
 
 @pytest.mark.parametrize(

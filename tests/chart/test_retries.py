@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from chartproof import Release
+from tests.admin.pod import desired
 from tests.chart.refusals import faults
 from tests.chart.workers import queue_settings
 
@@ -19,10 +19,8 @@ CLASSIC = {"type": "classic"}
 SINGLE_ACTIVE = {"arguments": {"x-single-active-consumer": True}}
 OLD_BROKER = {"image": {"tag": "4.2.10-management"}}
 EXTERNAL = {"broker": {"enabled": False}, "externalBroker": {"url": "amqp://user:secret@host/"}}
-DEFAULT_DELAYS = {"MQ_RETRY_DELAY": "10", "MQ_RETRY_MAX_DELAY": "300"}
-DELAYS = ("MQ_RETRY_", "MQ_DELAYED_", "MQ_SINGLE_")
 TARGET = ("MQ_DEAD_LETTER_EXCHANGE", "MQ_DEAD_LETTER_ROUTING_KEY")
-EVERYTHING = ("MQ_RETRIES", *DELAYS, *TARGET)
+EVERYTHING = ("MQ_RETRIES", "MQ_BACKOFF", "MQ_MAX_MESSAGES_", "MQ_SINGLE_", *TARGET)
 
 
 def consuming(queue: Values, **values: Any) -> Values:
@@ -41,8 +39,7 @@ def variables(release: Release, prefixes: tuple[str, ...], worker: str = "consum
 
 def declared(release: Release, kind: str) -> dict[str, Values]:
     """Return the chart's definitions of one kind, by name."""
-    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
-    return {each["name"]: each for each in json.loads(text)[kind]}
+    return {each["name"]: each for each in desired(release)[kind]}
 
 
 def policy(release: Release, queue: str, prefix: str = "") -> Values:
@@ -51,149 +48,124 @@ def policy(release: Release, queue: str, prefix: str = "") -> Values:
     return {key: it for key, it in definition.items() if key.startswith(prefix)}
 
 
-def waits_in(queue: str, seconds: str) -> Values:
-    """Return the variables for a retry queue."""
-    return {"MQ_RETRY_QUEUE": queue, "MQ_RETRY_DELAY": seconds, "MQ_RETRY_MAX_DELAY": seconds}
-
-
-@pytest.mark.parametrize("tag", ["", "4.3.0", "5.0.1-management", "nightly"])
-def test_a_quorum_queue_delays_retries_itself_unless_the_broker_is_known_to_be_old(
-    render: Render, tag: str
+@pytest.mark.parametrize("broker", [{}, OLD_BROKER], ids=["4.3", "4.2"])
+@pytest.mark.parametrize("queue", [{}, CLASSIC, SINGLE_ACTIVE], ids=str)
+def test_consumed_queue_gets_four_delay_queues_that_lead_back(
+    render: Render, queue: Values, broker: Values
 ) -> None:
-    release = render({"broker": {"image": {"tag": tag}}})
+    release = render(consuming({**queue, "vhost": "shop"}, vhosts=["shop"], broker=broker))
+    queues = declared(release, "queues")
+
+    for suffix, seconds in {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}.items():
+        delay_queue = queues.pop(f"orders.delay.{suffix}")
+        assert delay_queue["vhost"] == "shop"
+        assert delay_queue["arguments"] == {
+            "x-queue-type": "quorum",
+            "x-message-ttl": seconds * 1000,
+            "x-dead-letter-exchange": "",
+            "x-dead-letter-routing-key": "orders",
+            "x-dead-letter-strategy": "at-least-once",
+            "x-overflow": "reject-publish",
+        }
+    assert queues.keys() == {"orders", "orders.dead", "test", "test.dead", "test.helm-test"}
+
+
+def test_default_values_leave_retries_to_the_worker(render: Render) -> None:
+    release = render({})
+    assert variables(release, EVERYTHING) == {}
+    assert policy(release, "test", "delayed-retry") == {}
+
+
+@pytest.mark.parametrize("broker", [{}, EXTERNAL], ids=["own", "external"])
+@pytest.mark.parametrize("place", ["worker", "queue"])
+def test_retries_backoff_and_recycling_reach_the_consumer_unchanged(
+    render: Render, broker: Values, place: str
+) -> None:
+    own = {"retries": 0, "backoffSeconds": [0.5, 2000000], "maxMessagesPerProcess": 7}
+    values = {"consumer": own} if place == "worker" else {"queues": {"test": own}}
+    release = render({**broker, **values, "workerDefaults": {"retries": 3}})
+
     assert variables(release, EVERYTHING) == {
-        "MQ_RETRIES": "20",
-        "MQ_DELAYED_RETRY": "true",
-        "MQ_DEAD_LETTER_ROUTING_KEY": "test.dead",
-        **DEFAULT_DELAYS,
+        "MQ_RETRIES": "0",
+        "MQ_BACKOFF": "0.5,2000000",
+        "MQ_MAX_MESSAGES_PER_PROCESS": "7",
     }
-    assert policy(release, "test")["delayed-retry-type"] == "failed"
-    assert "test.retry" not in declared(release, "queues")
     assert variables(release, EVERYTHING, "producer") == {}
 
 
 @pytest.mark.parametrize(
-    ("queue", "retries", "limit"),
+    ("queue", "tag", "limit"),
     [
-        ({}, "20", 25),
-        ({"deliveryLimit": 2000000}, "2000000", 2000005),
-        ({"deliveryLimit": -1}, "-1", -1),
-        ({"arguments": {"x-delivery-limit": 50}}, "50", 55),
-        ({"arguments": {"x-delivery-limit": 0}}, "0", 5),
-        ({"deliveryLimit": 3, "arguments": {"x-delivery-limit": -1}}, "-1", -1),
+        ({}, "", 5),
+        ({}, "nightly", 5),
+        ({}, "4.2.10-management", 10),
+        ({}, "3.13.7", 10),
+        ({"retries": 50}, "", 5),
+        ({"deliveryLimit": 2000000}, "", 2000000),
+        ({"deliveryLimit": -1}, "", -1),
+        ({"arguments": {"x-delivery-limit": 50}}, "", 50),
+        ({"deliveryLimit": 3, "arguments": {"x-delivery-limit": -1}}, "", -1),
     ],
     ids=str,
 )
-def test_the_policy_of_a_consumed_queue_allows_five_more_deliveries_than_the_worker(
-    render: Render, queue: Values, retries: str, limit: int
+def test_delivery_limit_of_a_consumed_queue_is_literal_or_follows_the_version(
+    render: Render, queue: Values, tag: str, limit: int
 ) -> None:
-    release = render(consuming(queue))
-    assert queue_settings(release, "consumer")["MQ_RETRIES"] == retries
+    release = render(consuming(queue, broker={"image": {"tag": tag}}))
     assert policy(release, "orders")["delivery-limit"] == limit
 
 
-def test_a_queue_without_a_consumer_gets_the_literal_delivery_limit(render: Render) -> None:
-    assert policy(render({"consumer": {"enabled": False}}), "test")["delivery-limit"] == 20
-
-
-@pytest.mark.parametrize("type_", ["disabled", "returned"])
-def test_retries_are_immediate_if_the_retry_type_leaves_out_failures(
-    render: Render, type_: str
-) -> None:
-    release = render({"queueDefaults": {"retry": {"type": type_}}})
-    assert variables(release, DELAYS) == {"MQ_RETRY_DELAY": "0"}
-
-
 @pytest.mark.parametrize(
-    ("arguments", "expected", "seconds"),
+    ("values", "path"),
     [
-        ({"type": "all", "min": 250, "max": 900000}, ("all", 250, 900000), ("0.25", "900")),
-        ({"type": "failed", "min": 20000}, ("failed", 20000, 20000), ("20", "20")),
+        (consuming({"deliveryLimit": 2}), "queues.orders.deliveryLimit"),
+        (consuming({}, queueDefaults={"deliveryLimit": 0}), "queueDefaults.deliveryLimit"),
+        (consuming({"arguments": {"x-delivery-limit": 1}}), "queues.orders.arguments.x-delivery"),
+        (consuming({**CLASSIC, "deliveryLimit": 9}), "queues.orders.deliveryLimit"),
     ],
-    ids=str,
+    ids=["own", "default", "argument", "classic"],
 )
-def test_retry_arguments_override_the_values_in_the_policy_and_the_worker(
-    render: Render, arguments: Values, expected: tuple[str, int, int], seconds: tuple[str, str]
+def test_delivery_limit_that_was_meant_as_retries_is_refused(
+    render: Render, values: Values, path: str
 ) -> None:
-    given = {f"x-delayed-retry-{key}": it for key, it in arguments.items()}
-    release = render(consuming({"arguments": given}))
-    found = policy(release, "orders")
-    assert tuple(found[f"delayed-retry-{key}"] for key in ("type", "min", "max")) == expected
-    told = queue_settings(release, "consumer")
-    assert (told["MQ_RETRY_DELAY"], told["MQ_RETRY_MAX_DELAY"]) == seconds
+    (fault,) = faults(render, values)
+    assert fault.startswith(path)
+    assert fault.endswith("queues.orders.retries")
 
 
-def test_an_argument_that_disables_delays_keeps_them_out_of_the_policy(render: Render) -> None:
-    release = render(consuming({"arguments": {"x-delayed-retry-type": "disabled"}}))
-    assert policy(release, "orders", "delayed-retry") == {}
-    assert variables(release, DELAYS) == {"MQ_RETRY_DELAY": "0"}
+def test_delayed_retry_on_a_consumed_queue_is_refused(render: Render) -> None:
+    retry = {"type": "failed", "minSeconds": 1, "maxSeconds": 2}
+    (fault,) = faults(render, consuming({"delayedRetry": retry}))
+    assert fault.endswith("use queues.orders.backoffSeconds")
 
 
-def test_an_argument_for_a_maximum_below_the_first_delay_is_refused(render: Render) -> None:
-    (fault,) = faults(render, consuming({"arguments": {"x-delayed-retry-max": 50}}))
-    assert fault.startswith("queues.orders.retry.maxDelay is 50, less than")
+@pytest.mark.parametrize("type_", ["quorum", "classic"])
+def test_queue_that_no_worker_uses_keeps_its_failures(render: Render, type_: str) -> None:
+    release = render({"queues": {"theirs": {"type": type_}}})
+    assert policy(release, "theirs")["dead-letter-exchange"] == "theirs.dead"
+    assert policy(release, "theirs", "delivery-limit") == {}
+
+    names = {name for name in declared(release, "queues") if name.startswith("theirs.")}
+    assert names == {"theirs.dead"}
 
 
-@pytest.mark.parametrize(
-    "values",
-    [
-        consuming({**CLASSIC, "vhost": "shop"}),
-        consuming({"vhost": "shop"}, broker=OLD_BROKER),
-        consuming({"vhost": "shop", "retry": {"type": "all"}}, broker=OLD_BROKER),
-        consuming({"vhost": "shop"}, broker={"image": {"tag": "3.13.7"}}),
-    ],
-    ids=["classic", "4.2", "4.2 with its own retry", "3.13"],
-)
-def test_a_consumed_queue_that_cannot_delay_gets_a_retry_queue(
-    render: Render, values: Values
+@pytest.mark.parametrize("target", [{"queue": "letters"}, {"exchange": "amq.fanout"}], ids=str)
+def test_shared_dead_letter_queue_does_not_dead_letter_to_itself(
+    render: Render, target: Values
 ) -> None:
-    release = render({**values, "vhosts": ["shop"]})
-    assert variables(release, DELAYS) == waits_in("orders.retry", "105")
-    queue = declared(release, "queues")["orders.retry"]
-    assert (queue["vhost"], queue["arguments"]) == ("shop", {"x-queue-type": "quorum"})
-    assert policy(release, "orders.retry") == {
-        "message-ttl": 105000,
-        "dead-letter-exchange": "",
-        "dead-letter-routing-key": "orders",
-        "dead-letter-strategy": "at-least-once",
+    letters = {"bindings": {"amq.fanout": [""]}}
+    release = render({"queueDefaults": {"deadLetter": target}, "queues": {"letters": letters}})
+    assert policy(release, "letters")["dead-letter-exchange"] == "letters.dead"
+    assert policy(release, "test")["dead-letter-exchange"] == target.get("exchange", "")
+
+
+def test_consumed_classic_queue_gets_dead_letters_but_no_quorum_keys(render: Render) -> None:
+    release = render(consuming({**CLASSIC, "consumerTimeoutSeconds": 7200}))
+    assert policy(release, "orders") == {
+        "consumer-timeout": 7_200_000,
+        "dead-letter-exchange": "orders.dead",
         "overflow": "reject-publish",
     }
-    assert policy(release, "orders", "delayed-retry") == {}
-
-
-@pytest.mark.parametrize(
-    ("limit", "first", "longest"), [(1, 500, 900), (7, 300, 1000), (50, 10000, 300000), (4, 9, 9)]
-)
-def test_retries_through_a_retry_queue_last_as_long_as_delayed_ones(
-    render: Render, limit: int, first: int, longest: int
-) -> None:
-    retry = {"minDelay": first, "maxDelay": longest}
-    release = render(consuming({**CLASSIC, "deliveryLimit": limit, "retry": retry}))
-    total = sum(min(first * n, longest) for n in range(1, limit + 1))
-    assert policy(release, "orders.retry")["message-ttl"] == total // limit
-
-
-def test_unlimited_retries_wait_for_the_mean_of_the_first_twenty(render: Render) -> None:
-    release = render(consuming({**CLASSIC, "deliveryLimit": -1}))
-    assert policy(release, "orders.retry")["message-ttl"] == 105000
-
-
-def test_a_consumed_classic_queue_gets_dead_letters_but_no_quorum_keys(render: Render) -> None:
-    release = render(consuming({**CLASSIC, "deliveryLimit": 3}))
-    expected = {"dead-letter-exchange": "orders.dead", "overflow": "reject-publish"}
-    assert policy(release, "orders") == expected
-    assert queue_settings(release, "consumer")["MQ_RETRIES"] == "3"
-
-
-@pytest.mark.parametrize(
-    "values",
-    [{"queueDefaults": {"retry": {"type": "disabled"}}}, {"consumer": {"enabled": False}}],
-    ids=str,
-)
-def test_an_old_broker_gets_no_retry_queue_that_nobody_uses(render: Render, values: Values) -> None:
-    release = render({**values, "broker": OLD_BROKER})
-    assert "test.retry" not in declared(release, "queues")
-    assert policy(release, "test", "delayed-retry") == {}
 
 
 def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> None:
@@ -203,66 +175,31 @@ def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> 
     assert declared(release, "queues")["orders.dead"]["arguments"] == {"x-queue-type": "quorum"}
 
 
-@pytest.mark.parametrize("broker", [{}, OLD_BROKER], ids=["4.3", "4.2"])
 @pytest.mark.parametrize(
-    "ttl",
-    [
-        {"messageTtlSeconds": 1.5},
-        {"arguments": {"x-message-ttl": 1500}},
-        {"messageTtlSeconds": 1.5, "arguments": {"x-message-ttl": 9000}},
-    ],
-    ids=str,
+    "values", [{"queues": {"test.delay.1m": {}}}, {"producer": {"queue": "test.delay.1m"}}], ids=str
 )
-def test_a_consumers_own_retry_queue_replaces_the_charts_delays(
-    render: Render, broker: Values, ttl: Values
-) -> None:
-    queues = {"pause": {**ttl, "deadLetter": {"queue": "test"}}}
-    release = render({"broker": broker, "consumer": {"retryQueue": "pause"}, "queues": queues})
-    assert variables(release, DELAYS) == waits_in("pause", "1.5")
-    assert "test.retry" not in declared(release, "queues")
+def test_name_of_a_delay_queue_is_refused_for_anything_else(render: Render, values: Values) -> None:
+    (fault,) = faults(render, values)
+    assert fault.startswith("the queue test.delay.1m conflicts with a delay queue")
 
 
-@pytest.mark.parametrize(
-    ("values", "begins"),
-    [
-        ({"queues": {"test.retry": {}}}, "queues.test.retry conflicts with the queue"),
-        ({"producer": {"queue": "test.retry"}}, "a worker's queue is test.retry"),
-        (
-            {"policies": {"test.retry": {"pattern": "a", "definition": {"max-length": 1}}}},
-            "policies.test.retry conflicts with the chart's policy",
-        ),
-    ],
-    ids=["queues", "worker", "policies"],
-)
-def test_the_name_of_a_retry_queue_is_refused_for_anything_else(
-    render: Render, values: Values, begins: str
-) -> None:
-    (fault,) = faults(render, {**values, "broker": OLD_BROKER})
-    assert fault.startswith(begins)
+def test_name_without_room_for_its_delay_queues_is_refused(render: Render) -> None:
+    assert render({"consumer": {"queues": ["q" * 245]}}).manifests
+    (fault,) = faults(render, {"consumer": {"queues": ["q" * 246]}})
+    assert "NAME.delay.10m, which has a name of 256 bytes" in fault
 
 
 @pytest.mark.parametrize("type_", ["quorum", "classic"])
 def test_retries_of_a_single_active_queue_wait_in_the_worker(render: Render, type_: str) -> None:
     release = render(consuming({**SINGLE_ACTIVE, "type": type_}))
-    assert variables(release, DELAYS) == {"MQ_SINGLE_ACTIVE_CONSUMER": "true", **DEFAULT_DELAYS}
-    assert policy(release, "orders", "delayed-retry") == {}
-    assert "orders.retry" not in declared(release, "queues")
-
-
-@pytest.mark.parametrize(
-    ("type_", "variable"), [("quorum", "MQ_DELAYED_RETRY"), ("classic", "MQ_RETRY_QUEUE")]
-)
-def test_a_single_active_queue_with_its_own_retry_type_delays_in_the_broker(
-    render: Render, type_: str, variable: str
-) -> None:
-    release = render(consuming({**SINGLE_ACTIVE, "type": type_, "retry": {"type": "failed"}}))
-    assert {"MQ_SINGLE_ACTIVE_CONSUMER", variable} <= queue_settings(release, "consumer").keys()
+    assert variables(release, EVERYTHING) == {"MQ_SINGLE_ACTIVE_CONSUMER": "true"}
 
 
 @pytest.mark.parametrize(
     ("queue", "target"),
     [
-        ({}, (None, "orders.dead")),
+        ({}, (None, None)),
+        ({"bindings": {"orders.dead": [""]}}, ("orders.dead", None)),
         ({"deadLetter": {"enabled": False}}, (None, None)),
         ({"deadLetter": {"queue": "test.dead"}}, (None, "test.dead")),
         ({"deadLetter": {"queue": "orders"}}, (None, None)),
@@ -291,15 +228,3 @@ def test_a_consumer_dead_letters_to_where_the_broker_would(
 def test_a_consumer_of_dead_letters_retries_forever(render: Render) -> None:
     release = render({"consumer": {"queues": ["test.dead"]}})
     assert variables(release, EVERYTHING) == {"MQ_RETRIES": "-1"}
-
-
-def test_consumer_of_an_external_broker_gets_retry_variables_only_with_a_retry_queue(
-    render: Render,
-) -> None:
-    assert variables(render(EXTERNAL), EVERYTHING) == {}
-    values = {
-        **EXTERNAL,
-        "queueDefaults": {"deliveryLimit": 5},
-        "consumer": {"retryQueue": "pause"},
-    }
-    assert variables(render(values), EVERYTHING) == {"MQ_RETRIES": "5", "MQ_RETRY_QUEUE": "pause"}

@@ -10,6 +10,7 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
+from admin.topology import delay_queue_names
 from chartproof import Chart, Release, ValuesError, load_values, render
 from tests.admin.pod import desired
 from tests.chart.refusals import faults
@@ -19,6 +20,7 @@ Render = Callable[..., Release]
 Named = dict[str, Any]
 
 CASE = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
+RETRY = {"type": "failed", "minSeconds": 10, "maxSeconds": 300}
 BILLING = {"billing-rabbitmq": {"login": "bill", "password": "pay"}}
 
 
@@ -90,15 +92,15 @@ def test_queue_limits_become_a_policy_for_that_queue(
     assert policy["definition"] == definition
 
 
-def test_queue_without_limits_has_no_policy(release: Release) -> None:
-    assert named(release, "queues", "weekly")["vhost"] == "reports"
+def test_queue_without_limits_or_dead_letters_has_no_policy(render: Render) -> None:
+    release = render({"queues": {"weekly": {"deadLetter": {"enabled": False}}}})
+    assert named(release, "queues", "weekly")["vhost"] == "/"
     assert "weekly" not in [policy["name"] for policy in desired(release)["policies"]]
 
 
 def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -> None:
-    messages = faults(render, {"producer": {"queue": "ü" * 126}})
-    assert [message.split()[0] for message in messages] == ["exchange", "queue"]
-    assert all("a name of 257 bytes" in message for message in messages)
+    (message,) = faults(render, {"producer": {"queue": "ü" * 126}})
+    assert "needs the queue NAME.dead, which has a name of 257 bytes" in message
 
 
 def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Render) -> None:
@@ -184,26 +186,6 @@ def test_entry_for_a_workers_queue_adds_to_the_defaults(render: Render) -> None:
     assert more.pop("dead-letter-exchange") == "orders.dead"
     plain = named(render({}), "policies", "test")["definition"]
     assert more == {key: plain[key] for key in plain if key != "dead-letter-exchange"}
-
-
-def test_classic_queue_without_a_consumer_gets_no_retry_defaults(render: Render) -> None:
-    queues = {"orders": {"type": "classic", "maxLength": 10}}
-    release = render({"producer": {"queue": "orders"}, "queues": queues})
-    assert named(release, "policies", "orders")["definition"] == {"max-length": 10}
-
-
-def test_missing_retry_fields_come_from_queue_defaults(render: Render) -> None:
-    release = render(
-        {
-            "queueDefaults": {"retry": {"type": "all", "minDelay": 5}},
-            "queues": {"orders": {"retry": {"maxDelay": 50}}, "mails": {}},
-        },
-    )
-    retry = {"delayed-retry-type": "all", "delayed-retry-min": 5}
-    assert named(release, "policies", "orders")["definition"] == {**retry, "delayed-retry-max": 50}
-    own = named(release, "policies", "test")["definition"]
-    assert own == {**own, **retry, "delayed-retry-max": 300000}
-    assert "mails" not in [policy["name"] for policy in desired(release)["policies"]]
 
 
 def test_dead_letter_queue_has_no_delivery_limit(render: Render) -> None:
@@ -305,15 +287,16 @@ def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
         "pause": "quorum",
         "thumbnails": "classic",
         "thumbnails.dead": "quorum",
-        "thumbnails.retry": "quorum",
+        **dict.fromkeys([*delay_queue_names("test"), *delay_queue_names("thumbnails")], "quorum"),
     }
     limits = found["orders"][1]["effective_policy_definition"]
     assert limits["max-length-bytes"] == 1536 * 2**20
     assert limits["delayed-retry-min"] == 200
     assert found["letters"][1]["effective_policy_definition"]["delivery-limit"] == -1
+    assert found["thumbnails"][1]["effective_policy_definition"]["consumer-timeout"] == 7_200_000
     assert found["clicks"][1]["effective_policy_definition"]["max-age"] == "7D"
     weekly = list_by_ctl(broker, "list_queues", "--vhost=reports", "name")
-    assert [queue["name"] for queue in weekly] == ["weekly"]
+    assert {queue["name"] for queue in weekly} == {"weekly", "weekly.dead"}
 
 
 @pytest.mark.needs("broker")
@@ -353,7 +336,7 @@ def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> 
 def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: ChartBroker) -> None:
     values = load_values([CASE])
     values["vhosts"].append("added")
-    values["queues"]["more"] = {"vhost": "added", "maxLength": 5}
+    values["queues"]["more"] = {"vhost": "added", "maxLength": 5, "deadLetter": {"enabled": False}}
     values["queues"]["letters"]["maxLength"] = 4
     with broker.connection("worker", "worker-password") as connection:
         broker.upgrade(render(chart, values), BILLING)
@@ -384,23 +367,23 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         ),
         ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is b, which is not in vhosts"),
         (
-            {"queues": {"a": {"type": "classic", "retry": {"type": "failed"}}}},
-            "queues.a.retry is set, but classic queues do not support it",
+            {"queues": {"a": {"type": "classic", "delayedRetry": RETRY}}},
+            "queues.a.delayedRetry is set, but classic queues do not support it",
         ),
         (
-            {"queues": {"a": {"retry": {"type": "failed", "maxDelay": 999}}}},
-            "queues.a.retry.maxDelay is 999, less than queues.a.retry.minDelay, 10000",
+            {"queues": {"a": {"delayedRetry": RETRY | {"maxSeconds": 9}}}},
+            "queues.a.delayedRetry.maxSeconds is 9, less than minSeconds, 10",
         ),
         (
             {
                 "broker": {"image": {"tag": "4.2.10-management"}},
-                "queues": {"a": {"retry": {"type": "failed"}}},
+                "queues": {"a": {"delayedRetry": RETRY}},
             },
-            "queues.a.retry.type is failed, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
+            "queues.a.delayedRetry is set, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
         ),
         (
-            {"queueDefaults": {"retry": {"minDelay": 300001}}},
-            "queueDefaults.retry.maxDelay is 300000, less than queueDefaults.retry.minDelay",
+            {"queueDefaults": {"delayedRetry": RETRY}},
+            "queueDefaults.delayedRetry is set, but it has no default",
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
@@ -486,8 +469,10 @@ def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
         "queues.orders.type=lazy",
         "queues.orders.maxAgeSeconds=7D",
         "queues.orders.deliveryLimit=-2",
-        "queues.orders.retry.type=sometimes",
-        "queues.orders.retry.minDelay=0",
+        "queues.orders.delayedRetry.type=failed",
+        "queues.orders.consumerTimeoutSeconds=1799",
+        "queues.orders.retries=-2",
+        "queues.orders.backoffSeconds=5",
         "exchanges.events.type=topics",
         "queues.orders.bindings.events=order.*",
         "policies.all.pattern=.*",
@@ -505,6 +490,6 @@ def test_malformed_topology_is_refused_by_the_schema(
 def test_workers_queue_can_disable_inherited_dead_letters(render: Render) -> None:
     queues = {"orders": {"deadLetter": {"enabled": False}}}
     release = render({"consumer": {"queues": ["orders"]}, "queues": queues})
-    declared = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
+    declared = [queue["name"] for queue in desired(release)["queues"]]
     assert "orders.dead" not in declared
     assert "test.dead" in declared

@@ -32,7 +32,10 @@ FULL: dict[str, Any] = {
             "messageTtlSeconds": 3,
             "deliveryLimit": 3,
             "overflow": "drop-head",
-            "retry": {"type": "all", "minDelay": 5, "maxDelay": 50000},
+            "delayedRetry": {"type": "all", "minSeconds": 5, "maxSeconds": 50},
+            "consumerTimeoutSeconds": 3600,
+            "retries": 3,
+            "backoffSeconds": [1],
             "deadLetter": {"enabled": True, "exchange": "amq.direct", "routingKey": "a"},
             "arguments": {"x-expires": 5000},
             "bindings": {"events": [{"routingKey": "#", "arguments": {"deep": {"deeper": 1}}}]},
@@ -66,8 +69,8 @@ FULL: dict[str, Any] = {
 OPTIONAL = """
     queues.audit.vhost queues.audit.type queues.audit.maxLength queues.audit.maxLengthBytes
     queues.audit.messageTtlSeconds queues.audit.deliveryLimit queues.audit.overflow
-    queues.audit.retry
-    queues.audit.retry.type queues.audit.retry.minDelay queues.audit.retry.maxDelay
+    queues.audit.delayedRetry queues.audit.consumerTimeoutSeconds
+    queues.audit.retries queues.audit.backoffSeconds
     queues.audit.deadLetter queues.audit.deadLetter.enabled queues.audit.deadLetter.exchange
     queues.audit.deadLetter.routingKey queues.audit.arguments queues.audit.arguments.x-expires
     queues.log.maxAgeSeconds queues.mail.deadLetter.queue

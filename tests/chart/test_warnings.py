@@ -75,13 +75,13 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
         (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
         (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
         (
-            ["queues.letters.maxLength=9", "queues.orders.deadLetter.queue=letters"],
+            ["queues.letters.deadLetter.enabled=false", "queues.orders.deadLetter.queue=letters"],
             "queues.letters receives the dead letters of orders and drops them",
         ),
         (
             [
                 "exchanges.returns.type=fanout",
-                "queues.letters.deliveryLimit=5",
+                "queues.letters.deliveryLimit=5,queues.letters.deadLetter.enabled=false",
                 "queues.orders.deadLetter.exchange=returns",
                 "queues.letters.bindings.returns={failed}",
             ],
@@ -116,12 +116,16 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "policies.all overrides the chart's policy for the queue rest",
         ),
         (
-            [*OVERRIDING, "policies.all.pattern=^test$"],
-            "for the queue test and has no delayed-retry-type",
+            [
+                *OVERRIDING,
+                "policies.all.pattern=^a$,queues.a.delayedRetry.type=all",
+                "queues.a.delayedRetry.minSeconds=1,queues.a.delayedRetry.maxSeconds=1",
+            ],
+            "for the queue a and has no delayed-retry-type",
         ),
         (
-            [*OVERRIDING, "policies.all.pattern=retry$", "broker.image.tag=4.2.10"],
-            "for the queue test.retry: failed messages do not come back",
+            [*OVERRIDING, "policies.all.pattern=^test$,queues.test.consumerTimeoutSeconds=3600"],
+            "for the queue test and has no consumer-timeout",
         ),
         (
             [
@@ -169,9 +173,9 @@ def test_each_risk_is_warned_of_alone(
 @pytest.mark.parametrize(
     "letters",
     [
-        "queues.letters.deliveryLimit=-1",
-        "queues.letters.type=classic",
-        "queues.letters.deadLetter.enabled=true",
+        "queues.letters.deadLetter.enabled=false,queues.letters.deliveryLimit=-1",
+        "queues.letters.deadLetter.enabled=false,queues.letters.type=classic",
+        "queues.letters.maxLength=9",
     ],
 )
 def test_where_dead_letters_are_kept_there_is_nothing_to_warn_of(

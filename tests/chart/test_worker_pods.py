@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from chartproof import Release, ValuesError
+from tests.admin.pod import desired
 from tests.chart.pods import container
 from tests.chart.workers import pod, settings
 
@@ -43,9 +43,8 @@ def test_the_broker_declares_the_queue_of_each_worker_once_with_its_dead_letters
     other = {"role": "producer", "queue": "mails"}
     release = render({"workers": {"mails": own, "more": other}})
     assert settings(release, "mails")["MQ_QUEUE"] == "mails"
-    text = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
-    defined = json.loads(text)
-    names = [queue["name"] for queue in defined["queues"]]
+    defined = desired(release)
+    names = [queue["name"] for queue in defined["queues"] if ".delay." not in queue["name"]]
     assert sorted(names) == ["mails", "mails.dead", "test", "test.dead", "test.helm-test"]
     policies = {policy["name"]: policy["definition"] for policy in defined["policies"]}
     assert policies["mails"]["dead-letter-exchange"] == "mails.dead"

@@ -110,15 +110,13 @@ def test_workers_accept_the_settings_of_every_case(
         ("consumer", {"batchWaitSeconds": 2}, {"MQ_BATCH_WAIT": "2"}),
         ("consumer", {"handlerTimeoutSeconds": 0.5}, {"MQ_HANDLER_TIMEOUT": "0.5"}),
         ("consumer", {"dedup": "mine:Ids"}, {"MQ_DEDUP": "mine:Ids"}),
-        ("consumer", {"retryQueue": "rest"}, {"MQ_RETRY_QUEUE": "rest"}),
     ],
     ids=str,
 )
 def test_value_sets_the_workers_variable(
     render: Render, worker: str, values: dict[str, Any], expected: dict[str, str]
 ) -> None:
-    rest = {"messageTtlSeconds": 1, "deadLetter": {"queue": "test"}}
-    found = queue_settings(render({worker: values, "queues": {"rest": rest}}), worker)
+    found = queue_settings(render({worker: values}), worker)
     assert {name: found[name] for name in expected} == expected
 
 
@@ -138,7 +136,7 @@ def test_shared_log_and_connection_values_reach_both_roles(render: Render) -> No
 
 
 def test_unset_limits_set_no_variable(release: Release) -> None:
-    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRY_QUEUE", "MQ_CHECKPOINT_FILE"}
+    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
     unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
     assert not unset & {name for _, given in worker_environments(release) for name in given}
 

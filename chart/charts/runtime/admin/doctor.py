@@ -72,7 +72,8 @@ def examine(settings: Settings) -> Report:
 def show_report(report: Report) -> None:
     """Print two tables, the findings and a verdict."""
     show(*_format_table([BROKER_COLUMNS, *map(_broker_row, report.brokers)]), "")
-    show(*_format_table([QUEUE_COLUMNS.split(), *map(_queue_row, report.queues)]), "")
+    queues = [queue for queue in report.queues if not queue.delays_for]
+    show(*_format_table([QUEUE_COLUMNS.split(), *map(_queue_row, queues)]), "")
 
     show_findings(report.findings)
     if report.healthy:

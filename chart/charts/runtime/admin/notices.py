@@ -10,6 +10,7 @@ from admin.findings import DIFFERS, LEFTOVER, REFUSED, Finding
 from admin.management import Management
 from admin.plan import Difference, Plan
 from admin.settings import Release
+from admin.topology import delayed_queue
 
 QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
 
@@ -52,7 +53,11 @@ def _leftover_finding(key: Key, messages: int | None, release: Release) -> Findi
     else:
         holds = f"holds {messages} messages"
 
-    step = f"To drain it, add it again. To delete it as it is: {_delete_command(key, release)}"
+    drain = "To drain it, add it again."
+    if key.kind == "queue" and (delayed_queue(key.name) or key.name.endswith(".retry")):
+        drain = "Messages that wait there for a retry return to their queue by themselves."
+
+    step = f"{drain} To delete it as it is: {_delete_command(key, release)}"
     return Finding("warning", LEFTOVER, str(key), f"no longer in the values, and {holds}", step)
 
 

@@ -13,6 +13,7 @@ from admin.leftovers import is_retry_queue
 from admin.management import Management
 from admin.replicas import DEFAULT_REPLICAS
 from admin.settings import Release
+from admin.topology import delay_queue_names, delayed_queue
 
 COLUMNS = (
     "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
@@ -36,7 +37,7 @@ class Queue:
     ready: int | None
     unacknowledged: int | None
     delayed: int
-    """Failed messages that wait for a retry, in the queue or in NAME.retry."""
+    """Messages that wait, in its delay queues or for RabbitMQ's own delayed retry."""
     dead: int
     """Messages in the queues that it dead-letters to."""
     consumers: int
@@ -46,6 +47,10 @@ class Queue:
     replicas_online: int
     dead_letter_queues: tuple[str, ...] = ()
     """The queues that hold the `dead` messages."""
+    delays_for: str = ""
+    """For a delay queue, the queue that counts its messages as `delayed`."""
+    expires: bool = False
+    """Whether a policy deletes it once it has had no consumer for some time."""
 
 
 def read_queues(api: Management) -> list[Queue]:
@@ -62,10 +67,13 @@ def read_queues(api: Management) -> list[Queue]:
 
 def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
     vhost, name = row["vhost"], row["name"]
-    retry_queue = rows.get((vhost, f"{name}.retry"), {})
+    delay_queues = [rows.get((vhost, delay), {}) for delay in delay_queue_names(name)]
+    waiting = sum(delay_queue.get("messages", 0) for delay_queue in delay_queues)
+    target = delayed_queue(name)
+
     dead_letters = {
-        target: rows.get((vhost, target), {}).get("messages", 0)
-        for target in sorted(_dead_letter_queues(row, bound))
+        dead: rows.get((vhost, dead), {}).get("messages", 0)
+        for dead in sorted(_dead_letter_queues(row, bound))
     }
     rates = row.get("message_stats") or {}
     replicas = len(row.get("members") or [name])
@@ -77,21 +85,24 @@ def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[
         state=row.get("state", "running"),
         ready=row.get("messages_ready"),
         unacknowledged=row.get("messages_unacknowledged"),
-        delayed=row.get("messages_delayed", 0) + retry_queue.get("messages", 0),
+        delayed=row.get("messages_delayed", 0) + waiting,
         dead=sum(dead_letters.values()),
         consumers=row.get("consumers", 0),
         publish_rate=rates.get("publish_details", {}).get("rate", 0.0),
         deliver_rate=rates.get("deliver_get_details", {}).get("rate", 0.0),
         replicas=replicas,
         replicas_online=len(row["online"]) if "online" in row else replicas,
-        dead_letter_queues=tuple(target for target, count in dead_letters.items() if count),
+        dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
+        delays_for=target if (vhost, target) in rows else "",
+        expires="expires" in (row.get("effective_policy_definition") or {}),
     )
 
 
 def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     arguments = {name.removeprefix("x-"): value for name, value in row["arguments"].items()}
     settings = (row.get("effective_policy_definition") or {}) | arguments
-    if "dead-letter-exchange" not in settings or is_retry_queue(row["name"], settings):
+    only_delays = delayed_queue(row["name"]) or is_retry_queue(row["name"], settings)
+    if "dead-letter-exchange" not in settings or only_delays:
         return set()
 
     exchange = settings["dead-letter-exchange"]
@@ -117,6 +128,12 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
         step = "The reconciler adds more, unless the queue's arguments ask for fewer."
         yield Finding("warning", "replicas", subject, message, step)
+
+    if queue.delays_for and queue.expires:
+        message = "a policy has `expires`, so the broker will delete it with its waiting messages"
+        policies = release.on_broker("rabbitmqctl", "list_policies", f"--vhost={queue.vhost}")
+        step = f"Narrow the pattern of that policy or operator policy: {policies}"
+        yield Finding("error", "expires", subject, message, step)
 
     is_consumed = [queue.vhost, queue.name] in release.consumed_queues
     if is_consumed and queue.ready and not queue.consumers:

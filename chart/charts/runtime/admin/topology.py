@@ -63,6 +63,12 @@ def delay_queue_names(queue: str) -> dict[str, int]:
     return {f"{queue}.delay.{suffix}": seconds for suffix, seconds in DELAY_SECONDS.items()}
 
 
+def delayed_queue(name: str) -> str:
+    """Return the queue that a delay queue of this name belongs to, or "" for any other name."""
+    queue, _, suffix = name.rpartition(".delay.")
+    return queue if suffix in DELAY_SECONDS else ""
+
+
 def _parse_series(version: str) -> Series:
     """An image whose tag has no version counts as the newest."""
     match = re.match(r"v?(\d+)\.(\d+)", version)

@@ -23,4 +23,7 @@ fi
 # Erlang would start a spinning scheduler per core of the node, and take CPU from the broker.
 frugal="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
 RABBITMQ_CTL_ERL_ARGS="$between $frugal $RABBITMQ_CTL_ERL_ARGS"
-RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$between $streams $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"
+# A delay queue offers a message again this long after its full queue refused it. The default is
+# three minutes, and rabbitmq.conf has no such setting.
+delays="-rabbit dead_letter_worker_publisher_confirm_timeout 5000"
+RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$between $streams $delays $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"
