@@ -54,7 +54,6 @@ def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[
     }
 
     declared = desired(render(chart, values))
-    declared["policies"] += declared["queuePolicies"]
 
     for section, entries in app_definitions(shop(), "/", version).items():
         assert comparable(entries) == comparable(declared[section])
