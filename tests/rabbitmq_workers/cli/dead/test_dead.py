@@ -57,6 +57,15 @@ def plant_raw(harness: WorkerHarness, *letters: BasicProperties) -> None:
     wait_until(lambda: harness.dead_letters == before + len(letters))
 
 
+def reject_until_dead(harness: WorkerHarness, *, requeue: bool) -> None:
+    """Have the broker dead-letter a message. A worker would publish a copy instead."""
+    with harness.broker.channel() as channel:
+        while not harness.dead_letters:
+            method, _, _ = channel.basic_get(harness.queue)
+            if method:
+                channel.basic_reject(method.delivery_tag or 0, requeue=requeue)
+
+
 def ids(harness: WorkerHarness, queue: str) -> list[str | None]:
     return [properties.message_id for properties, _ in harness.fetch(queue)]
 
@@ -106,9 +115,7 @@ def test_letter_that_the_broker_made_goes_back_with_its_origin(harness: WorkerHa
         channel.queue_bind(harness.queue, "amq.direct", harness.queue)
         forged = BasicProperties(headers={"x-failed-queue": "admin"}, user_id="guest")
         channel.basic_publish("amq.direct", harness.queue, b"x", forged)
-    consumer = harness.start("run", handler="trial:reject")
-    wait_until(lambda: harness.dead_letters)
-    assert consumer.stop() == 0
+    reject_until_dead(harness, requeue=False)
     assert dead(harness, "redrive", "--cause", "rejected").returncode == Exit.DRAINED
     [(properties, _)] = harness.fetch(harness.queue)
     assert properties.headers == {
@@ -365,8 +372,7 @@ def test_looking_restores_a_letter_that_a_delivery_limit_drops(
     harness.broker.delete(harness.dead)
     harness.broker.declare(harness.dead, x_queue_type="quorum", x_delivery_limit=limit)
     harness.publish(b"bad")
-    harness.start("run", handler="scripted:handle")
-    wait_until(lambda: harness.dead_letters)
+    reject_until_dead(harness, requeue=True)
     assert ("restored=1" in dead(harness, "list").stderr) == restored
     assert [body for _, body in harness.fetch(harness.dead)] == [b"bad"]
 
