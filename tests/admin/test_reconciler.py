@@ -21,6 +21,8 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.needs("broker")
 
 READER = {"/": {"read": "^test$"}}
+ONLY_LIMITS = {"deadLetter": {"enabled": False}}
+"""For a queue whose policy has nothing but the limits in its entry."""
 BAD_POLICY = {"pattern": "^nothing$", "definition": {"bogus": 1}}
 
 
@@ -73,8 +75,8 @@ def test_unchanged_release_sends_no_change(
 
 
 def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
-    deployment.upgrade({"queues": {"audit": {"messageTtlSeconds": 0.001}}})
-    deployment.upgrade({"queues": {"audit": {}}})
+    deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.001}}})
+    deployment.upgrade({"queues": {"audit": ONLY_LIMITS}})
     assert deployment.policy("audit") is None
     deployment.publish("audit", 20)
     assert deployment.depth("audit") == 20
@@ -234,7 +236,7 @@ def test_refused_dead_letter_queue_keeps_the_old_route(deployment: Deployment) -
 
 
 def test_queue_back_in_the_values_gets_its_limits_back(deployment: Deployment) -> None:
-    values = {"queues": {"audit": {"maxLength": 3, "deliveryLimit": 7}}}
+    values = {"queues": {"audit": ONLY_LIMITS | {"maxLength": 3, "deliveryLimit": 7}}}
     deployment.upgrade(values)
     deployment.upgrade({})
     assert deployment.upgrade(values) == []
@@ -266,8 +268,8 @@ def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deploymen
 def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
     deployment: Deployment,
 ) -> None:
-    deployment.upgrade(app() | {"queues": {"audit": {"messageTtlSeconds": 0.005}}})
-    values = {"policies": {"bad": BAD_POLICY}, "queues": {"audit": {}, "new": {}}}
+    deployment.upgrade(app() | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.005}}})
+    values = {"policies": {"bad": BAD_POLICY}, "queues": {"audit": ONLY_LIMITS, "new": {}}}
     (finding,) = deployment.attempt(values | auth(workerPassword="new"))
     assert (finding.code, finding.subject) == (REFUSED, "policy bad")
     assert "are not recognised policy settings" in finding.message
@@ -473,11 +475,11 @@ def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Depl
 def test_deleted_login_and_record_are_restored_through_the_administrator(
     deployment: Deployment,
 ) -> None:
-    deployment.upgrade(app() | {"queues": {"audit": {"messageTtlSeconds": 600}}})
+    deployment.upgrade(app() | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 600}}})
     deployment.publish("audit")
     deployment.send("DELETE", "global-parameters", OWNED)
     deployment.send("DELETE", "users", RECONCILER_USER)
-    assert deployment.upgrade({"queues": {"audit": {"maxLength": 9}}}) == []
+    assert deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"maxLength": 9}}}) == []
     assert deployment.policy("audit") == {"max-length": 9}
     assert deployment.depth("audit") == 1
     assert deployment.broker.accepts("app", "one"), "the values never named it, so it isn't ours"
@@ -517,14 +519,17 @@ def test_imported_definitions_join_the_values_and_override_nothing(deployment: D
 
 
 def test_old_export_brings_back_no_removed_user_or_limit(deployment: Deployment) -> None:
-    deployment.upgrade(app("leaked") | {"queues": {"audit": {"messageTtlSeconds": 0.001}}})
+    deployment.upgrade(
+        app("leaked") | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.001}}}
+    )
     secrets = {"export": {"definitions.json": json.dumps(deployment.get("definitions"))}}
     values = {"broker": {"definitions": {"existingSecret": "export"}}}
     deployment.upgrade(
-        values | app("new") | {"queues": {"audit": {"messageTtlSeconds": 0.009}}}, secrets
+        values | app("new") | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.009}}},
+        secrets,
     )
     assert deployment.broker.accepts("app", "new")
-    deployment.upgrade(values | {"queues": {"audit": {}}}, secrets)
+    deployment.upgrade(values | {"queues": {"audit": ONLY_LIMITS}}, secrets)
     assert (deployment.get("users", "app"), deployment.policy("audit")) == (None, None)
 
 

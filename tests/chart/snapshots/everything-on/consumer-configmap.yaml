@@ -30,7 +30,7 @@ data:
   MQ_POOL: processes
   MQ_PREFETCH: '300'
   MQ_QUEUE: orders.urgent
-  MQ_QUEUES: '{"orders.urgent":{"MQ_DEAD_LETTER_ROUTING_KEY":"orders.urgent.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":5,"MQ_RETRY_DELAY":0.5,"MQ_RETRY_MAX_DELAY":30}}'
+  MQ_QUEUES: '{"orders.urgent":{}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '85'

@@ -16,33 +16,26 @@ metadata:
 stringData:
   desired.json: |
     {
-      "vhosts": [
-        {"name":"/"}
-      ],
+      "version": "4.3.6",
+      "vhosts": ["/"],
       "exchanges": [
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"orders.new.dead","type":"fanout","vhost":"/"},
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"orders.urgent.dead","type":"fanout","vhost":"/"}
       ],
       "queues": [
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new.helm-test","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.urgent","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.new.dead","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"orders.urgent.dead","vhost":"/"}
+        {"deadLetter":{"enabled":true},"deliveryLimit":5,"name":"orders.new","type":"quorum","vhost":"/"},
+        {"name":"orders.new.helm-test","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true},"deliveryLimit":5,"name":"orders.urgent","type":"quorum","vhost":"/"}
       ],
       "bindings": [
-        {"arguments":{},"destination":"orders.new.dead","destination_type":"queue","routing_key":"","source":"orders.new.dead","vhost":"/"},
-        {"arguments":{},"destination":"orders.urgent.dead","destination_type":"queue","routing_key":"","source":"orders.urgent.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.new.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":30000,"delayed-retry-min":500,"delayed-retry-type":"all","delivery-limit":5,"overflow":"reject-publish"},"name":"orders.new","pattern":"^orders\\.new$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"orders.urgent.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":30000,"delayed-retry-min":500,"delayed-retry-type":"all","delivery-limit":10,"overflow":"reject-publish"},"name":"orders.urgent","pattern":"^orders\\.urgent$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.new.dead","pattern":"^orders\\.new\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"orders.urgent.dead","pattern":"^orders\\.urgent\\.dead$","priority":0,"vhost":"/"}
+      ],
+      "workers": [
+        {"queues":["orders.urgent"],"role":"producer","testQueue":"orders.new.helm-test","user":"worker","vhost":"/"},
+        {"queues":["orders.urgent"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"quote \" backslash \\ hash # at @ slash / percent % plus + ümlaut","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"root@orders"},
-        {"password":"quote ' dollar $HOME tick ` colon : star * and space","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:orders\\.new\\.helm-test|orders\\.urgent|orders\\.urgent\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker@orders"}
+        {"password":"quote ' dollar $HOME tick ` colon : star * and space","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker@orders"}
       ],
       "importSecret": "orders-definitions"
     }
@@ -75,6 +68,8 @@ stringData:
         "broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.scalerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
         "broker.service.type is LoadBalancer without broker.tls.enabled: passwords and messages leave the cluster unencrypted.",
+        "queues.orders.new.backoffSeconds has no effect, since no consumer lists orders.new in its queues. Correct the name, or remove the value.",
+        "queues.orders.new.maxMessagesPerProcess has no effect, since no consumer lists orders.new in its queues. Correct the name, or remove the value.",
         "audit is true: the workers log the id of every message. Turn it off in production."
       ]
     }

@@ -13,6 +13,7 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
+  MQ_BACKOFF: 0.5,60
   MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HANDLER: rabbitmq_workers.handlers:log_message
@@ -20,10 +21,12 @@ data:
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
+  MQ_MAX_MESSAGES_PER_PROCESS: '1000'
   MQ_POOL: threads
   MQ_QUEUE: orders.new
-  MQ_QUEUES: '{"orders.new":{"MQ_RETRIES":5,"MQ_RETRY_QUEUE":"orders.new.retry"}}'
+  MQ_QUEUES: '{"orders.new":{}}'
   MQ_REFUSAL_GRACE: '180'
+  MQ_RETRIES: '3'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
   MQ_TRACE: 'false'

@@ -22,8 +22,9 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: mails
-  MQ_QUEUES: '{"mails":{"MQ_CONCURRENCY":4,"MQ_RETRIES":5,"MQ_RETRY_QUEUE":"mails.retry"}}'
+  MQ_QUEUES: '{"mails":{"MQ_CONCURRENCY":4}}'
   MQ_REFUSAL_GRACE: '180'
+  MQ_RETRIES: '3'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
   MQ_TRACE: 'false'

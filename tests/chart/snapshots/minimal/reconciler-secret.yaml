@@ -13,22 +13,23 @@ metadata:
 stringData:
   desired.json: |
     {
-      "vhosts": [
-        {"name":"/"}
-      ],
+      "version": "4.3.6",
+      "vhosts": ["/"],
       "exchanges": [
       ],
       "queues": [
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"}
+        {"deadLetter":{"enabled":false},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":25},"name":"test","pattern":"^test$","priority":0,"vhost":"/"}
+      ],
+      "workers": [
+        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }
@@ -53,7 +54,7 @@ stringData:
         "broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.",
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "queueDefaults.deadLetter.enabled is false: a message that fails more than 20 times is dropped."
+        "queueDefaults.deadLetter.enabled is false: a message that uses up its retries is dropped."
       ]
     }
 type: Opaque

@@ -22,7 +22,7 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: mails
-  MQ_QUEUES: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"mails.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":20,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300}}'
+  MQ_QUEUES: '{"mails":{}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

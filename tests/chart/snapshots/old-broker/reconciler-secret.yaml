@@ -13,28 +13,24 @@ metadata:
 stringData:
   desired.json: |
     {
-      "vhosts": [
-        {"name":"/"}
-      ],
+      "version": "3.13.7",
+      "vhosts": ["/"],
       "exchanges": [
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"test.dead","type":"fanout","vhost":"/"}
       ],
       "queues": [
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"letters","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.retry","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"}
+        {"deadLetter":{"enabled":true},"deliveryLimit":-1,"name":"letters","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
-        {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delivery-limit":25,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"","dead-letter-routing-key":"test","dead-letter-strategy":"at-least-once","message-ttl":105000,"overflow":"reject-publish"},"name":"test.retry","pattern":"^test\\.retry$","priority":0,"vhost":"/"}
+      ],
+      "workers": [
+        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:test|test\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }

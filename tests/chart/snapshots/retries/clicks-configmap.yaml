@@ -22,7 +22,7 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: clicks
-  MQ_QUEUES: '{"clicks":{"MQ_DEAD_LETTER_ROUTING_KEY":"clicks.dead","MQ_RETRIES":20,"MQ_RETRY_DELAY":0}}'
+  MQ_QUEUES: '{"clicks":{"MQ_BACKOFF":"1,30","MQ_DEAD_LETTER_EXCHANGE":"amq.topic","MQ_DEAD_LETTER_ROUTING_KEY":"clicks.failed"}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -22,7 +22,7 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: ledger
-  MQ_QUEUES: '{"ledger":{"MQ_DEAD_LETTER_ROUTING_KEY":"ledger.dead","MQ_RETRIES":3,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300,"MQ_SINGLE_ACTIVE_CONSUMER":true}}'
+  MQ_QUEUES: '{"ledger":{"MQ_SINGLE_ACTIVE_CONSUMER":true}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -13,42 +13,29 @@ metadata:
 stringData:
   desired.json: |
     {
-      "vhosts": [
-        {"name":"/"}
-      ],
+      "version": "4.3.6",
+      "vhosts": ["/"],
       "exchanges": [
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"clicks.dead","type":"fanout","vhost":"/"},
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"ledger.dead","type":"fanout","vhost":"/"},
-        {"arguments":{},"auto_delete":false,"durable":true,"internal":false,"name":"test.dead","type":"fanout","vhost":"/"}
       ],
       "queues": [
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"clicks","vhost":"/"},
-        {"arguments":{"x-delivery-limit":3,"x-queue-type":"quorum","x-single-active-consumer":true},"auto_delete":false,"durable":true,"name":"ledger","vhost":"/"},
-        {"arguments":{"x-queue-type":"classic"},"auto_delete":false,"durable":true,"name":"mails","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"mails.retry","vhost":"/"},
-        {"arguments":{"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"clicks.dead","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"ledger.dead","vhost":"/"},
-        {"arguments":{"x-delivery-limit":-1,"x-queue-type":"quorum"},"auto_delete":false,"durable":true,"name":"test.dead","vhost":"/"}
+        {"deadLetter":{"enabled":true,"exchange":"amq.topic","routingKey":"clicks.failed"},"name":"clicks","type":"quorum","vhost":"/"},
+        {"arguments":{"x-delivery-limit":3,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"name":"ledger","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true,"queue":"test.dead"},"name":"mails","type":"classic","vhost":"/"},
+        {"deadLetter":{"enabled":true},"deliveryLimit":20,"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
-        {"arguments":{},"destination":"clicks.dead","destination_type":"queue","routing_key":"","source":"clicks.dead","vhost":"/"},
-        {"arguments":{},"destination":"ledger.dead","destination_type":"queue","routing_key":"","source":"ledger.dead","vhost":"/"},
-        {"arguments":{},"destination":"test.dead","destination_type":"queue","routing_key":"","source":"test.dead","vhost":"/"}
       ],
       "policies": [
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"clicks.dead","dead-letter-strategy":"at-least-once","delivery-limit":25,"overflow":"reject-publish"},"name":"clicks","pattern":"^clicks$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"ledger.dead","dead-letter-strategy":"at-least-once","delivery-limit":8,"overflow":"reject-publish"},"name":"ledger","pattern":"^ledger$","priority":0,"vhost":"/"},
-        {"apply-to":"classic_queues","definition":{"dead-letter-exchange":"","dead-letter-routing-key":"test.dead","overflow":"reject-publish"},"name":"mails","pattern":"^mails$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"","dead-letter-routing-key":"mails","dead-letter-strategy":"at-least-once","message-ttl":105000,"overflow":"reject-publish"},"name":"mails.retry","pattern":"^mails\\.retry$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"dead-letter-exchange":"test.dead","dead-letter-strategy":"at-least-once","delayed-retry-max":300000,"delayed-retry-min":10000,"delayed-retry-type":"failed","delivery-limit":20,"overflow":"reject-publish"},"name":"test","pattern":"^test$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"clicks.dead","pattern":"^clicks\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"ledger.dead","pattern":"^ledger\\.dead$","priority":0,"vhost":"/"},
-        {"apply-to":"quorum_queues","definition":{"delivery-limit":-1},"name":"test.dead","pattern":"^test\\.dead$","priority":0,"vhost":"/"}
+      ],
+      "workers": [
+        {"deadLetterTargets":[{"exchange":"amq.topic","routingKey":"clicks.failed"}],"queues":["clicks"],"role":"consumer","user":"worker","vhost":"/"},
+        {"queues":["test.dead"],"role":"consumer","user":"worker","vhost":"/"},
+        {"queues":["ledger"],"role":"consumer","user":"worker","vhost":"/"},
+        {"deadLetterTargets":[{"routingKey":"test.dead"}],"queues":["mails"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:clicks|clicks\\.dead|ledger|ledger\\.dead|mails|mails\\.dead|test\\.dead|test\\.dead\\.dead)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","tags":[],"username":"worker"}
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
       ],
       "importSecret": ""
     }

@@ -22,8 +22,9 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: test
-  MQ_QUEUES: '{"test":{"MQ_DEAD_LETTER_ROUTING_KEY":"test.dead","MQ_RETRIES":20,"MQ_RETRY_DELAY":1,"MQ_RETRY_MAX_DELAY":1,"MQ_RETRY_QUEUE":"pause"}}'
+  MQ_QUEUES: '{"test":{}}'
   MQ_REFUSAL_GRACE: '180'
+  MQ_RETRIES: '3'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
   MQ_TRACE: 'false'

@@ -22,7 +22,7 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: thumbnails
-  MQ_QUEUES: '{"thumbnails":{"MQ_DEAD_LETTER_ROUTING_KEY":"thumbnails.dead","MQ_RETRIES":3,"MQ_RETRY_DELAY":1,"MQ_RETRY_MAX_DELAY":1,"MQ_RETRY_QUEUE":"thumbnails.retry"}}'
+  MQ_QUEUES: '{"thumbnails":{"MQ_BACKOFF":"0.5,30","MQ_RETRIES":3}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

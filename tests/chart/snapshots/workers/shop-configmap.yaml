@@ -21,7 +21,7 @@ data:
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
-  MQ_QUEUES: '{"orders":{"MQ_DEAD_LETTER_ROUTING_KEY":"orders.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":20,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300},"receipts":{"MQ_DEAD_LETTER_ROUTING_KEY":"receipts.dead","MQ_DELAYED_RETRY":true,"MQ_RETRIES":20,"MQ_RETRY_DELAY":10,"MQ_RETRY_MAX_DELAY":300}}'
+  MQ_QUEUES: '{"orders":{},"receipts":{}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
