@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from pika.exceptions import ChannelClosedByBroker
 
+from admin.topology import delay_queue_names
 from chartproof import Chart, Release
 from chartproof import render as render_chart
 from rabbitmq_workers.address import Address
@@ -91,6 +92,9 @@ def test_login_reads_and_purges_only_its_workers_queues(
     listed: Any = broker.answer_to("admin", "admin", "queues/%2F")[1]
     queues = {queue["name"] for queue in listed}
     assert {"payroll", "payroll.dead", "a-b", "feed"} <= queues
+
+    consumed = readable & {"test", "a.b", "mails"}
+    readable = readable | {name for queue in consumed for name in delay_queue_names(queue)}
     for method in ("basic_get", "queue_purge"):
         assert {queue for queue in queues if may(broker, user, method, queue)} == readable
 

@@ -177,8 +177,9 @@ def test_every_queue_is_a_durable_quorum_queue(release: Release) -> None:
 
 def test_disabled_dead_letters_leave_no_queue_or_policy_key(render: Render) -> None:
     release = render({"queueDefaults": {"deadLetter": {"enabled": False}}})
-    assert "dead" not in json.dumps(desired(release) | {"users": []})
-    assert "a message that fails more than 20 times is dropped" in release.notes
+    assert ".dead" not in json.dumps(desired(release) | {"users": []})
+    assert "dead" not in json.dumps(desired(release)["policies"])
+    assert "a message that uses up its retries is dropped" in release.notes
 
 
 def test_stopping_waits_and_hands_over_within_the_grace_period(render: Render) -> None:

@@ -140,7 +140,7 @@ def test_bindings_take_arguments_and_can_end_at_an_exchange(render: Render) -> N
         ("/", "events", "exchange", "amq.topic", "yes", {}),
         ("/", "amq.headers", "exchange", "events", "", headers),
     ]
-    assert [each["name"] for each in desired(release)["exchanges"]] == ["test.dead", "events"]
+    assert [each["name"] for each in desired(release)["exchanges"]] == ["events", "test.dead"]
 
 
 def test_entry_of_a_dead_letter_queue_binds_and_tunes_it_in_its_sources_vhost(
@@ -225,9 +225,9 @@ def test_empty_list_of_routing_keys_is_refused(render: Render) -> None:
     assert message.startswith("queues.test.bindings.amq.fanout is empty, which binds nothing")
 
 
-def test_control_character_in_an_argument_is_refused(render: Render) -> None:
-    (message,) = faults(render, {"queues": {"a": {"arguments": {"x-note": "\x7f"}}}})
-    assert "control character" in message
+def test_control_character_in_an_argument_reaches_the_reconciler(render: Render) -> None:
+    queues = desired(render({"queues": {"a": {"arguments": {"x-note": "\x7f"}}}}))["queues"]
+    assert queues[0]["arguments"]["x-note"] == "\x7f"
 
 
 @pytest.mark.parametrize(

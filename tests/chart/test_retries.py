@@ -183,12 +183,6 @@ def test_name_of_a_delay_queue_is_refused_for_anything_else(render: Render, valu
     assert fault.startswith("the queue test.delay.1m conflicts with a delay queue")
 
 
-def test_name_without_room_for_its_delay_queues_is_refused(render: Render) -> None:
-    assert render({"consumer": {"queues": ["q" * 245]}}).manifests
-    (fault,) = faults(render, {"consumer": {"queues": ["q" * 246]}})
-    assert "NAME.delay.10m, which has a name of 256 bytes" in fault
-
-
 @pytest.mark.parametrize("type_", ["quorum", "classic"])
 def test_retries_of_a_single_active_queue_wait_in_the_worker(render: Render, type_: str) -> None:
     release = render(consuming({**SINGLE_ACTIVE, "type": type_}))

@@ -284,12 +284,6 @@ broker: the reconciler reports what it refuses.
 {{- if dig $name "delayedRetry" "" $.Values.queues }}
 - queues.{{ $name }}.delayedRetry is set, but the workers consume {{ $name }} and delay its retries themselves: use queues.{{ $name }}.backoffSeconds
 {{- end }}
-
-{{- /* A longer name is reported already, for itself or for NAME.dead. */}}
-{{- $reported := include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue | empty | ternary 255 250 }}
-{{- if and (gt (len $name) 245) (le (len $name) $reported) }}
-- queue {{ $name | trunc 30 | quote }}... needs the queue NAME.delay.10m, which has a name of {{ add (len $name) 10 }} bytes, but RabbitMQ allows 255: shorten it where a worker names it
-{{- end }}
 {{- end }}
 
 {{- range $name, $queue := .facts.queues }}
