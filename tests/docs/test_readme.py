@@ -30,6 +30,7 @@ def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None
     for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
         assert text in printed
         assert text in picture, "run `make screenshot`"
+    assert "no_dead_letters" not in printed, "its policy leads to orders.dead"
 
 
 @pytest.mark.slow

@@ -50,20 +50,23 @@ def inspect_queue(session: Session) -> None:
             )
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
         elif DEAD_LETTER_KEY in reply and "current is none" in reply:
-            _warn(
-                queue,
-                "it has no x-dead-letter-exchange. Declare it with one, or set a policy with"
-                " dead-letter-exchange; ignore this if you have such a policy",
+            # Our definitions lead there by a policy, which AMQP can't see.
+            reason = (
+                f"it has no x-dead-letter-exchange, and '{queue}.dead' doesn't exist. Import the"
+                " output of `workers definitions`; ignore this if a policy names another target"
             )
+            _check_target(session, DEAD_LETTER_KEY, f"{queue}.dead", reason)
         elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
             probe(DEAD_LETTER_EXCHANGE, "")
         elif current:
-            _check_target(session, *current.groups())
+            argument, name = current.groups()
+            reason = f"its {argument} names {name!r}, which doesn't exist. Declare it"
+            _check_target(session, argument, name, reason)
 
     probe(DEAD_LETTER_KEY, queue)
 
 
-def _check_target(session: Session, argument: str, name: str) -> None:
+def _check_target(session: Session, argument: str, name: str, reason: str) -> None:
     """Warn if the dead-letter exchange or queue doesn't exist."""
 
     def declare_passively(channel: Channel) -> None:
@@ -75,7 +78,7 @@ def _check_target(session: Session, argument: str, name: str) -> None:
 
     def on_close(_channel: Channel, error: Any) -> None:
         if "NOT_FOUND" in str(error):
-            _warn(session.queue, f"its {argument} names {name!r}, which doesn't exist. Declare it")
+            _warn(session.queue, reason)
 
     session.open_channel(declare_passively)
 

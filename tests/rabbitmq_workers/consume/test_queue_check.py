@@ -57,4 +57,5 @@ def test_missing_dead_letter_target_gets_a_warning(
 @pytest.mark.needs("broker")
 def test_queue_without_dead_letter_exchange_gets_a_warning(harness: WorkerHarness) -> None:
     declare(harness, x_queue_type="quorum")
+    harness.broker.delete(harness.dead)
     assert harness.start("run").wait_for("no_dead_letters")["queue"] == harness.queue
