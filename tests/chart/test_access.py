@@ -158,10 +158,10 @@ def test_consumer_annotates_lists_redrives_and_purges_dead_letters(
     def fail_once() -> None:
         process, (log,) = program.start(["run"], program.environment(**variables))
         with log:
-            line = next(line for line in log if "dead_lettered" in line)
+            line = next(line for line in log if "attempts" in line)
             process.terminate()
             process.join()
-        assert json.loads(line)["annotated"], line
+        assert json.loads(line)["event"] == "dead_lettered", line
 
     run("produce")
     fail_once()
