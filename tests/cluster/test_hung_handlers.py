@@ -24,12 +24,12 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 VALUES = {
     "tests": {"enabled": False},
     "broker": {"resources": {"requests": {"cpu": "100m"}}},
+    "workerDefaults": {"code": {"files": {"hanging.py": Path(hanging.__file__).read_text()}}},
     "producer": {"enabled": False},
     "consumer": {
         "replicas": 1,
         "handler": "hanging:app",
         "queues": ["orders", "other"],
-        "code": {"files": {"hanging.py": Path(hanging.__file__).read_text("utf-8")}},
         # A single failed probe would restart the container.
         "livenessProbe": {"periodSeconds": 1, "timeoutSeconds": 30, "failureThreshold": 1},
     },

@@ -49,7 +49,7 @@ class Consumer(Role):
 
         self._acks = Acks(limits.prefetch, settings.audit)
         self._failures = FailurePath(settings, self._acks, sender, metrics)
-        self._parking = self._failures.parking
+        self.parking = self._failures.parking
         self._throttle = Throttle(settings.throttle_rate, settings.queue)
         self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
         self._subscription = Subscription(self._on_delivery)
@@ -77,7 +77,7 @@ class Consumer(Role):
             return
 
         message = Message.delivered(method, properties, body)
-        turn = self._parking.find_turn(message)
+        turn = self.parking.find_turn(message)
         message.attempt = turn.attempt
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
@@ -192,7 +192,7 @@ class Consumer(Role):
         self._note_activity()
 
         if self._draining:
-            self._requeue(self._parking.release())
+            self._requeue(self.parking.release())
 
         session = self._acks.session
         if session:
@@ -252,9 +252,9 @@ class Consumer(Role):
     def _postpone(self, delivery: Delivery, turn: Turn) -> None:
         """Make an early message wait again. A retry on a single-active queue keeps its place."""
         if self._settings.single_active_consumer and turn.attempt > 1:
-            self._parking.hold(delivery, turn)
+            self.parking.hold(delivery, turn)
         else:
-            self._parking.park(delivery, turn)
+            self.parking.park(delivery, turn)
 
     def _make_room(self, session: Session) -> None:
         """Subscribe anew if stalled copies fill the prefetch: only consuming ends an alarm."""
@@ -262,14 +262,14 @@ class Consumer(Role):
             return
 
         is_starved = self._runner.has_room and not self._backlog
-        if is_starved and self._parking.claim_room():
+        if is_starved and self.parking.claim_room():
             self._subscription.start(session, self._subscription.prefetch)
-        elif self._parking.held and not self._runner.in_flight:
+        elif self.parking.held and not self._runner.in_flight:
             self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
 
     def _note_activity(self) -> None:
         """Keep MQ_IDLE_EXIT from ending the process. Time while disconnected doesn't count."""
-        has_work = self.in_flight or self._backlog or self._parking.held
+        has_work = self.in_flight or self._backlog or self.parking.held
         is_idle = self._subscription.is_active and not has_work
         self._quota.note_activity(self._acks.answered_at if is_idle else monotonic())
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 from collections import OrderedDict
-from collections.abc import Hashable
+from collections.abc import Mapping
 from functools import partial
 from time import time
 from typing import NamedTuple
@@ -21,6 +21,8 @@ from rabbitmq_workers.telemetry import logs
 
 REMEMBERED = 10_000
 """Messages whose turn the worker remembers, because no copy says it."""
+HANDED_OVER = 100
+"""How many of those survive a restart. They must fit into an environment variable."""
 PARK_AGAIN_SECONDS = 30.0
 """How often a message that waits in the worker tries its delay queue again."""
 MAX_STALLED = 10_000
@@ -48,7 +50,7 @@ class Parking:
         self._copies = Copies(sender, acks)
         self._waiting: dict[int, Delivery] = {}
         """The messages that wait in the worker, by tag."""
-        self._turns: OrderedDict[Hashable, Turn] = OrderedDict()
+        self._turns: OrderedDict[str, Turn] = OrderedDict()
         self._has_new_stalls = False
         self._has_warned = False
 
@@ -72,6 +74,14 @@ class Parking:
         if message.redelivered and self._turns:
             return max(turn, self._turns.get(identity(message), turn))
         return turn
+
+    def export_turns(self) -> dict[str, tuple[int, float]]:
+        """Return the latest turns that only this process knows, for after a restart."""
+        return dict(list(self._turns.items())[-HANDED_OVER:])
+
+    def import_turns(self, turns: Mapping[str, tuple[int, float]]) -> None:
+        """Go on counting attempts where `export_turns` left off."""
+        self._turns.update((key, Turn(*turn)) for key, turn in turns.items())
 
     def park(self, delivery: Delivery, turn: Turn) -> None:
         """Send a message on its next hop, which is to the queue itself if it is due."""

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable
 from typing import Any, NamedTuple
+from zlib import crc32
 
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.session import Session
@@ -33,9 +33,9 @@ class Delivery(NamedTuple):
         return Message.delivered(self.method, properties, self.body)
 
 
-def identity(message: Message) -> Hashable:
+def identity(message: Message) -> str:
     """Return what recognizes a message when it is redelivered, even without an id."""
-    return message.id, hash(message.body)
+    return f"{message.id} {crc32(message.body)}"  # `hash` would differ after a restart.
 
 
 class Failure(NamedTuple):

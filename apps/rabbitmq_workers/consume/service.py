@@ -94,8 +94,13 @@ class Service:
         with keep_raw_properties(), closing(sender):
             quota = Quota(self._settings)
             workers = []
+            parkings = {}
             for queue, settings in self._queue_settings.items():
                 consumer = Consumer(settings, self._runners[queue], metrics[queue], sender, quota)
+                parkings[queue] = consumer.parking
+                if restart.inherited:
+                    consumer.parking.import_turns(restart.inherited.turns.get(queue, {}))
+
                 timeout = settings.refusal_grace
                 workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
 
@@ -109,7 +114,8 @@ class Service:
         if self._restart_plan.is_due and not (has_failed or quota.is_used_up):
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()
-            restart.request(Handover(server.fileno(), process.counts), self._drain)
+            turns = {queue: parking.export_turns() for queue, parking in parkings.items()}
+            restart.request(Handover(server.fileno(), process.counts, turns), self._drain, server)
 
         return min((code for code in exit_codes if code is not Exit.DRAINED), default=Exit.DRAINED)
 

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from threading import Thread
-from time import monotonic
+from time import monotonic, sleep
 from typing import Any, Protocol
 
 from prometheus_client import REGISTRY, generate_latest
@@ -24,6 +24,8 @@ MAX_CONNECTIONS = 32
 
 IDLE_TIMEOUT = 5.0
 """Seconds that a client may leave its connection idle."""
+PAUSE_SECONDS = 0.5
+"""How long open requests may hold up a restart."""
 RESTART_SECONDS = 300.0
 """How long a restart may take: as long as the chart's startup probe allows a start."""
 
@@ -118,6 +120,13 @@ class Server(ThreadingHTTPServer):
     def port(self) -> int:
         """The port that it listens on."""
         return int(self.socket.getsockname()[1])
+
+    def pause(self) -> None:
+        """Finish the open requests. New ones wait in the socket for whoever accepts next."""
+        self.shutdown()
+        deadline = monotonic() + PAUSE_SECONDS
+        while self._open and monotonic() < deadline:
+            sleep(0.01)
 
     def process_request(self, request: Any, client_address: Any) -> None:
         """Answer in a thread."""

@@ -14,6 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from rabbitmq_workers.runtime.health import Server
 from rabbitmq_workers.runtime.shutdown import SIGNALS, Drain, end_children
 
 VARIABLE = "RABBITMQ_WORKERS_HANDOVER"
@@ -26,6 +27,8 @@ class Handover(NamedTuple):
     """The health server's socket. It stays open, so that no probe is refused."""
     counts: dict[str, float]
     """The counters, whose last increase may not have been scraped."""
+    turns: dict[str, dict[str, tuple[int, float]]]
+    """By queue, the next attempts of the messages that no delay queue has taken."""
 
 
 class Restart:
@@ -36,7 +39,7 @@ class Restart:
         """What the previous start left, if there was one."""
         self._environment: dict[str, str] = {}
         self._folder: Path | None = None
-        self._request: tuple[Handover, Drain] | None = None
+        self._request: tuple[Handover, Drain, Server] | None = None
 
     def prepare(self) -> None:
         """Note how this process started. Call this before user code can change that."""
@@ -51,17 +54,18 @@ class Restart:
         # The first to register runs last, after Sentry and others have sent what they hold.
         atexit.register(self.execute)
 
-    def request(self, handover: Handover, drain: Drain) -> None:
+    def request(self, handover: Handover, drain: Drain, server: Server) -> None:
         """Restart instead of exiting, unless `drain` gets a signal until then."""
         if sys.platform != "win32":  # Its exec starts another process, which no supervisor knows.
-            self._request = handover, drain
+            self._request = handover, drain, server
 
     def execute(self) -> None:
         """Replace this process, if that was requested."""
         if self._request is None:
             return
 
-        handover, drain = self._request
+        handover, drain, server = self._request
+        server.pause()
         _release_resources()
         os.set_inheritable(handover.listener, True)
         if self._folder:

@@ -132,6 +132,16 @@ def test_restart_waits_for_long_job_and_stays_live_while_app_loads(shop: AppHarn
     assert worker.find("export ended", is_shutting_down=False)
 
 
+def test_attempts_of_message_that_waits_in_the_worker_survive_restarts(shop: AppHarness) -> None:
+    shop.first.publish(b"hang", b"good")
+    source = PRELUDE + THREAD.replace("retries=0", "retries=1, single_active_consumer=True")
+    worker = shop.run(source)
+    worker.until(lambda: worker.find("good") or len(worker.find("timeout")) > 2, "the end")
+
+    assert [line["attempt"] for line in worker.find("timeout")] == [1, 2]
+    assert shop.first.dead_letters == 1
+
+
 def test_sigterm_while_handler_is_overdue_fails_its_message_and_exits(shop: AppHarness) -> None:
     shop.first.publish(b"hang", b"good")
     worker = shop.run(PRELUDE + THREAD)

@@ -54,6 +54,16 @@ def test_restart_that_never_ends_fails_liveness(monkeypatch: pytest.MonkeyPatch)
     assert health.Restarting().stuck == "the app has not started within 0 s"
 
 
+def test_request_to_paused_server_is_answered_by_its_successor(status: Status) -> None:
+    server = health.serve(0, ProcessStatus({"orders": status}), CollectorRegistry())
+    server.pause()
+
+    with closing(HTTPConnection("127.0.0.1", server.port)) as connection:
+        connection.request("GET", "/readyz")
+        health.Server(server.socket, health.Restarting(), [])
+        assert connection.getresponse().read() == b"restarting\n"
+
+
 def test_health_endpoints_reflect_status(status: Status) -> None:
     port = health.serve(0, ProcessStatus({"orders": status}), CollectorRegistry()).port
     assert ask(port, "/livez") == (200, "ok\n")
