@@ -513,7 +513,7 @@ workerDefaults:
   # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
   # pod
   dedup: ""
-  # -- (int) Retries before a message is dead-lettered; -1 for no limit, null for 10
+  # -- Retries before a message is dead-lettered; -1 for no limit, null for 10
   retries: null
   # -- Seconds before each retry, of which the last repeats; empty for [5, 5, 60, 60, 60, 600]
   backoffSeconds: []
