@@ -5,7 +5,7 @@ from __future__ import annotations
 from time import monotonic, time
 from typing import Any
 
-from rabbitmq_workers.amqp.failures import ConnectionFailure
+from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
@@ -169,6 +169,7 @@ class Consumer(Role):
             return
 
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
+        session.channel.add_on_close_callback(self._on_channel_closed)
         if not self._is_inspected:
             self._is_inspected = True
             inspect_queue(session)
@@ -357,6 +358,12 @@ class Consumer(Role):
         """Requeue messages. Without a cancel they would return here, so the close does it."""
         if not self._subscription.is_active:
             self._acks.requeue(deliveries)
+
+    def _on_channel_closed(self, _channel: object, error: Exception) -> None:
+        """Notice the consumer timeout of a replaced subscription, which the broker can't cancel."""
+        if TIMED_OUT in str(error):
+            self._take_back()
+            self._failures.note_taken_back(self._runner.deliveries)
 
     def _on_broker_cancel(self, _frame: object) -> None:
         if session := self._acks.session:

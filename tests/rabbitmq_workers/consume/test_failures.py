@@ -99,7 +99,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     assert ["traceback" in line for line in consumer.find("failed")] == [True, False, False]
     assert len(consumer.find("dead_lettered")) == 1
     [event] = consumer.find("sentry")
-    assert (event["type"], event["functions"][-1]) == ("KeyError", "logged")
+    assert (event["type"], event["functions"][-1]) == ("KeyError", "finish")
     assert event["tags"] == {"queue": harness.queue}
 
 
@@ -200,13 +200,15 @@ def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> No
 
 
 @pytest.mark.slow
+# Once the prefetch has widened, the broker closes the channel, which counts as a failed delivery.
+@pytest.mark.parametrize(("prefetch", "limit"), [(1, 0), (4, 1)])
 def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
-    harness: WorkerHarness,
+    harness: WorkerHarness, prefetch: int, limit: int
 ) -> None:
     # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.
-    harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=0)
+    harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=limit)
     harness.publish(b"slow 4")
-    consumer = start(harness, retries=0, reconnect_wait=0.1)
+    consumer = start(harness, retries=0, prefetch=prefetch, reconnect_wait=0.1)
     assert dead_letter(harness)[1] == b"slow 4"
     assert "consumer timeout" in consumer.wait_for("timeout")["detail"]
 
