@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pika import SelectConnection
+from pika.exceptions import ConnectionClosedByClient
 
 
 def abort_connection(connection: SelectConnection) -> None:
@@ -10,5 +11,10 @@ def abort_connection(connection: SelectConnection) -> None:
 
     Without it the socket would stay open until pika misses enough heartbeats.
     """
-    if connection._transport is not None:
-        connection._transport.abort()
+    if connection._transport is None:
+        return
+
+    # pika asserts that it knows why, which it doesn't unless `close` came first.
+    if connection._error is None:
+        connection._error = ConnectionClosedByClient(200, "Normal shutdown")
+    connection._transport.abort()

@@ -39,11 +39,14 @@ def assert_no_overlap(workers: list[WorkerProcess]) -> None:
         assert first["event"] == "finished" or first["body"] == second["body"]
 
 
-def test_default_workers_keep_the_order_while_handlers_vary_in_speed(
+def test_two_workers_keep_the_order_while_handlers_vary_in_speed(
     harness: WorkerHarness, kind: str
 ) -> None:
     declare(harness, kind)
-    workers = [harness.start("run", handler="scripted:handle") for _ in range(2)]
+    workers = [
+        harness.start("run", handler="scripted:handle", single_active_consumer=True)
+        for _ in range(2)
+    ]
     bodies = [b"slow %g %d" % (0.05 if n // 10 % 2 else 0.001, n) for n in range(COUNT)]
     harness.publish(*bodies)
     wait_until(lambda: len(handled(workers)) == COUNT)
@@ -94,7 +97,7 @@ def test_order_survives_failures_a_drain_and_a_kill(harness: WorkerHarness, kind
     for active, ending in enumerate((signal.SIGTERM, signal.SIGKILL)):
         wait_until(lambda active=active: len(workers[active].find("started")) > 8)
         workers[active].signal(ending)
-        workers[active].exit_code()
+        assert workers[active].exit_code() == (0 if ending == signal.SIGTERM else -ending)
         workers.append(start())
     wait_until(lambda: len(handled(workers)) == COUNT)
     assert handled(workers) == bodies
