@@ -218,7 +218,7 @@ class Upgrades(RuleBasedStateMachine):
         }
 
     def _expected_policies(self) -> Values:
-        policies = {name: {"expires": 5} for name in self.foreign["policies"]}
+        policies: Values = {name: {"expires": 5} for name in self.foreign["policies"]}
         policies |= {name: policy["definition"] for name, policy in self.values["policies"].items()}
         for name, limits in self.declared.items():
             is_leftover = name not in self.values["queues"]

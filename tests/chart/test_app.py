@@ -168,7 +168,7 @@ def test_check_finds_a_consumer_timeout_too_short_for_the_saved_values(
     timeout: int | None, orders: dict[str, int], defaults: dict[str, int], is_too_short: bool
 ) -> None:
     app = shop(timeout=timeout)
-    saved = chart_values(app, "shop:app") | {"workerDefaults": defaults}
+    saved: dict[str, Any] = chart_values(app, "shop:app") | {"workerDefaults": defaults}
     saved["queues"]["orders"] = orders
 
     paths = [line.split()[0] for line in drift(app, chart_values(app, "shop:app"), saved)]

@@ -258,7 +258,7 @@ class Consumer(Role):
             self.parking.park(delivery, turn)
 
     def _make_room(self, session: Session) -> None:
-        """Subscribe anew if stalled copies fill the prefetch: only consuming ends an alarm."""
+        """Subscribe again if stalled copies fill the prefetch: only consuming ends an alarm."""
         if self._settings.single_active_consumer or not self._subscription.is_active:
             return
 

@@ -118,7 +118,7 @@ class Parking:
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def claim_room(self) -> bool:
-        """Return True, once, if stalled copies take up prefetch that should be given anew."""
+        """Return True, once, if stalled copies take up prefetch that should be given again."""
         if not self._has_new_stalls:
             return False
         self._has_new_stalls = False

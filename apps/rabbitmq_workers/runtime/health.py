@@ -122,7 +122,7 @@ class Server(ThreadingHTTPServer):
         return int(self.socket.getsockname()[1])
 
     def pause(self) -> None:
-        """Finish the open requests. New ones wait in the socket for whoever accepts next."""
+        """Finish the open requests. New ones wait in the socket for the next server."""
         self.shutdown()
         deadline = monotonic() + PAUSE_SECONDS
         while self._open and monotonic() < deadline:

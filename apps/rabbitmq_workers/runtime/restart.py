@@ -1,4 +1,4 @@
-"""Starts the worker anew in the same process, which is the only way to end a stuck thread.
+"""Starts the worker again in the same process, which is the only way to end a stuck thread.
 
 Exiting would do too, but Kubernetes waits longer and longer before it restarts a container.
 """

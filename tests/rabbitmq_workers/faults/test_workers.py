@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.rabbitmq_workers.faults.conftest import DELIVERY_LIMIT
+from tests.rabbitmq_workers.conftest import RETRIES
 from tests.rabbitmq_workers.faults.flow import Flow
 
 pytestmark = pytest.mark.needs("broker")
@@ -56,7 +56,7 @@ def test_poison_messages_arrive_with_a_high_prefetch(flow: Flow) -> None:
     )
     flow.ends(killed=(producer,), poison=spoilt)
     assert len(consumer.handled) == 36
-    assert len(consumer.find("failed")) == (DELIVERY_LIMIT + 1) * len(spoilt)
+    assert len(consumer.find("failed")) == (RETRIES + 1) * len(spoilt)
 
 
 def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:

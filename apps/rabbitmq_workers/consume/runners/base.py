@@ -33,7 +33,7 @@ LOG_AFTER_SECONDS = 0.2
 PATIENCE_SECONDS = 1800.0
 """How long a restart waits for a job, beyond its timeout. RabbitMQ would take its message back."""
 STUCK = (
-    "a handler did not end after its timeout, so the worker drains and starts anew; give its"
+    "a handler did not end after its timeout, so the worker drains and starts again; give its"
     ' calls timeouts of their own, or set pool="processes", which stops only that handler'
 )
 

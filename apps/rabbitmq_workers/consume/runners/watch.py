@@ -40,7 +40,7 @@ class Watch:
         return monotonic() - self._expires_at
 
     def start(self, task: asyncio.Task[Any] | None = None) -> None:
-        """Start the timeout anew, for a call in this thread or in `task`."""
+        """Start the timeout again, for a call in this thread or in `task`."""
         self.task = task
         if task is None:
             self._thread_id = get_ident()
