@@ -120,3 +120,21 @@ def test_large_messages_behind_small_ones_stay_within_the_bytes(shop: AppHarness
 
 def test_one_large_message_does_not_slow_the_worker_for_good(shop: AppHarness) -> None:
     assert peak(run_sleeper(shop, [b"x" * 2000 * KB] + [b"x"] * 300)) >= 50
+
+
+def test_process_killed_by_a_signal_without_a_name_is_replaced(shop: AppHarness) -> None:
+    source = """
+    app = App()
+
+    @app.consumer(FIRST, pool="processes", concurrency=1, retries=0)
+    def handle(body: str):
+        if body == "die":
+            os.kill(os.getpid(), 36)
+        say("good")
+    """
+    shop.first.publish(b"die", b"good")
+    worker = shop.run(source)
+    worker.until(lambda: worker.find("good") or len(worker.find("failed")) > 1, "the end")
+
+    [failed] = worker.find("failed")
+    assert failed["detail"] == "ProcessCrashError: the handler's process ended with signal 36"

@@ -248,8 +248,15 @@ class Process:
         self._kill()
         self.inspector.disconnect()
 
-        how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
-        return f"the handler's process ended with {how}"
+        return f"the handler's process ended with {_describe_exit(code)}"
+
+
+def _describe_exit(code: int) -> str:
+    if code >= 0:
+        return f"exit code {code}"
+    with suppress(ValueError):  # Most real-time signals have no name.
+        return signal.Signals(-code).name
+    return f"signal {-code}"
 
 
 def serve(descriptor: int, inspection: int) -> None:
