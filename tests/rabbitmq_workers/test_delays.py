@@ -65,6 +65,23 @@ def test_memory_broker_delivers_delayed_messages_last_and_without_waiting() -> N
     assert due_at >= tomorrow
 
 
+def test_forwarded_headers_cost_the_new_message_no_attempt() -> None:
+    attempts: list[int] = []
+
+    def forward(message: Message) -> None:
+        if message.attempt == 1:
+            raise Retry
+        publish(message.body, "next", headers=message.headers)
+
+    def handle(message: Message) -> None:
+        attempts.append(message.attempt)
+
+    with MemoryBroker({"first": forward, "next": handle}):
+        publish("job", "first")
+
+    assert attempts == [1]
+
+
 @pytest.mark.parametrize("single_active", [False, True])
 def test_retry_uses_up_an_attempt(single_active: bool) -> None:
     def handle(_message: Message) -> None:

@@ -14,7 +14,7 @@ from pydantic_core import PydanticSerializationError, to_json
 
 from rabbitmq_workers.delays import encode_due_time, to_seconds
 from rabbitmq_workers.errors import BadMessageError
-from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT
+from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
 from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
@@ -77,6 +77,7 @@ def encode_message(
 def _encode_headers(message: Publishing) -> dict[str, Any] | None:
     """Return the headers, with the due time if the message has a delay."""
     headers = dict(message.headers or {})
+    headers.pop(RETRIES, None)  # A handler may forward its message's headers to a new one.
     if message.delay is None:
         return headers or None
 
