@@ -14,6 +14,7 @@ from chartproof import Chart, render
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.definitions import app_definitions
 from rabbitmq_workers.cli.values.generate import chart_values
+from rabbitmq_workers.errors import ConfigError
 from tests.admin.pod import desired
 from tests.rabbitmq_workers import program
 from tests.support.waiting import wait_until
@@ -108,3 +109,19 @@ def test_function_or_unknown_version_prints_no_definitions(words: list[str], err
 
     assert (done.returncode, done.stdout) == (2, "")
     assert error in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("queues", "error"),
+    [(["q" * 250], "would exceed 255 bytes"), (["o", "o.delay.5s"], "is a delay queue of 'o'")],
+    ids=["too long", "taken"],
+)
+def test_queue_that_cannot_have_its_delay_queues_is_refused(queues: list[str], error: str) -> None:
+    def handle(body: bytes) -> None: ...
+
+    app = App()
+    for queue in queues:
+        app.consumer(queue)(handle)
+
+    with pytest.raises(ConfigError, match=error):
+        app_definitions(app, "/", (4, 3))

@@ -7,11 +7,13 @@ import json
 import re
 from typing import Any
 
+from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.delays import delay_queues
+from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Exit
 
 Entry = dict[str, Any]
@@ -43,7 +45,7 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
 
     for queue in app.queues:
         if queue in app.consumers:
-            found["queues"] += [_queue(*pair) for pair in delay_queues(queue).items()]
+            _add_delay_queues(found, app, queue)
         if not is_dead_letter_queue(app, queue):
             _add_queue(found, app, queue, version)
             _add_dead_letter_queue(found, f"{queue}.dead", version)
@@ -62,6 +64,18 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
 def is_dead_letter_queue(app: App, queue: str) -> bool:
     """Return True if the queue holds the dead letters of another of the app's queues."""
     return queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues
+
+
+def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
+    for name, arguments in delay_queues(queue).items():
+        if name in app.queues:
+            raise ConfigError(f"queue {name!r} is a delay queue of {queue!r}; rename it")
+        if len(name.encode()) > LONGEST_SHORT_STRING:
+            raise ConfigError(
+                f"queue {queue!r}: its delay queues' names would exceed {LONGEST_SHORT_STRING}"
+                " bytes; shorten it"
+            )
+        found["queues"].append(_queue(name, arguments))
 
 
 def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> None:

@@ -15,7 +15,13 @@ from typing import Any
 
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.errors import HandlerTimeout, PartialBatchFailure, Reject, Retry
+from rabbitmq_workers.errors import (
+    HandlerTimeout,
+    LifespanError,
+    PartialBatchFailure,
+    Reject,
+    Retry,
+)
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
@@ -143,7 +149,7 @@ def describe(error: BaseException, package: str = "") -> Failure:
 
     # Mask first: a URL that is cut off before its @ no longer looks like a login.
     text = mask_secrets(logs.error_text(error))[:MAX_MESSAGE_LENGTH]
-    after = getattr(error, "after", None) if isinstance(error, Retry) else None
+    after = _requested_delay(error)
     return Failure(_result(error), _type_name(type(error)), text, location, trace, error, after)
 
 
@@ -154,9 +160,17 @@ def _result(error: BaseException) -> Result:
         return Result.TIMEOUT
     if isinstance(error, Retry):
         return Result.RETRY
-    if is_shutting_down():
+    if is_shutting_down() and not isinstance(error, LifespanError):  # That causes the shutdown.
         return Result.INTERRUPTED
     return Result.FAILED
+
+
+def _requested_delay(error: BaseException) -> float | None:
+    """Return the longest `after` of any Retry, also inside the group that a TaskGroup raises."""
+    if isinstance(error, BaseExceptionGroup):
+        delays = [_requested_delay(member) for member in error.exceptions]
+        return max((delay for delay in delays if delay is not None), default=None)
+    return getattr(error, "after", None) if isinstance(error, Retry) else None
 
 
 def _type_name(kind: type) -> str:

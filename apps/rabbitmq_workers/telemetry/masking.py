@@ -27,6 +27,10 @@ NAMED_SECRETS = [
         r"""( [?&] (?: key | sig | auth | code | pass | jwt ) = ) [^\s&"']++""",
         # A dict or JSON
         rf"""( (?: {_NAME} | authorization | cookie ) ["'] : [ ]? ) {_QUOTED}""",
+        # SECRET_KEY = 'k', PASSWORD: p and a list of pairs
+        rf"""( {_NAME} [ ] = [ ] ) {_QUOTED}""",
+        r"""( (?-i: PASSWORD | SECRET | TOKEN | _KEY ) : [ ] ) [^\s"']++""",
+        rf"""( \( b? ["'] (?: authorization | cookie | x-api-key ) ["'] , [ ]? ) {_QUOTED}""",
         # HTTP headers
         r"""( \b (?: authorization | x-api-key | x-auth-token | cookie ) : [ ]? ) [^\r\n"']++""",
         r"""( \b bearer [ ] ) [\w.~+/=-]{16,}+""",

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import Any
 
 import pytest
 
-from rabbitmq_workers import Message
-from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers import Message, Retry
+from rabbitmq_workers.consume.reports import Reporter, describe
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
+from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.settings import Settings
 
 INSTALLED = "/venv/lib/python3.11/site-packages"
@@ -53,3 +56,23 @@ def test_handler_from_another_installed_package_names_that_package() -> None:
 
 def test_code_that_a_library_generates_is_not_the_apps() -> None:
     assert location(("mail", "/app/mail.py"), ("sqlalchemy.orm", "<string>")) == "mail.py:2"
+
+
+def test_timeout_of_async_handler_names_the_line_that_waited() -> None:
+    async def handle() -> None:
+        await asyncio.sleep(60)
+
+    async def run() -> None:
+        await Awaiter(EventLoop(), 0.01).complete(handle())
+
+    with pytest.raises(HandlerTimeout) as caught:
+        asyncio.run(run())
+
+    assert describe(caught.value).location == f"test_causes.py:{handle.__code__.co_firstlineno + 1}"
+
+
+def test_retries_in_a_task_group_wait_for_the_longest_of_their_delays() -> None:
+    inner = ExceptionGroup("inner", [Retry(after=8), Retry()])
+    group = ExceptionGroup("tasks", [Retry(after=2), inner, OSError()])
+
+    assert describe(group).retry_after == 8

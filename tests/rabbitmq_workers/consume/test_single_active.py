@@ -54,6 +54,14 @@ def test_two_workers_keep_the_order_while_handlers_vary_in_speed(
     assert_no_overlap(workers)
 
 
+def test_sigterm_ends_an_idle_worker_cleanly(harness: WorkerHarness, kind: str) -> None:
+    declare(harness, kind)
+    worker = harness.start("run", single_active_consumer=True)
+    worker.until(lambda: worker.ask("/readyz")[0] == 200, "a subscription")
+
+    assert worker.stop() == 0
+
+
 def test_worker_wide_concurrency_and_prefetch_do_not_reorder_messages(
     harness: WorkerHarness, kind: str
 ) -> None:

@@ -23,6 +23,9 @@ MASKED = {
     "Server=db;Pwd={p;w};AccountKey=k==;Port=1": "Server=db;Pwd=***;AccountKey=***;Port=1",
     '{"client_secret": "s", "id": 1}': '{"client_secret": ***, "id": 1}',
     "{'Authorization': b'Basic YTpi'}": "{'Authorization': ***}",
+    "[('Authorization', 'Basic YTpi')]": "[('Authorization', ***)]",
+    "SECRET_KEY = 'k' # old": "SECRET_KEY = *** # old",
+    "DB_PASSWORD: pw\nDB_USER: ann": "DB_PASSWORD: ***\nDB_USER: ann",
     "Authorization: Basic YTpi\nHost: a": "Authorization: ***\nHost: a",
     "bad header b'Bearer 0123456789abcdef'": "bad header b'Bearer ***'",
 }

@@ -203,5 +203,8 @@ class Awaiter:
                 await await_all(returned)
         except BaseException as error:
             if limit.expired():
-                raise timeout_error(self._timeout, error.__cause__ or error) from None
+                # The cancellation knows the handler's line. Before 3.11.3 it isn't the cause.
+                is_cancelled = isinstance(error.__context__, asyncio.CancelledError)
+                interrupt = error.__context__ if is_cancelled else error
+                raise timeout_error(self._timeout, interrupt) from None
             raise
