@@ -64,8 +64,8 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
         "broker": {"replicas": 3, "tls": {"enabled": True}, "auth": {"password": "pw"}},
         "producer": {"queue": "stream", "extraContainers": [sidecar]},
         "consumer": {"enabled": False},
-        # Nine quorum queues, with that of `helm test`.
-        "queues": {"stream": {"type": "stream"}, **{name: {} for name in "abcdefgh"}},
+        # Nine quorum queues: four, their dead-letter queues, and that of `helm test`.
+        "queues": {"stream": {"type": "stream"}, **{name: {} for name in "abcd"}},
     }
     release = render_chart(chart, values, RenderOptions(f"leaders-{os.getpid()}", "market"))
     engine.run(release, Progress(Console(file=io.StringIO())))

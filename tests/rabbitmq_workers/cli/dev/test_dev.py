@@ -234,7 +234,7 @@ def test_delayed_message_and_its_retry_wait_in_the_broker_and_are_never_early(
         first, second = (float(terminal.expect(rf"attempt {n} at (\S+)\n")[1]) for n in (1, 2))
 
     assert published_at + 1 <= first <= second - 0.5
-    assert re.findall(r"(?i)warning +(\w+)", terminal.text) == ["no_policies", "no_dead_letters"]
+    assert re.findall(r"(?i)warning +(\w+)", terminal.text) == ["no_policies"]
 
 
 def test_policies_follow_the_app_and_spare_a_queue_that_existed(

@@ -67,7 +67,7 @@ def test_async_lifespan_shares_the_loop_of_all_async_handlers(shop: AppHarness, 
     """
     shop.first.publish(b"one")
     shop.second.publish(b"two")
-    worker = shop.run(source, count=1, pool=pool)
+    worker = shop.run(source, count=2, pool=pool)
     assert worker.exit_code() == 0
     assert len(worker.find("got", same_loop=True)) == 2
     assert len(worker.find("closed", same_task=True)) == {"threads": 1, "processes": 2}[pool]
