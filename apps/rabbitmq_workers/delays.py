@@ -24,6 +24,7 @@ Duration: TypeAlias = float | timedelta
 
 TTL_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21_600}
 """How long each delay queue holds a message, by the end of its name, shortest first."""
+SHORTEST = next(iter(TTL_SECONDS))
 SLACK_SECONDS = 1.0
 """How late a hop may end. Without it, the second half of two minutes would take twelve hops."""
 LONGEST_DELAY = timedelta(days=3650)
@@ -72,9 +73,8 @@ def next_hop(queue: str, seconds: float) -> Hop:
     if seconds <= 0:
         return Hop(queue)
 
-    shortest = next(iter(TTL_SECONDS))
-    if seconds < TTL_SECONDS[shortest]:
-        return Hop(delay_queue_name(queue, shortest), str(ceil(seconds * 1000)))
+    if seconds < TTL_SECONDS[SHORTEST]:
+        return Hop(delay_queue_name(queue, SHORTEST), str(ceil(seconds * 1000)))
 
     fitting = [suffix for suffix, ttl in TTL_SECONDS.items() if ttl <= seconds + SLACK_SECONDS]
     return Hop(delay_queue_name(queue, fitting[-1]))

@@ -220,16 +220,20 @@ def test_full_queue_raises_refused_error(harness: WorkerHarness, publisher: Publ
         publisher.publish_many(["second"] * 3, harness.queue)
 
 
+def confirm_first_message(client: Conversation) -> None:
+    client.greet()
+    client.open_channel()
+    client.wait_for(spec.Confirm.Select)
+    client.send(spec.Confirm.SelectOk(), 1)
+    client.wait_for(spec.Basic.Publish)
+    client.send(spec.Basic.Ack(1), 1)
+
+
 def test_unconfirmed_message_is_republished_after_connection_loss(
     harness: WorkerHarness,
 ) -> None:
     def confirm_one_of_two(client: Conversation) -> None:
-        client.greet()
-        client.open_channel()
-        client.wait_for(spec.Confirm.Select)
-        client.send(spec.Confirm.SelectOk(), 1)
-        client.wait_for(spec.Basic.Publish)
-        client.send(spec.Basic.Ack(1), 1)
+        confirm_first_message(client)
         client.wait_for(spec.Basic.Publish)
 
     broker = harness.broker.amqp_port
@@ -247,12 +251,7 @@ def test_publish_many_error_lists_the_unconfirmed_messages_for_another_try(
     harness: WorkerHarness, publisher: Publisher
 ) -> None:
     def confirm_only_the_first(client: Conversation) -> None:
-        client.greet()
-        client.open_channel()
-        client.wait_for(spec.Confirm.Select)
-        client.send(spec.Confirm.SelectOk(), 1)
-        client.wait_for(spec.Basic.Publish)
-        client.send(spec.Basic.Ack(1), 1)
+        confirm_first_message(client)
         client.wait_for(spec.Connection.Close)
 
     messages: list[Body] = ["one", "two", Publishing("three", id="own", priority=2)]

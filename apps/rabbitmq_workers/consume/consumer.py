@@ -195,10 +195,8 @@ class Consumer(Role):
         if self._draining:
             self._requeue(self.parking.release())
 
-        session = self._acks.session
-        if session:
+        if session := self._acks.session:
             self._make_room(session)
-        if session:
             self._continue(session)
 
     def drain(self) -> None:

@@ -115,7 +115,7 @@ def test_idle_exit_keeps_an_idle_queue_while_another_is_busy(shop: AppHarness) -
     assert worker.find("half", body="0")
 
 
-def test_chart_variables_override_decorator(shop: AppHarness) -> None:
+def test_mq_queues_entry_sets_retries_and_leaves_out_other_queues(shop: AppHarness) -> None:
     shop.first.publish(b"fail")
     own = {"MQ_RETRIES": 0, "MQ_DEAD_LETTER_ROUTING_KEY": shop.first.dead}
     worker = shop.run(TWO, queues=json.dumps({shop.first.queue: own}), concurrency=7)

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from rabbitmq_workers.delays import TTL_SECONDS, delay_queue_name, find_owner
-
-SHORTEST = next(iter(TTL_SECONDS))
+from rabbitmq_workers.delays import SHORTEST, delay_queue_name, find_owner
 
 
 def arrival_queue(name: str) -> str:

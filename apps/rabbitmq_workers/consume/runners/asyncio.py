@@ -52,7 +52,7 @@ class AsyncRunner(Runner):
             with suppress(TimeoutError):
                 self._loop.run(asyncio.wait(tasks), min(seconds / 2, CANCEL_WITHIN))
 
-    def _awaits(self, job: Job) -> bool:  # noqa: ARG002 (all do)
+    def _awaits(self, job: Job) -> bool:  # noqa: ARG002 (every async job needs the loop)
         return True
 
     def _ages_of_live_jobs(self) -> list[float]:
