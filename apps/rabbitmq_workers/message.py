@@ -64,7 +64,8 @@ class Message:
     @classmethod
     def delivered(cls, method: Any, properties: BasicProperties, body: bytes) -> Message:
         """Create a message from the arguments of pika's delivery callback."""
-        message = cls(body, redelivered=method.redelivered)
+        message = cls.__new__(cls)  # `__init__` would build properties only to drop them.
+        message.body, message.attempt, message.redelivered = body, 1, method.redelivered
         message.exchange, message.routing_key = method.exchange, method.routing_key
         message.properties = properties
         return message

@@ -26,6 +26,8 @@ class Way:
     """Bytes that each connection carries before it is cut, whatever they are in the midst of."""
     hold_after: int | None = None
     """Bytes that a connection carries before `open` is cleared, once."""
+    record: bytearray | None = None
+    """If set, it collects every byte."""
 
     def __post_init__(self) -> None:
         self.open.set()
@@ -113,6 +115,8 @@ class FaultProxy:
                 way.open.wait()
                 if source in self._lost:
                     continue
+                if way.record is not None:
+                    way.record += data
                 if way.bytes_per_second:
                     sleep(len(data) / way.bytes_per_second)
                 if way.cut_after is not None and carried + len(data) > way.cut_after:

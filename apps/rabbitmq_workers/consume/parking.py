@@ -38,6 +38,9 @@ class Turn(NamedTuple):
     """Seconds since 1970; 0 for at once."""
 
 
+FIRST_TURN = Turn(attempt=1, due_at=0.0)
+
+
 class Parking:
     """Copies a message with its turn into a delay queue, and acknowledges it after the confirm.
 
@@ -69,6 +72,9 @@ class Parking:
 
         The broker's delivery count plays no part: restarts and lost connections raise it too.
         """
+        if not (message.properties.headers or message.redelivered):
+            return FIRST_TURN
+
         attempt = headers.read_count(message.headers, headers.RETRIES) + 1
         turn = Turn(attempt, delays.read_due_time(message.headers))
         if message.redelivered and self._turns:

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from itertools import accumulate
 
 import pytest
 from pika import BasicProperties
+from pika.spec import Basic
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.cli.dead.letter import DeadLetter
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.waiting import wait_until
 
@@ -120,6 +123,18 @@ def test_large_messages_behind_small_ones_stay_within_the_bytes(shop: AppHarness
 
 def test_one_large_message_does_not_slow_the_worker_for_good(shop: AppHarness) -> None:
     assert peak(run_sleeper(shop, [b"x" * 2000 * KB] + [b"x"] * 300)) >= 50
+
+
+def test_widening_cancels_the_first_subscription_before_any_ack(harness: WorkerHarness) -> None:
+    """Otherwise the broker delivers to it again, and the cancel requeues that message."""
+    harness.publish(b"first")
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
+        proxy.from_broker.bytes_per_second = 2000  # The handler ends before the next reply.
+        proxy.to_broker.record = sent = bytearray()
+        assert harness.start("run", url=proxy.url, count=1).exit_code() == 0
+
+    cancel, ack = (sent.index(method.INDEX.to_bytes(4)) for method in (Basic.Cancel, Basic.Ack))
+    assert cancel < ack
 
 
 def test_process_killed_by_a_signal_without_a_name_is_replaced(shop: AppHarness) -> None:
