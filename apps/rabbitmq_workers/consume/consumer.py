@@ -113,7 +113,7 @@ class Consumer(Role):
 
     @property
     def _needs_backlog(self) -> bool:
-        """False if nothing can make a message wait. Skipping the backlog saves 5 % of the CPU."""
+        """False if nothing can make a message wait. That is usual, and the backlog costs time."""
         if self._runner.limits.batch > 1 or self._settings.count or self._splits:
             return True
         return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)

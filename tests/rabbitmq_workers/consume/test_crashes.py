@@ -125,13 +125,16 @@ def test_one_large_message_does_not_slow_the_worker_for_good(shop: AppHarness) -
     assert peak(run_sleeper(shop, [b"x" * 2000 * KB] + [b"x"] * 300)) >= 50
 
 
-def test_widening_cancels_the_first_subscription_before_any_ack(harness: WorkerHarness) -> None:
+@pytest.mark.parametrize("settings", [{"idle_exit": 1}, {"count": 1}], ids=["direct", "backlog"])
+def test_consumer_that_widens_its_prefetch_cancels_the_old_subscription_before_any_ack(
+    harness: WorkerHarness, settings: dict[str, int]
+) -> None:
     """Otherwise the broker delivers to it again, and the cancel requeues that message."""
     harness.publish(b"first")
     with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
         proxy.from_broker.bytes_per_second = 2000  # The handler ends before the next reply.
         proxy.to_broker.record = sent = bytearray()
-        assert harness.start("run", url=proxy.url, count=1).exit_code() == 0
+        assert harness.start("run", url=proxy.url, **settings).exit_code() == 0
 
     cancel, ack = (sent.index(method.INDEX.to_bytes(4)) for method in (Basic.Cancel, Basic.Ack))
     assert cancel < ack
