@@ -39,6 +39,13 @@ Usage: dict "root" $ "suffix" "await" "content" TEXT
 {{- printf "%s-%s" .root.facts.fullname .suffix | trunc 54 | trimSuffix "-" }}-{{ sha256sum .content | trunc 8 -}}
 {{- end -}}
 
+{{/* The annotations of an object that outlives its values and its release, under Helm and under Argo CD. */}}
+{{- define "rabbitmq-workers.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+argocd.argoproj.io/compare-options: IgnoreExtraneous
+{{- end -}}
+
 {{/* Labels that select every pod in the release. Usage: root */}}
 {{- define "rabbitmq-workers.releaseLabels" -}}
 app.kubernetes.io/name: {{ include "rabbitmq-workers.name" . | quote }}

@@ -82,6 +82,11 @@ def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(
     assert metric(running, "rabbitmq_reconciler_drift", reason="refused") == 1
     assert metric(running, "rabbitmq_reconciler_changes_total") == 1
     assert ask(running.pod.port, "/readyz")[0] == 200
+    assert ask(running.pod.port, "/matched")[0] == 503
+
+    deploy(running, {})
+    assert running.pod.run("wait")[0] == 0
+    assert ask(running.pod.port, "/matched")[0] == 200
 
 
 def test_wait_ignores_the_reconciler_of_another_revision(

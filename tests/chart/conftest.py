@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 
-from chartproof import Chart, Release, load_values
+from chartproof import Chart, Release, RenderOptions, load_values
 from chartproof import render as render_chart
+from chartproof.chart import fake_api
 from tests.chart.running import ChartBroker
 
 TOPOLOGY = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
@@ -18,6 +20,16 @@ TOPOLOGY = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
 def render_with(render: Callable[..., Release]) -> Callable[..., Release]:
     """Render the chart with `--set` expressions."""
     return lambda *sets: render(load_values(sets=sets))
+
+
+@pytest.fixture
+def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
+    """Give an install on an empty cluster. As on a real one, lists have a resourceVersion."""
+    as_list = fake_api._as_list
+    version = {"metadata": {"resourceVersion": "1"}}
+    monkeypatch.setattr(fake_api, "_as_list", lambda *args: {**as_list(*args), **version})
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default"}}
+    return RenderOptions(objects=(json.dumps(namespace),))
 
 
 @pytest.fixture(scope="session")

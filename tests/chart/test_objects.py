@@ -93,6 +93,19 @@ def test_a_token_is_mounted_for_code_that_asks_the_api(render: Render, component
     assert len(mounted - {name for name in mounted if "-test-" in name}) == 1
 
 
+def test_argo_cd_keeps_what_helm_keeps(release: Release) -> None:
+    for manifest in release.manifests:
+        if manifest.annotations.get("helm.sh/resource-policy") == "keep":
+            options = manifest.annotations["argocd.argoproj.io/sync-options"]
+            assert options == "Prune=false,Delete=false"
+
+
+def test_argo_cd_skips_the_hooks_that_would_keep_a_bad_sync_running(release: Release) -> None:
+    for manifest in release.manifests:
+        runs_afterwards = "post-" in manifest.annotations.get("helm.sh/hook", "")
+        assert (manifest.annotations.get("argocd.argoproj.io/hook") == "Skip") is runs_afterwards
+
+
 def test_nothing_asks_for_rights_in_the_api(release: Release) -> None:
     kinds = {manifest.kind for manifest in release.manifests}
     assert not kinds & {"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}

@@ -43,7 +43,7 @@ def test_volume_checkpoint_uses_a_claim_that_survives_uninstall(render: Render) 
     release = resuming(render, type="volume", size="1Gi", storageClass="fast")
     (claim,) = release.of_kind("PersistentVolumeClaim")
     assert volume(release)["persistentVolumeClaim"] == {"claimName": claim.name}
-    assert claim.body["metadata"]["annotations"] == {"helm.sh/resource-policy": "keep"}
+    assert claim.annotations["helm.sh/resource-policy"] == "keep"
     assert claim.body["spec"] == {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": "fast",

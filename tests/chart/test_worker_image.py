@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable
 
 import pytest
 
 from chartproof import Release, RenderOptions, load_values
-from chartproof.chart import fake_api
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 
@@ -16,16 +14,6 @@ Render = Callable[..., Release]
 ADVICE = "workerDefaults.image.registry is empty"
 TAG = "workerDefaults.image.tag=v1"
 CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.image.tag=v1"
-
-
-@pytest.fixture
-def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
-    """Give an install on an empty cluster. As on a real one, lists have a resourceVersion."""
-    as_list = fake_api._as_list
-    version = {"metadata": {"resourceVersion": "1"}}
-    monkeypatch.setattr(fake_api, "_as_list", lambda *args: {**as_list(*args), **version})
-    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default"}}
-    return RenderOptions(objects=(json.dumps(namespace),))
 
 
 def test_install_with_an_unpullable_image_fails_at_once(

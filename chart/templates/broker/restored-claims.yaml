@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
 {{- /* A claim template has one data source for all, but each broker needs its own data back. */ -}}
-{{- $keep := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" -}}
+{{- $keep := include "rabbitmq-workers.keep" . | fromYaml -}}
 {{- range $ordinal, $source := .Values.broker.persistence.restoreFrom }}
 {{- $claim := include "rabbitmq-workers.broker.volumeClaim" $ | fromYaml }}
 {{- $_ := set $claim.metadata "name" (printf "data-%s-%d" $.facts.broker $ordinal) }}

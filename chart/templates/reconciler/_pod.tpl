@@ -89,6 +89,8 @@ containers:
       "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
       "helm.sh/hook-output-log-policy" .logs -}}
 {{- with .weight }}{{ $_ := set $annotations "helm.sh/hook-weight" . }}{{ end -}}
+{{- /* Argo CD starts a PostSync hook once all pods are healthy. Until then the sync runs on, and its revert can't start. */ -}}
+{{- if not .isPreHook }}{{ $_ := set $annotations "argocd.argoproj.io/hook" "Skip" }}{{ end -}}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" .root "suffix" .name "content" (print $pod $spec)) -}}
 apiVersion: batch/v1
 kind: Job

@@ -10,6 +10,8 @@
       "command" (list "reconcile")
       "env" (merge $env (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" "http://localhost:8080"))
       "files" (include "rabbitmq-workers.reconciler.files" .) -}}
+{{- /* Helm's last hook reports a refusal, and `--wait` starts it once this pod is ready. Argo CD has only this pod's health. */ -}}
+{{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
 {{- if gt (int .Values.broker.replicas) 1 -}}
 {{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
@@ -26,6 +28,9 @@ spec:
   replicas: 1
   strategy:
     type: Recreate
+  {{- if not $isUnderHelm }}
+  progressDeadlineSeconds: {{ int .Values.reconciler.timeoutSeconds }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
@@ -39,7 +44,7 @@ spec:
               containerPort: 8080
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: {{ empty $isUnderHelm | ternary "/matched" "/readyz" }}
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 5

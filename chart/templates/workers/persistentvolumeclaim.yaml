@@ -7,7 +7,7 @@ kind: PersistentVolumeClaim
 metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict
         "suffix" "resume"
-        "annotations" (dict "helm.sh/resource-policy" "keep")
+        "annotations" (include "rabbitmq-workers.keep" . | fromYaml)
       ) .) | nindent 2 }}
 spec:
   accessModes:

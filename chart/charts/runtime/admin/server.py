@@ -1,4 +1,4 @@
-"""The reconciler's HTTP endpoints: /status, /metrics, /readyz and /livez."""
+"""The reconciler's HTTP endpoints: /status, /metrics, /readyz, /matched and /livez."""
 
 from __future__ import annotations
 
@@ -49,13 +49,15 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         """Route by path."""
         loop = self.server.loop
+        probes = {"/livez": True, "/readyz": loop.is_ready, "/matched": loop.matched_at > 0}
+
         if self.path == "/status":
             self._send(json.dumps(asdict(loop.fresh_status())), "application/json")
         elif self.path == "/metrics":
             self._send("".join(metrics(loop)), "text/plain; version=0.0.4")
-        elif self.path == "/livez" or (self.path == "/readyz" and loop.is_ready):
+        elif probes.get(self.path):
             self._send("ok\n", "text/plain")
-        elif self.path == "/readyz":
+        elif self.path in probes:
             self.send_error(HTTPStatus.SERVICE_UNAVAILABLE)
         else:
             self.send_error(HTTPStatus.NOT_FOUND)

@@ -3,6 +3,7 @@ kind: Job
 metadata:
   name: '<masked>'
   annotations:
+    argocd.argoproj.io/hook: Skip
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed

@@ -3,6 +3,7 @@ kind: Job
 metadata:
   name: '<masked>'
   annotations:
+    argocd.argoproj.io/hook: Skip
     example.com/owner: orders
     helm.sh/hook: post-install,post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded

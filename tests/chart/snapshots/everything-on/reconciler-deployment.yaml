@@ -14,6 +14,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
 spec:
+  progressDeadlineSeconds: 240
   replicas: 1
   selector:
     matchLabels:
@@ -68,7 +69,7 @@ spec:
               containerPort: 8080
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /matched
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 5

@@ -11,6 +11,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
 spec:
+  progressDeadlineSeconds: 240
   replicas: 1
   selector:
     matchLabels:
@@ -64,7 +65,7 @@ spec:
               containerPort: 8080
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /matched
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 5

@@ -3,6 +3,8 @@ kind: PersistentVolumeClaim
 metadata:
   name: release-name-rabbitmq-workers-import-resume
   annotations:
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
     helm.sh/resource-policy: keep
   labels:
     app.kubernetes.io/component: import
