@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
+from typing import Any
 
 import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
+from tests.chart.refusals import faults
 
 Render = Callable[..., Release]
 
-CLAIM = "data-demo-rabbitmq-workers-broker"
+BROKER = "demo-rabbitmq-workers-broker"
+CLAIM = f"data-{BROKER}"
 
 
 def left(*ordinals: int, is_upgrade: bool = False) -> RenderOptions:
@@ -29,13 +33,81 @@ def left(*ordinals: int, is_upgrade: bool = False) -> RenderOptions:
     return RenderOptions(release="demo", objects=claims, is_upgrade=is_upgrade)
 
 
-def test_fewer_brokers_than_before_are_refused_with_the_ways_out(render: Render) -> None:
-    with pytest.raises(ValuesError) as fault:
-        render({"broker": {"replicas": 1}}, left(0, 1, 2))
-    text = str(fault.value)
-    assert f"and left the claims {CLAIM}-1, {CLAIM}-2:" in text
-    assert "Set broker.replicas to 3" in text
-    assert f"kubectl delete pvc --namespace default {CLAIM}-1 {CLAIM}-2" in text
+@pytest.mark.parametrize(
+    ("ordinals", "needed"), [((0, 1, 2), 3), ((0, 1), 3), ((0, 2), 3), ((0, 1, 4), 5)]
+)
+def test_fewer_brokers_than_old_claims_are_refused_without_advice_to_delete_one(
+    render: Render, ordinals: tuple[int, ...], needed: int
+) -> None:
+    (fault,) = faults(render, {"broker": {"replicas": 1}}, left(*ordinals))
+    assert f"{CLAIM}-{ordinals[-1]}:" in fault
+    assert f"Set broker.replicas to {needed}," in fault
+    assert "delete" not in fault
+
+
+def stored(replicas: int = 3, **persistence: object) -> dict[str, object]:
+    return {"broker": {"replicas": replicas, "persistence": persistence}}
+
+
+def installed(
+    render: Render, values: dict[str, object], *phases: str, is_upgrade: bool = True
+) -> RenderOptions:
+    """Describe a cluster with a claim in each of these phases. An upgrade finds the brokers too."""
+    brokers = render(values, RenderOptions(release="demo")).get("StatefulSet", "broker").body
+    (template,) = brokers["spec"]["volumeClaimTemplates"]
+    objects = [brokers] if is_upgrade else []
+    for ordinal, phase in enumerate(phases):
+        metadata = {**template["metadata"], "name": f"{CLAIM}-{ordinal}", "namespace": "default"}
+        spec = {"storageClassName": "standard", **template["spec"]}
+        objects.append({**template, "metadata": metadata, "spec": spec, "status": {"phase": phase}})
+    return RenderOptions(
+        release="demo", objects=tuple(map(json.dumps, objects)), is_upgrade=is_upgrade
+    )
+
+
+@pytest.mark.parametrize("is_upgrade", [True, False])
+@pytest.mark.parametrize(
+    ("wrong", "right"),
+    [
+        ({"storageClass": "fsat"}, {"storageClass": "fast"}),
+        ({"storageClass": "fsat"}, {}),
+        ({}, {"storageClass": "fast"}),
+        ({"size": "8Ti"}, {}),
+        ({"accessModes": ["ReadWriteMany"]}, {}),
+    ],
+    ids=str,
+)
+def test_corrected_persistence_prints_the_commands_that_replace_unbound_claims(
+    render: Render, wrong: dict[str, Any], right: dict[str, Any], is_upgrade: bool
+) -> None:
+    cluster = installed(render, stored(1, **wrong), "Pending", is_upgrade=is_upgrade)
+    (fault,) = faults(render, stored(1, **right), cluster)
+
+    orphan = [f"kubectl delete statefulset --namespace default {BROKER} --cascade=orphan"]
+    assert re.findall("`(.+?)`", fault) == [
+        *(orphan if is_upgrade else []),
+        f"kubectl delete pvc --namespace default {CLAIM}-0",
+        f"kubectl delete pods --namespace default {BROKER}-0 --ignore-not-found",
+    ]
+
+
+def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
+    cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
+    (fault,) = faults(render, stored(storageClass="fast"), cluster)
+    assert f"`kubectl delete pvc --namespace default {CLAIM}-1`" in fault
+
+
+@pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)
+def test_unbound_claims_that_match_the_values_stop_no_upgrade(
+    render: Render, values: dict[str, object]
+) -> None:
+    assert render(values, installed(render, values, "Pending", "Pending", "Pending")).manifests
+
+
+def test_unbound_claims_of_more_brokers_stop_no_install(render: Render) -> None:
+    phases = ("Bound", "Pending", "Pending")
+    cluster = installed(render, stored(storageClass="fast"), *phases, is_upgrade=False)
+    assert render(stored(1, storageClass="fast"), cluster).manifests
 
 
 @pytest.mark.parametrize("replicas", [3, 5])
@@ -76,3 +148,8 @@ def test_restore_with_too_few_sources_is_refused(render: Render) -> None:
 def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: bool) -> None:
     with pytest.raises(ValuesError, match=f"not be restored, because the claim {CLAIM}-0 exists"):
         render(restoring("a", replicas=1), left(0, is_upgrade=is_upgrade))
+
+
+def test_restore_from_the_brokers_own_claim_is_not_told_to_delete_it(render: Render) -> None:
+    (fault,) = faults(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
+    assert fault.endswith("remove restoreFrom")

@@ -28,6 +28,7 @@ def test_install_over_the_volumes_of_more_brokers_is_refused(
         "spec": {
             "accessModes": ["ReadWriteOnce"],
             "resources": {"requests": {"storage": "1Gi"}},
+            "volumeName": "earlier",
         },
     }
     PersistentVolumeClaim(claim, api=Watch(target).api).create()

@@ -8,8 +8,11 @@ to the cluster.
 {{- $wantsClaims := and .Values.broker.persistence.enabled (not .Values.broker.persistence.existingClaim) -}}
 {{- $spec := .facts.liveStatefulSet.spec | default dict -}}
 {{- $present := first ($spec.volumeClaimTemplates | default list) | default dict -}}
+{{- $unbound := "" -}}
 {{- if $wantsClaims }}
-{{- include "rabbitmq-workers.checks.volumeSize" (dict "root" . "present" $present "orphanCommand" $orphanCommand) }}
+{{- $scope := dict "root" . "present" $present "orphanCommand" $orphanCommand }}
+{{- $unbound = include "rabbitmq-workers.checks.unboundClaims" $scope }}
+{{- $unbound | default (include "rabbitmq-workers.checks.volumeSize" $scope) }}
 {{- end }}
 {{- if not $spec }}
 {{- else if eq $wantsClaims (empty $present) }}
@@ -24,7 +27,7 @@ to the cluster.
 - broker.persistence would {{ if $wantsClaims }}add{{ else }}remove{{ end }} the StatefulSet's volume claim template, which is immutable:
 {{- if and $old (ne $old $new) }} the broker would start without the messages in the claim {{ $old }}. To keep them, undo this change. To leave them behind,
 {{- end }} run {{ $orphanCommand }}, and upgrade again
-{{- else if $wantsClaims }}
+{{- else if and $wantsClaims (not $unbound) }}
 {{- $wanted := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml }}
 {{- range $key, $paths := dict
       "storageClass" (list "spec" "storageClassName")
@@ -42,6 +45,47 @@ to the cluster.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/*
+A claim that never got a volume keeps its settings, and its broker stays Pending whatever the values say. It holds no
+data, so it can go. Usage: as for volumeSize
+*/}}
+{{- define "rabbitmq-workers.checks.unboundClaims" -}}
+{{- $root := .root -}}
+{{- $wanted := (include "rabbitmq-workers.broker.volumeClaim" $root | fromYaml).spec -}}
+{{- $claims := list -}}
+{{- $pods := list -}}
+{{- $found := "" -}}
+{{- range $ordinal := until 9 -}}
+{{- $pod := printf "%s-%d" $root.facts.broker $ordinal -}}
+{{- $claim := include "rabbitmq-workers.lookup.claim" (dict "root" $root "name" (print "data-" $pod)) | fromJson -}}
+{{- /* Somebody may have prepared a claim by hand. */ -}}
+{{- $isOurs := eq (dig "metadata" "labels" "app.kubernetes.io/component" "" $claim) "broker" -}}
+{{- if and $isOurs (include "rabbitmq-workers.isUnbound" $claim) -}}
+{{- $spec := $claim.spec -}}
+{{- /* Kubernetes fills in the default class. */ -}}
+{{- if and $.present (not $.present.spec.storageClassName) (not $wanted.storageClassName) }}{{ $spec = omit $spec "storageClassName" }}{{ end -}}
+{{- if ne (include "rabbitmq-workers.claimSettings" $spec) (include "rabbitmq-workers.claimSettings" $wanted) -}}
+{{- $claims = append $claims $claim.metadata.name -}}
+{{- $pods = append $pods $pod -}}
+{{- $found = printf "%s of the storage class %s (%s)" $spec.resources.requests.storage ($claim.spec.storageClassName | default "none" | quote) (join ", " $spec.accessModes) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if $claims }}
+- broker.persistence differs from claims that still wait for {{ $found }}. They never had a volume, so they hold no messages: run {{ if .present }}{{ .orphanCommand }}, then {{ end }}`kubectl delete pvc --namespace {{ $root.Release.Namespace }} {{ join " " $claims }}`, then `kubectl delete pods --namespace {{ $root.Release.Namespace }} {{ join " " $pods }} --ignore-not-found`, and {{ if $root.Release.IsInstall }}install{{ else }}upgrade{{ end }} again
+{{- end }}
+{{- end -}}
+
+{{/* Prints "true" for a claim that has never had a volume. Usage: CLAIM */}}
+{{- define "rabbitmq-workers.isUnbound" -}}
+{{- if and (eq (dig "status" "phase" "" .) "Pending") (not .spec.volumeName) }}true{{ end -}}
+{{- end -}}
+
+{{/* Prints what a claim asks for, to compare it. Usage: CLAIM_SPEC */}}
+{{- define "rabbitmq-workers.claimSettings" -}}
+{{ .storageClassName }} {{ .accessModes }} {{ include "rabbitmq-workers.bytes" .resources.requests.storage | int64 }}
 {{- end -}}
 
 {{/*
@@ -156,14 +200,18 @@ wait forever for their former peers. Needs access to the cluster.
 {{- if and .Release.IsInstall .Values.broker.persistence.enabled -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $left := list -}}
+{{- $needed := 0 -}}
 {{- range $ordinal := untilStep $replicas 9 1 -}}
-{{- $claim := printf "data-%s-%d" $.facts.broker $ordinal -}}
-{{- if include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $claim) | fromJson -}}
-{{- $left = append $left $claim -}}
+{{- $name := printf "data-%s-%d" $.facts.broker $ordinal -}}
+{{- $claim := include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $name) | fromJson -}}
+{{- if and $claim (not (include "rabbitmq-workers.isUnbound" $claim)) -}}
+{{- $left = append $left $name -}}
+{{- /* The smallest odd number of brokers that includes this one. */ -}}
+{{- $needed = add $ordinal 1 (mod $ordinal 2) -}}
 {{- end -}}
 {{- end -}}
 {{- with $left }}
-- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: unless it was scaled down first, a smaller cluster cannot start. Set broker.replicas to {{ add $replicas (len .) }}, or run `kubectl delete pvc --namespace {{ $.Release.Namespace }} {{ join " " . }}`. If you don't need the old messages, delete the other claims of {{ $.facts.broker }} too
+- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: without them, the others may never have a majority again. Set broker.replicas to {{ $needed }}, and lower it once the brokers run. To start empty, use another release name
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -185,8 +233,10 @@ wait forever for their former peers. Needs access to the cluster.
 {{- if and (eq $source.kind "VolumeSnapshot") (not $source.apiGroup) }}
 - broker.persistence.restoreFrom[{{ $ordinal }}] is a VolumeSnapshot without apiGroup: set it to snapshot.storage.k8s.io
 {{- end }}
-{{- if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}
-- broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the claim {{ $name }} exists. To keep that, remove restoreFrom. To replace it, uninstall the release and delete the claim first
+{{- if and (eq $source.kind "PersistentVolumeClaim") (eq $source.name $name) }}
+- broker.persistence.restoreFrom[{{ $ordinal }}] is the broker's own claim, which it uses without a restore: remove restoreFrom
+{{- else if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}
+- broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the claim {{ $name }} exists. To keep that, remove restoreFrom. To lose its messages and restore the backup, uninstall the release and delete the claim first
 {{- end }}
 {{- end }}
 {{- end }}
