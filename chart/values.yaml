@@ -24,7 +24,8 @@ imagePullSecrets: []
 clusterDomain: cluster.local
 # -- Log the ids of confirmed and handled messages, to verify that none were lost
 audit: false
-# -- Extra objects to install, as maps or YAML strings; supports templates
+# -- Extra objects to install, as maps or YAML strings; supports templates. The default
+# namespace is the release's
 extraObjects: []
 
 # Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry

@@ -70,11 +70,12 @@ app.kubernetes.io/component: {{ quote .component }}
 {{- end -}}
 
 {{/*
-name, labels and annotations of an object.
+name, namespace, labels and annotations of an object. Helm would add the namespace itself, but kustomize doesn't.
 Usage: SCOPE ["suffix" "nodes"] ["name" NAME] ["labels" MAP] ["annotations" MAP]
 */}}
 {{- define "rabbitmq-workers.metadata" -}}
 name: {{ or .name (include "rabbitmq-workers.componentName" .) | quote }}
+namespace: {{ quote .root.Release.Namespace }}
 labels:
   {{- include "rabbitmq-workers.selectorLabels" . | nindent 2 }}
   {{- if .labels }}

@@ -1,5 +1,16 @@
 {{- include "rabbitmq-workers.facts" . -}}
+{{- /* The common kinds without a namespace. For others, Kubernetes ignores the one that they get. */ -}}
+{{- $clusterWide := "^(Cluster.+|.+Class|.+WebhookConfiguration|Namespace|PersistentVolume|CustomResourceDefinition)$" -}}
 {{- range .Values.extraObjects }}
+{{- $text := include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}
+{{- range $document := regexSplit "(?m)^---" $text -1 }}
+{{- $object := fromYaml (print $document "\n") }}
+{{- $metadata := $object.metadata }}
+{{- if and (kindIs "map" $metadata) (not $metadata.namespace) (not (regexMatch $clusterWide (toString $object.kind))) }}
+{{- $_ := set $metadata "namespace" $.Release.Namespace }}
+{{- $document = toYaml $object }}
+{{- end }}
 ---
-{{ include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}
+{{ $document }}
+{{- end }}
 {{- end }}

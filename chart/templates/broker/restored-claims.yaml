@@ -5,6 +5,7 @@
 {{- range $ordinal, $source := .Values.broker.persistence.restoreFrom }}
 {{- $claim := include "rabbitmq-workers.broker.volumeClaim" $ | fromYaml }}
 {{- $_ := set $claim.metadata "name" (printf "data-%s-%d" $.facts.broker $ordinal) }}
+{{- $_ := set $claim.metadata "namespace" $.Release.Namespace }}
 {{- $_ := set $claim.metadata "annotations" (merge (dict) $keep $.Values.broker.persistence.annotations) }}
 {{- $_ := set $claim.spec "dataSource" $source }}
 ---

@@ -14,6 +14,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     prometheus: main
     team: orders
+  namespace: default
 spec:
   groups:
     - name: orders-broker

@@ -16,5 +16,6 @@ metadata:
     grafana_dashboard: '1'
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
+  namespace: default
 data:
   rabbitmq-workers-broker.json: '<masked>'

@@ -2,6 +2,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: release-name-plugins
+  namespace: default
 data:
   large: '1'
   small: '1'

@@ -14,4 +14,5 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
+  namespace: default
 automountServiceAccountToken: false

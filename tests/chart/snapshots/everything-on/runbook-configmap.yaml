@@ -2,5 +2,6 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: orders-runbook
+  namespace: default
 data:
   brokers: '5'

@@ -17,6 +17,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
     tier: work
+  namespace: default
 spec:
   activeDeadlineSeconds: 270
   automountServiceAccountToken: false

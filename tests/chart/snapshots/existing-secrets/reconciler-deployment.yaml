@@ -10,6 +10,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 spec:
   progressDeadlineSeconds: 240
   replicas: 1

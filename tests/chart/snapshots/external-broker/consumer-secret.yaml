@@ -10,6 +10,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 stringData:
   MQ_URL: amqps://worker:p%40ss%2Fword@rabbitmq-0.example.com,rabbitmq-1.example.com:5672/orders
 type: Opaque

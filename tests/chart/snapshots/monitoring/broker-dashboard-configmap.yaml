@@ -11,5 +11,6 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     grafana_dashboard: '1'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 data:
   rabbitmq-workers-broker.json: '<masked>'

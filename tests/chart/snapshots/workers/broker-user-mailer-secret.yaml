@@ -10,6 +10,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 stringData:
   connection_string: amqp://mailer:mailer-password@release-name-rabbitmq-workers-broker.default.svc:5672/
   host: release-name-rabbitmq-workers-broker.default.svc

@@ -10,6 +10,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 stringData:
   MQ_URL: amqp://worker:worker-password@release-name-rabbitmq-workers-broker:5672/
 type: Opaque
