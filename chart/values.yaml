@@ -62,8 +62,9 @@ broker:
   # -- Run RabbitMQ in this release; set to false to use externalBroker
   enabled: true
   # -- Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two. An upgrade or
-  # rollback that changes it moves the replicas of quorum queues and streams
-  replicas: 1
+  # rollback that changes it moves the replicas of quorum queues and streams. With null, an install
+  # has one broker, and an upgrade removes none
+  replicas: null
 
   # The official image with the management plugin, which the probes need.
   image:

@@ -5,6 +5,8 @@ Computes what the templates share, once per render, and stores it in the root co
   labels, labelsText      the other labels of every object, as a map and as YAML
   liveStatefulSet         the brokers' StatefulSet, if Helm can reach the cluster
   terminating             whether that is being deleted
+  hasReplicas             whether the values set broker.replicas; templates see a number there either way
+  keptReplicas            a sentence for the user, if that number is the live size
   tls                     {server, client, keys, serverName, names}: the broker's certificates
   ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
   clientService           {name, ports}: the Service that broker.service describes
@@ -40,6 +42,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.values.evaluateNames" . -}}
 
 {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
+{{- include "rabbitmq-workers.facts.replicas" . -}}
 {{- include "rabbitmq-workers.facts.labels" . -}}
 {{- include "rabbitmq-workers.facts.listeners" . -}}
 {{- include "rabbitmq-workers.facts.clientService" . -}}
@@ -74,6 +77,20 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- if $terminating }}{{ $live = dict }}{{ end -}}
 {{- $_ := set .facts "terminating" $terminating -}}
 {{- $_ := set .facts "liveStatefulSet" $live -}}
+{{- end -}}
+
+{{/* Sets `.facts.hasReplicas` and `keptReplicas`, and fills in an unset broker.replicas: a forgotten file must not remove brokers. */}}
+{{- define "rabbitmq-workers.facts.replicas" -}}
+{{- $_ := set .facts "hasReplicas" (hasKey .Values.broker "replicas") -}}
+{{- if not .facts.hasReplicas -}}
+{{- /* The ConfigMap still has the size after somebody has stopped the brokers, or deleted their StatefulSet. */ -}}
+{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- $size := max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+{{- $_ := set .Values.broker "replicas" $size -}}
+{{- if and .Values.broker.enabled (gt $size 1) -}}
+{{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" $size) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 
 {{/* Sets `.facts.credentials`. A password comes from the values, then from the live Secret, and is otherwise generated. */}}

@@ -186,7 +186,7 @@ def test_scale_down_hook_is_rendered_for_brokers_that_were_stopped_by_hand(
 ) -> None:
     name = release.get("ConfigMap", "broker").name
     options = with_object(running(0), "ConfigMap", name, data={"replicas": "3"})
-    assert scale_down(render({}, options=options))
+    assert scale_down(render({"broker": {"replicas": 1}}, options=options))
 
 
 def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(

@@ -120,9 +120,17 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
       "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" (uniq $needed)) }}
 {{- end }}
 {{- /* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
-{{- if and $auth.erlangCookie (gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1) }}
-{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" (dict "root" . "name" .facts.broker "key" "erlang-cookie") }}
-{{- if ne $liveCookie $auth.erlangCookie }}
+{{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+{{- $live := dict "root" . "name" .facts.broker "key" "erlang-cookie" }}
+{{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
+{{- if eq .name "secrets" }}{{ $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}{{ end }}
+{{- end }}
+{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" $live }}
+{{- if not $liveCookie }}
+{{- /* This upgrade may correct the name of a missing Secret. */}}
+{{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
+- broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
+{{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
 - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or stop all brokers with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade again
 {{- end }}
 {{- end }}

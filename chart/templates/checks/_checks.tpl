@@ -11,6 +11,7 @@ starting with a dash.
 {{- end -}}
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
+{{- if and $errors .facts.keptReplicas }}{{ $errors = printf "%s\n%s" $errors .facts.keptReplicas }}{{ end -}}
 {{- with trim $errors }}{{ fail (printf "invalid values:\n%s" .) }}{{ end -}}
 {{- end -}}
 
