@@ -50,11 +50,12 @@ class Publication:
 
 def route_to_queue(message: Outgoing, queue: str, mandatory: bool = True) -> Publication:
     """Address a message to a queue, or to one of its delay queues if it is not due yet."""
-    due_at = delays.read_due_time(message.properties.headers or {})
-    hop = delays.next_hop(queue, due_at - time())
-    if hop.queue == queue:
-        return Publication(message, queue, mandatory=mandatory)
+    headers = message.properties.headers
+    seconds = delays.read_due_time(headers) - time() if headers else 0
+    if seconds <= 0:
+        return Publication(message, queue, "", mandatory)
 
+    hop = delays.next_hop(queue, seconds)
     check_text("delay queue's name", hop.queue)
     properties = copy.copy(message.properties)
     properties.expiration = hop.expiration
