@@ -265,6 +265,12 @@ broker:
     # -- IP families in order: IPv4, IPv6; empty for the cluster's default
     ipFamilies: []
 
+  preflight:
+    # -- Before an upgrade restarts the brokers, run a Job in which RabbitMQ reads its new
+    # configuration on its new image
+    enabled: true
+    # -- Seconds for that Job, including the image's download. Keep it below Helm's --timeout
+    timeoutSeconds: 120
   upgradeGuard:
     # -- Before a RabbitMQ upgrade, run a Job that rejects unsupported version jumps and disabled
     # feature flags

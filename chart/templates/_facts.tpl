@@ -14,7 +14,6 @@ Computes what the templates share, once per render, and stores it in the root co
   management              {scheme, port, number, path}: the management API, for probes and monitoring
   uiPort                  {name, number}: the management port for an Ingress or gateway
   version                 the RabbitMQ version to install; empty if unknown
-  rabbitmq                the plugins and settings that RabbitMQ has; loaded on demand
   memory                  {limit, watermark}: bytes as strings; empty if unknown
   workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
   codeFiles               workerDefaults.code.files
@@ -30,6 +29,7 @@ With broker.enabled, also:
   users                   the broker's users
   queues                  every queue, in the format of `queues`
   bindings                those of `queues` and `exchanges`, as a list
+  brokerPod               the brokers' pod template and its hash; loaded on demand
   state, admin            what the reconciler reads, and the values of its pods; loaded on demand
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}

@@ -11,8 +11,9 @@ from pathlib import Path
 
 import pytest
 
-from admin.cli import main
+from admin import cli
 from admin.errors import AdminError
+from admin.guards import main
 from admin.lease import Lease, current_holder
 from admin.management import Management
 from admin.settings import Login, Settings
@@ -22,6 +23,7 @@ from tests.support.certificates import Authority, be_strict_like_python_3_13
 from tests.support.waiting import wait_until
 
 KHEPRI = ("khepri_db", "enabled", "stable")
+SILENT = "http://127.0.0.1:1"
 Guard = Callable[..., tuple[int, str]]
 
 
@@ -35,7 +37,7 @@ def guard(
     (tmp_path / "erlang-cookie").write_text("cookie")
     monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("ADMINISTRATOR", "guest")
-    monkeypatch.setattr("admin.cli.signal.signal", lambda *_: None)  # This process is pytest's.
+    monkeypatch.setattr("admin.guards.signal.signal", lambda *_: None)  # This process is pytest's.
 
     def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
         monkeypatch.setenv("MANAGEMENT_URL", url)
@@ -73,12 +75,14 @@ def test_real_broker_allows_same_version_and_refuses_downgrade(
 
 
 @pytest.mark.needs("broker")
-def test_wrong_password_stops_an_upgrade_but_no_rollback(
+def test_wrong_password_stops_only_an_upgrade_to_a_newer_series(
     broker: Broker, guard: Guard, tmp_path: Path
 ) -> None:
     (tmp_path / "users/administrator/password").write_text("s3cret")
     url = f"http://127.0.0.1:{broker.management_port}"
-    code, output = guard(url, "4.3.6")
+    (tmp_path / "version").write_text("4.3.6")
+    assert guard(url, "4.3.7")[0] == 0
+    code, output = guard(url, "4.4.0")
     assert code == 1
     assert "refuses the login of chart-reconciler and guest (401)" in output
     assert "s3cret" not in output
@@ -107,12 +111,48 @@ def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: 
     assert "no brokers yet" in output
 
 
-def test_unreachable_broker_stops_an_upgrade_but_no_rollback(guard: Guard) -> None:
-    code, output = guard("http://127.0.0.1:1", "4.3.6")
+@pytest.mark.parametrize("recorded", ["4.3.6", "4.3.66", "4.4.0", ""])
+def test_silent_brokers_are_not_checked_before_a_repair(
+    guard: Guard, tmp_path: Path, recorded: str
+) -> None:
+    (tmp_path / "version").write_text(recorded)
+    code, output = guard(SILENT, "4.3.6")
+    assert (code, "nothing was checked" in output) == (0, True)
+    assert guard(SILENT, "4.3.6", "prepare-rollback")[0] == 0
+
+
+def test_silent_brokers_stop_an_upgrade_to_a_newer_series(guard: Guard, tmp_path: Path) -> None:
+    (tmp_path / "version").write_text("4.2.10")
+    code, output = guard(SILENT, "4.3.6")
     assert code == 1
-    assert "does not answer" in output
+    assert "Repair them on 4.2.10 first" in output
     assert "set broker.upgradeGuard.enabled to false" in output
-    assert guard("http://127.0.0.1:1", "4.3.6", "prepare-rollback")[0] == 0
+
+
+def test_brokers_that_answer_are_believed_over_the_record(guard: Guard, tmp_path: Path) -> None:
+    (tmp_path / "version").write_text("4.4.0")
+    with serving(older("4.1.8")) as url:
+        assert "4.1.8 cannot be upgraded to 4.3.6" in guard(url, "4.3.6")[1]
+
+
+@pytest.mark.parametrize("answering", ["recorded", "new"])
+def test_brokers_are_found_at_the_recorded_or_the_new_address(
+    guard: Guard, tmp_path: Path, answering: str
+) -> None:
+    with serving(older("4.2.10")) as url:
+        urls = {"recorded": SILENT, "new": SILENT, answering: url}
+        (tmp_path / "management-url").write_text(urls["recorded"])
+        assert "4.2.10 can be upgraded to 4.3.6" in guard(urls["new"], "4.3.6")[1]
+
+
+@pytest.mark.usefixtures("guard")
+@pytest.mark.parametrize(("recorded", "code"), [("", 0), ("1", 0), ("3", 1)])
+def test_unset_replicas_are_refused_for_a_larger_cluster(
+    capsys: pytest.CaptureFixture[str], tmp_path: Path, recorded: str, code: int
+) -> None:
+    (tmp_path / "replicas").write_text(recorded)
+    assert main(["keep-size"]) == code
+    assert ("Set it to 3 to keep them" in capsys.readouterr().out) is bool(code)
 
 
 @pytest.mark.usefixtures("guard")
@@ -123,7 +163,7 @@ def test_unreachable_brokers_stop_a_scale_down(
     capsys: pytest.CaptureFixture[str],
     tmp_path: Path,
 ) -> None:
-    monkeypatch.setenv("MANAGEMENT_URL", "http://127.0.0.1:1")
+    monkeypatch.setenv("MANAGEMENT_URL", SILENT)
     (tmp_path / "replicas").write_text("3")
     assert main([command, *size("nothing.invalid.")]) == 1
     assert "the brokers are unchanged\n- the brokers don't answer" in capsys.readouterr().out
@@ -188,7 +228,7 @@ def test_certificate_is_verified_against_the_ca_and_server_name(
 
 def test_bad_input_exits_with_2(guard: Guard, capsys: pytest.CaptureFixture[str]) -> None:
     assert guard("h:15672", "4.3.6")[0] == 2
-    assert main(["doctor"]) == 2
+    assert cli.main(["doctor"]) == 2
     assert "run this in the reconciler's pod" in capsys.readouterr().err
     with pytest.raises(SystemExit, match="2"):
         guard("http://h", "latest")

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from pika.exceptions import AMQPError
 
-from chartproof import Chart, Release
-from devcluster.processes.images import broker_image
+from chartproof import Release
 from tests.chart.refusals import faults
 from tests.support.broker import Broker
 
@@ -54,18 +50,6 @@ def test_broker_accepts_argument_that_render_must_refuse(
 )
 def test_definition_that_broker_refuses_is_rendered(render: Render, values: Any) -> None:
     assert render(values).manifests
-
-
-@pytest.mark.needs("broker")
-def test_known_settings_match_brokers_schema(chart: Chart) -> None:
-    listed = yaml.safe_load((chart.path / "charts/runtime/broker/settings.yaml").read_text())[
-        "settings"
-    ]
-    (programs,) = (it.source for it in broker_image().mounts if it.target == "/usr")
-    written = "\n".join(path.read_text() for path in Path(programs).rglob("priv/schema/*.schema"))
-    found = re.findall(r'^\s*(?:\{mapping,|\[\{prefix,|.*\{alias,)\s*"(\w+)', written, re.M)
-    # Its plugin is not in the official image.
-    assert listed == sorted({*found} - {"aws"})
 
 
 @pytest.mark.needs("broker")

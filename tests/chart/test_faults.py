@@ -141,22 +141,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["disk_free_limit.relative", "disk_free_limit.absolute"],
         ),
         (
-            ["broker.extraConfig=heartbeat = 20\n  consumer_timout = 5"],
-            ["broker.extraConfig has consumer_timout", "mean consumer_disconnected_timeout"],
-        ),
-        (
-            ["broker.extraConfig=mirroring = 1"],
-            ["broker.extraConfig has mirroring", "mirroring_sync_batch_size"],
-        ),
-        (
-            ["broker.extraConfig=consumer_timeout = 30m"],
-            ["broker.extraConfig has consumer_timeout = 30m", "without a unit"],
-        ),
-        (
-            ["broker.extraConfig=heartbeat: 20"],
-            ["broker.extraConfig has a line that begins with heartbeat:", "NAME = VALUE"],
-        ),
-        (
             ["broker.extraConfig=cluster_formation.peer_discovery_backend = classic_config"],
             ["broker.extraConfig has cluster_formation.peer_discovery_backend", "broker.replicas"],
         ),
@@ -167,10 +151,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         (
             ["broker.extraConfig=disk_free_limit.absolute = 50GB"],
             ["disk_free_limit.absolute = 50GB", "broker.persistence.size, 8Gi"],
-        ),
-        (
-            ["broker.advancedConfig=[{rabbit\\, []}]"],
-            ["broker.advancedConfig does not end with a period"],
         ),
         (
             ["broker.replicas=3", "broker.env.RABBITMQ_NODENAME=rabbit@a"],

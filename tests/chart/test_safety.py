@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
+import sys
+from collections import Counter
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
+from chartproof.kubernetes.quantities import quantity
 from tests.admin.pod import mounted, pod_spec, variables
 from tests.chart.pods import container, helm_test_pod, pod_specs
 
@@ -110,10 +115,47 @@ def test_the_guard_verifies_brokers_that_speak_tls(render: Render) -> None:
     assert "CERTIFICATE" in mounted(release, name="upgrade-guard")["ca.crt"]
 
 
-def test_the_guard_asks_brokers_that_an_upgrade_brings_tls_to_as_they_are(render: Render) -> None:
-    service = json.dumps(render().get("Service", "broker").body)
-    (pod,) = guard(render(TLS, options=RenderOptions(is_upgrade=True, objects=(service,))))
-    assert variables(pod)["MANAGEMENT_URL"].startswith("http://")
+def test_revision_records_the_address_and_version_for_the_next_guard(render: Render) -> None:
+    release = render(TLS)
+    record = release.get("ConfigMap", "broker").body["data"]
+    (pod,) = guard(release)
+    (source,) = (it for it in pod["volumes"][1]["projected"]["sources"] if "configMap" in it)
+    assert {item["path"]: record[item["key"]] for item in source["configMap"]["items"]} == {
+        "management-url": variables(pod)["MANAGEMENT_URL"],
+        "replicas": "1",
+        "version": release.chart.metadata["appVersion"],
+    }
+
+
+@pytest.mark.parametrize(
+    "resources", [{}, {"requests": {"cpu": 0.1}, "limits": {"cpu": "1", "memory": "0.5Gi"}}]
+)
+def test_no_hook_needs_more_quota_than_the_one_after_an_upgrade(
+    render: Render, resources: dict[str, Any]
+) -> None:
+    def total(pod: dict[str, Any]) -> Counter[tuple[str, str]]:
+        amounts: Counter[tuple[str, str]] = Counter()
+        for each in [*pod["containers"], *pod.get("initContainers", [])]:
+            for kind, named in each["resources"].items():
+                amounts.update({(kind, name): quantity(named[name]) for name in named})
+        return amounts
+
+    release = render({"reconciler": {"resources": resources}})
+    hooks = [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
+    assert len(hooks) >= 4
+    assert all(total(pod) <= total(pod_spec(release, "await")) for pod in hooks)
+
+
+@pytest.mark.parametrize(
+    ("name", "module"), [("reconciler", "admin"), ("upgrade-guard", "admin.guards")]
+)
+def test_config_map_has_every_module_that_its_program_imports(
+    release: Release, tmp_path: Path, name: str, module: str
+) -> None:
+    (tmp_path / "admin").mkdir()
+    for file, text in release.get("ConfigMap", name).body["data"].items():
+        (tmp_path / "admin" / file).write_text(text)
+    subprocess.run([sys.executable, "-ESm", module, "--help"], cwd=tmp_path, check=True)
 
 
 def test_the_guard_logs_in_with_the_existing_secrets_keys(render: Render) -> None:

@@ -41,6 +41,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             ["broker.resources.limits.memory=null", "broker.memoryWatermark=512Mi"],
             "broker.resources.limits.memory is not set",
         ),
+        (["broker.preflight.enabled=false"], "broker.preflight.enabled is false"),
         (["broker.upgradeGuard.enabled=false"], "broker.upgradeGuard.enabled is false"),
         (["broker.image.tag=nightly"], "upgrades are not guarded"),
         (
@@ -134,10 +135,6 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
                 "queues.orders.deadLetter.enabled=false",
             ],
             "queues.orders.deadLetter.enabled is false",
-        ),
-        (
-            ["broker.plugins={rabbitmq_delayed_message_exchange,rabbitmq_mqtt}"],
-            "broker.plugins has rabbitmq_delayed_message_exchange, which the official image lacks",
         ),
         (["ingress.enabled=true", "ingress.hosts={a.example.com}"], "ingress.tls is empty"),
         (

@@ -27,6 +27,7 @@ LONGEST = (
     "test_upgrade",
     "test_reconciler",
     "test_tutorial",
+    "test_mistakes",
     "reconciled_broker",
     "test_autoscaling",
     "test_hung_handlers",

@@ -46,9 +46,7 @@ def queue_errors(queue: Entry) -> Iterator[str]:
         yield "arguments.x-dead-letter-routing-key needs x-dead-letter-exchange"
 
 
-def exchange_errors(
-    exchange: Entry, plugins: Sequence[str], has_unknown_plugins: bool
-) -> Iterator[str]:
+def exchange_errors(exchange: Entry, plugins: Sequence[str]) -> Iterator[str]:
     """Check an exchange's type. With unknown plugins, any type may exist."""
     kind = exchange.get("type", "direct")
     known = [*_STANDARD_EXCHANGES, *_RULES["builtIn"], *_RULES["exchanges"]]
@@ -56,15 +54,13 @@ def exchange_errors(
 
     if plugin and plugin not in plugins:
         yield f"type {kind} needs the plugin {plugin}: add it to broker.plugins"
-    elif kind not in known and not has_unknown_plugins:
+    elif kind not in known and _are_official(plugins):
         yield f"type is {kind}: expected one of {', '.join(sorted(known))}"
     elif kind == "x-delayed-message" and "x-delayed-type" not in exchange.get("arguments", {}):
         yield "arguments has no x-delayed-type: set it to an exchange type, such as direct"
 
 
-def policy_errors(
-    policy: Entry, plugins: Sequence[str], has_unknown_plugins: bool
-) -> Iterator[str]:
+def policy_errors(policy: Entry, plugins: Sequence[str]) -> Iterator[str]:
     """Check a policy's keys and values. With unknown plugins, any key may exist."""
     definition = policy["definition"]
     formats = dict(_RULES["policies"])
@@ -81,7 +77,7 @@ def policy_errors(
             yield from _format_errors(path, value, formats[key])
         elif key in missing_plugins:
             yield f"{path} needs the plugin {missing_plugins[key]}: add it to broker.plugins"
-        elif not has_unknown_plugins:
+        elif _are_official(plugins):
             yield f"{path} is not a policy key: use one of {', '.join(sorted(formats))}"
 
     is_delayed = definition.get("delayed-retry-type") in ("all", "failed", "returned")
@@ -140,3 +136,7 @@ def _find_unmet_bound(value: Any, rule: Any) -> str | None:
     if "most" in bounds:
         return f"at least {least} and at most {bounds['most']}"
     return f"at least {least}"
+
+
+def _are_official(plugins: Sequence[str]) -> bool:
+    return set(plugins) <= set(_RULES["plugins"])

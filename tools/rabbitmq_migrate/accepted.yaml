@@ -85,3 +85,45 @@ exchanges:
   x-recent-history: rabbitmq_recent_history_exchange
 # Exchange types that need no plugin.
 builtIn: [x-local-random, x-modulus-hash]
+# Plugins in the official image. Any other may add exchange types and policy keys.
+plugins:
+  - rabbitmq_amqp1_0
+  - rabbitmq_auth_backend_cache
+  - rabbitmq_auth_backend_http
+  - rabbitmq_auth_backend_internal_loopback
+  - rabbitmq_auth_backend_ldap
+  - rabbitmq_auth_backend_oauth2
+  - rabbitmq_auth_mechanism_ssl
+  - rabbitmq_consistent_hash_exchange
+  - rabbitmq_event_exchange
+  - rabbitmq_exchange_federation
+  - rabbitmq_federation
+  - rabbitmq_federation_management
+  - rabbitmq_federation_prometheus
+  - rabbitmq_jms_topic_exchange
+  - rabbitmq_management
+  - rabbitmq_management_agent
+  - rabbitmq_mqtt
+  - rabbitmq_peer_discovery_aws
+  - rabbitmq_peer_discovery_common
+  - rabbitmq_peer_discovery_consul
+  - rabbitmq_peer_discovery_etcd
+  - rabbitmq_peer_discovery_k8s
+  - rabbitmq_prometheus
+  - rabbitmq_queue_federation
+  - rabbitmq_random_exchange
+  - rabbitmq_recent_history_exchange
+  - rabbitmq_sharding
+  - rabbitmq_shovel
+  - rabbitmq_shovel_management
+  - rabbitmq_shovel_prometheus
+  - rabbitmq_stomp
+  - rabbitmq_stream
+  - rabbitmq_stream_management
+  - rabbitmq_top
+  - rabbitmq_tracing
+  - rabbitmq_trust_store
+  - rabbitmq_web_mqtt
+  - rabbitmq_web_mqtt_examples
+  - rabbitmq_web_stomp
+  - rabbitmq_web_stomp_examples

@@ -8,7 +8,7 @@ from base64 import b64decode
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof import Chart, yamlio
+from chartproof import Chart
 from chartproof.chart.values import merge
 from rabbitmq_migrate import accepted, policies
 from rabbitmq_migrate.export import Entry, label
@@ -39,7 +39,7 @@ def find_refusals(export: dict[str, Any], chart: Chart, values: dict[str, Any]) 
         *_check_references(export),
         *_check_conflicts(export, broker),
         *_check_transient_queues(export, broker),
-        *_check_settings(export, chart, broker),
+        *_check_settings(export, broker),
     ]
 
 
@@ -110,21 +110,19 @@ def _has_password(user: Entry, password: str) -> bool:
         return False
 
 
-def _check_settings(export: dict[str, Any], chart: Chart, broker: dict[str, Any]) -> Iterator[str]:
+def _check_settings(export: dict[str, Any], broker: dict[str, Any]) -> Iterator[str]:
     """Check arguments, types and patterns."""
     plugins = broker["plugins"]
-    official = yamlio.load((chart.path / "charts/runtime/broker/settings.yaml").read_text("utf-8"))
-    has_unknown_plugins = not set(plugins) <= set(official["plugins"])
 
     for queue in export["queues"]:
         yield from _label_errors("queue", queue, accepted.queue_errors(queue))
     for exchange in export["exchanges"]:
-        errors = accepted.exchange_errors(exchange, plugins, has_unknown_plugins)
+        errors = accepted.exchange_errors(exchange, plugins)
         yield from _label_errors("exchange", exchange, errors)
 
     for kind, entries in policies.group_by_kind(export).items():
         for policy in entries:
-            errors = accepted.policy_errors(policy, plugins, has_unknown_plugins)
+            errors = accepted.policy_errors(policy, plugins)
             yield from _label_errors(kind, policy, errors)
             yield from _label_errors(kind, policy, accepted.pattern_errors(policy))
 

@@ -121,22 +121,6 @@ rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clu
 {{- include "rabbitmq-workers.image" (dict "root" . "image" .Values.broker.image "tag" $tag) -}}
 {{- end -}}
 
-{{/*
-Loads charts/runtime/broker/settings.yaml into `.facts.rabbitmq` on first use, and adds:
-  isOfSeries              whether that file describes the broker's release series
-  foreign                 the entries of broker.plugins that the official image lacks
-*/}}
-{{- define "rabbitmq-workers.facts.rabbitmq" -}}
-{{- if not (hasKey .facts "rabbitmq") -}}
-{{- $known := .Subcharts.runtime.Files.Get "broker/settings.yaml" | fromYaml -}}
-{{- $foreign := .Values.broker.plugins -}}
-{{- range $known.plugins }}{{ $foreign = without $foreign . }}{{ end -}}
-{{- $version := .facts.version | trimPrefix "v" | default "0" -}}
-{{- $isOfSeries := hasPrefix (regexFind "^[0-9]+\\.[0-9]+" .Chart.AppVersion) $version -}}
-{{- $_ := set .facts "rabbitmq" (merge (dict "isOfSeries" $isOfSeries "foreign" $foreign) $known) -}}
-{{- end -}}
-{{- end -}}
-
 {{- define "rabbitmq-workers.broker.version" -}}
 {{- with .Values.broker -}}
 {{- .upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" (.image.tag | default $.Chart.AppVersion)) -}}

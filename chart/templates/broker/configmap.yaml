@@ -7,6 +7,8 @@ metadata:
 {{ include "rabbitmq-workers.broker.files" . -}}
 {{- /* Not among the files above, whose checksum would restart the brokers. */}}
   replicas: {{ int .Values.broker.replicas | quote }}
+  version: {{ quote .facts.version }}
+  management-url: {{ (include "rabbitmq-workers.guard.env" . | fromYaml).MANAGEMENT_URL | quote }}
 {{- end }}
 
 {{- define "rabbitmq-workers.broker.files" -}}

@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
 {{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
-{{- $files := include "rabbitmq-workers.broker.files" . -}}
+{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- with .Values.broker -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,8 +17,41 @@ spec:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
   template:
     metadata:
-      {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" (dict "configmap" $files)) $scope) | nindent 6 }}
+      {{- $.facts.brokerPod.metadata | nindent 6 }}
     spec:
+      {{- $.facts.brokerPod.spec }}
+  {{- if and .persistence.enabled (not .persistence.existingClaim) }}
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: {{ .persistence.retentionPolicy.whenDeleted }}
+    whenScaled: {{ .persistence.retentionPolicy.whenScaled }}
+  volumeClaimTemplates:
+    - {{ include "rabbitmq-workers.broker.volumeClaim" $ | indent 6 | trim }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
+Stores the brokers' pod template in `.facts.brokerPod`, on first use. Usage: root
+  metadata, spec          as YAML
+  revision                {label: hash of both}; hooks can't read the hash that Kubernetes adds
+*/}}
+{{- define "rabbitmq-workers.facts.brokerPod" -}}
+{{- if not (hasKey .facts "brokerPod") -}}
+{{- $fingerprints := dict "configmap" (include "rabbitmq-workers.broker.files" .) -}}
+{{- $scope := dict "root" . "component" "broker" "values" .Values.broker "fingerprints" $fingerprints -}}
+{{- $spec := include "rabbitmq-workers.broker.podSpec" . -}}
+{{- $hash := print (include "rabbitmq-workers.podMetadata" $scope) $spec | sha256sum | trunc 10 -}}
+{{- $revision := dict "rabbitmq-workers/revision" $hash -}}
+{{- $values := dict "podLabels" (merge (dict) $revision .Values.broker.podLabels) "podAnnotations" .Values.broker.podAnnotations -}}
+{{- $metadata := include "rabbitmq-workers.podMetadata" (set $scope "values" $values) -}}
+{{- $_ := set .facts "brokerPod" (dict "metadata" $metadata "spec" $spec "revision" $revision) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Indented for the StatefulSet. Usage: root */}}
+{{- define "rabbitmq-workers.broker.podSpec" -}}
+{{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
+{{- with .Values.broker }}
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
       {{- $apart := .podAntiAffinity }}
       {{- /* Also for one broker: nothing here may depend on their number, or growing would restart them. */}}
@@ -116,12 +149,5 @@ spec:
         {{- end }}
       volumes:
         {{- include "rabbitmq-workers.broker.volumes" $ | nindent 8 }}
-  {{- if and .persistence.enabled (not .persistence.existingClaim) }}
-  persistentVolumeClaimRetentionPolicy:
-    whenDeleted: {{ .persistence.retentionPolicy.whenDeleted }}
-    whenScaled: {{ .persistence.retentionPolicy.whenScaled }}
-  volumeClaimTemplates:
-    - {{ include "rabbitmq-workers.broker.volumeClaim" $ | indent 6 | trim }}
-  {{- end }}
 {{- end }}
-{{- end }}
+{{- end -}}

@@ -4,7 +4,6 @@ setting are harmful, its pattern includes them.
 */}}
 {{- define "rabbitmq-workers.checks.settings" -}}
 {{- with .Values.broker.extraConfig }}
-{{- include "rabbitmq-workers.checks.lines" $ }}
 {{- $ports := "ports are fixed; add more with broker.extraPorts and expose them with broker.service" }}
 {{- $hints := dict
       "management\\.path_prefix" "set broker.managementPath"
@@ -56,9 +55,6 @@ setting are harmful, its pattern includes them.
 {{- with regexFind "\\b(path_prefix|tcp_listeners|ssl_listeners|load_definitions)\\b" . }}
 - broker.advancedConfig has {{ . }}, which conflicts with the chart: use {{ dict "path_prefix" "broker.managementPath" "load_definitions" "broker.definitions" | dig . "broker.tls and broker.extraPorts" }}
 {{- end }}
-{{- if not (regexMatch "\\.\\s*(%.*\\s*)*$" .) }}
-- broker.advancedConfig does not end with a period, which Erlang requires: [{rabbit, [...]}].
-{{- end }}
 {{- end }}
 {{- with $env := .Values.broker.env }}
 {{- $node := get $env "RABBITMQ_NODENAME" | toString }}
@@ -90,37 +86,6 @@ setting are harmful, its pattern includes them.
 {{- range $name := list "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" "RABBITMQ_CTL_ERL_ARGS" }}
 {{- if contains "-proto_dist" (get $env $name | toString) }}
 - broker.env.{{ $name }} has -proto_dist: remove it; the chart derives it from the pod's IP family and broker.tls.interNode
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end -}}
-
-{{/*
-Reports lines of broker.extraConfig that stop the broker from starting, without printing possible passwords. Skipped for
-multi-line strings and third-party plugins, which add their own settings.
-*/}}
-{{- define "rabbitmq-workers.checks.lines" -}}
-{{- $text := .Values.broker.extraConfig -}}
-{{- include "rabbitmq-workers.facts.rabbitmq" . -}}
-{{- $rules := .facts.rabbitmq -}}
-{{- if and $rules.isOfSeries (not $rules.foreign) (not (contains "'''" $text)) }}
-{{- $known := $rules.settings }}
-{{- $levels := list "debug" "info" "notice" "warning" "error" "critical" "alert" "emergency" "none" }}
-{{- range regexFindAll "(?m)^[ \\t]*[^#\\s].*$" $text -1 }}
-{{- $name := regexFind "[^.=\\s]+" . }}
-{{- $value := regexFind "=[^#]*" . | trimAll "=' \t\r" }}
-{{- if not (regexMatch "^\\s*[^=\\s]+\\s*=" .) }}
-- broker.extraConfig has a line that begins with {{ $name }} but is not a setting: expected NAME = VALUE
-{{- else if not (has $name $known) }}
-{{- $near := list }}
-{{- range $known }}{{ if hasPrefix (trunc 5 $name) . }}{{ $near = append $near . }}{{ end }}{{ end }}
-- broker.extraConfig has {{ $name }}, an unknown setting that would stop RabbitMQ from starting: {{ if $near }}did you mean {{ join " or " $near }}?{{ else }}see https://www.rabbitmq.com/docs/configure{{ end }}
-{{- else if contains "$(" $value }}
-{{- /* Only the pod knows its variables. */}}
-{{- else if and (has $name $rules.wholeNumbers) (not (regexMatch "^(-?[0-9]+|infinity)$" $value)) }}
-- broker.extraConfig has {{ trim . }}: expected a whole number without a unit
-{{- else if and (regexMatch "^\\s*log\\.\\w+\\.level\\s*=" .) (not (has $value $levels)) }}
-- broker.extraConfig has {{ trim . }}: expected one of {{ join ", " $levels }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -34,11 +34,8 @@ WARNING: broker.resources.limits.memory is not set: a broker can use up its node
 {{- if eq .image.tag "latest" }}
 WARNING: broker.image.tag is latest: any restart can upgrade RabbitMQ. Pin a version.
 {{- end }}
-{{- if and .plugins (eq .image.repository "library/rabbitmq") }}
-{{- include "rabbitmq-workers.facts.rabbitmq" $ }}
-{{- with $.facts.rabbitmq.foreign }}
-WARNING: broker.plugins has {{ join ", " . }}, which the official image lacks: the broker will run without it. Set broker.image to an image that includes it.
-{{- end }}
+{{- if not .preflight.enabled }}
+WARNING: broker.preflight.enabled is false: a typo in broker.extraConfig or broker.image can stop a broker.
 {{- end }}
 {{- if not .upgradeGuard.enabled }}
 WARNING: broker.upgradeGuard.enabled is false: an unsupported RabbitMQ upgrade can leave the brokers unable to start.

@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.networkPolicy.enabled .Values.broker.enabled }}
 {{- $toBrokers := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "doctor" "upgrade-guard")) }}
-{{- $withTools := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "upgrade-guard")) }}
+{{- $withTools := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler" "upgrade-guard" "await")) }}
 {{- $toReconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "await" "doctor")) }}
 {{- $reconciler := include "rabbitmq-workers.networkPolicy.components" (dict "root" . "names" (list "reconciler")) }}
 {{- $brokers := include "rabbitmq-workers.networkPolicy.brokers" (dict "root" . "operator" "In") }}
@@ -27,7 +27,7 @@ spec:
       ports:
         {{- $management | nindent 8 }}
 ---
-# The reconciler and the guards run RabbitMQ's tools, which need epmd and Erlang distribution.
+# The reconciler and the guards run RabbitMQ's tools, which need epmd and Erlang distribution. Helm's hook asks epmd.
 {{ include "rabbitmq-workers.networkPolicy.head" (dict "root" . "suffix" "tools") }}
 spec:
   {{- $withTools | nindent 2 }}

@@ -1,7 +1,7 @@
 {{/*
 The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
   root, component   as in any SCOPE
-  command           the arguments of `python3 -m admin`
+  command           the arguments of `python3 -m admin`, or in a pre-hook of `python3 -m admin.guards`
   env               variables, if any
   files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
   toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl
@@ -39,9 +39,17 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- define "rabbitmq-workers.admin.podSpec" -}}
 {{- $values := .root.facts.admin -}}
 {{- $code := printf "%s-reconciler" .root.facts.fullname -}}
+{{- $module := "admin" -}}
+{{- $toolsValues := $values -}}
 {{- if .isPreHook -}}
+{{- $module = "admin.guards" -}}
 {{- $values = set (omit $values "serviceAccount") "serviceAccount" (dict "create" false "name" "" "automount" false) -}}
 {{- $code = printf "%s-upgrade-guard" .root.facts.fullname -}}
+{{- end -}}
+{{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total. */ -}}
+{{- if and .isPreHook .toolsImage -}}
+{{- $toolsValues = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 75) | fromJson -}}
+{{- $values = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 25) | fromJson -}}
 {{- end -}}
 {{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "values" $values) }}
 volumes:
@@ -57,14 +65,14 @@ volumes:
   {{- if .toolsImage }}
   {{- include "rabbitmq-workers.tools.volumes" .root | nindent 2 }}
 initContainers:
-  {{- include "rabbitmq-workers.tools.container" (dict "root" .root "image" .toolsImage) | nindent 2 }}
+  {{- include "rabbitmq-workers.tools.container" (dict "root" .root "image" .toolsImage "values" $toolsValues) | nindent 2 }}
   {{- end }}
 containers:
   - name: {{ .component }}
     {{- $image := .root.Values.reconciler.image }}
     image: {{ include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" (include "rabbitmq-workers.pythonTag" .root)) | quote }}
     imagePullPolicy: {{ $image.pullPolicy }}
-    command: {{ concat (list "python3" "-m" "admin") .command | toJson }}
+    command: {{ concat (list "python3" "-m" $module) .command | toJson }}
     {{- include "rabbitmq-workers.env" (list (dict "PYTHONPATH" "/code") .env) | nindent 4 }}
     {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 4 }}
     volumeMounts:
@@ -78,6 +86,20 @@ containers:
       - name: tools
         mountPath: /run/tools
       {{- end }}
+{{- end -}}
+
+{{/* Prints values as JSON, with a part of their memory and CPU. Usage: dict "values" VALUES "percent" NUMBER */}}
+{{- define "rabbitmq-workers.admin.share" -}}
+{{- $values := deepCopy .values -}}
+{{- range $amounts := pick $values.resources "requests" "limits" -}}
+{{- with $amounts.memory -}}
+{{- $_ := set $amounts "memory" (div (mul (include "rabbitmq-workers.bytes" .) $.percent) 102400 | printf "%dKi") -}}
+{{- end -}}
+{{- with $amounts.cpu -}}
+{{- $_ := set $amounts "cpu" (mulf (include "rabbitmq-workers.amount" .) $.percent 10 | int64 | printf "%dm") -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $values -}}
 {{- end -}}
 
 {{/* A hook Job. Usage: ADMIN "name" SUFFIX "hook" EVENTS "logs" OUTPUT_LOG_POLICY "deadline" SECONDS ["weight" ORDER] */}}
@@ -109,24 +131,40 @@ spec:
       {{- $spec | nindent 6 }}
 {{- end -}}
 
-{{/* The program, as a ConfigMap's data. Usage: root */}}
+{{/*
+A module and all that it imports, as a ConfigMap's data. The rest would only fill Helm's release Secret.
+Usage: dict "root" $ "module" "guards"
+*/}}
 {{- define "rabbitmq-workers.admin.code" -}}
-{{- range $path, $text := .Subcharts.runtime.Files.Glob "admin/*.{py,sh}" }}
-{{ base $path }}: |
-  {{- toString $text | trim | nindent 2 }}
+{{- $files := .root.Subcharts.runtime.Files -}}
+{{- $found := dict "__init__.py" ($files.Get "admin/__init__.py") "tools.sh" ($files.Get "admin/tools.sh") -}}
+{{- include "rabbitmq-workers.admin.addModule" (dict "files" $files "found" $found "module" .module) -}}
+{{- range $name, $text := $found }}
+{{ $name }}: |
+  {{- trim $text | nindent 2 }}
 {{- end }}
 {{- end -}}
 
-{{/*
-The variables that lead to the management API, as YAML.
-Usage: dict "root" $ "management" (as in `.facts`) ["host" (another name of the Service)]
-*/}}
+{{- define "rabbitmq-workers.admin.addModule" -}}
+{{- $name := printf "%s.py" .module -}}
+{{- if not (hasKey .found $name) -}}
+{{- $text := .files.Get (printf "admin/%s" $name) -}}
+{{- $_ := set .found $name $text -}}
+{{- range regexFindAll "from admin(\\.\\w+| import [\\w, ]+)" $text -1 -}}
+{{- range trimPrefix "from admin import" . | trimPrefix "from admin." | splitList "," -}}
+{{- include "rabbitmq-workers.admin.addModule" (dict "files" $.files "found" $.found "module" (trim .)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The variables that lead to the management API, as YAML. Usage: dict "root" $ "host" (a name of the Service) */}}
 {{- define "rabbitmq-workers.admin.managementEnv" -}}
-{{- $service := .root.facts.broker -}}
-MANAGEMENT_URL: {{ printf "%s://%s:%v%s" .management.scheme (.host | default $service) .management.number .management.path | quote }}
+{{- $facts := .root.facts -}}
+MANAGEMENT_URL: {{ printf "%s://%s:%v%s" $facts.management.scheme .host $facts.management.number $facts.management.path | quote }}
 ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
-{{- if eq .management.scheme "https" }}
-MANAGEMENT_SERVER_NAME: {{ .root.facts.tls.serverName | default $service | quote }}
+{{- if eq $facts.management.scheme "https" }}
+MANAGEMENT_SERVER_NAME: {{ $facts.tls.serverName | default $facts.broker | quote }}
 {{- end }}
 {{- end -}}
 

@@ -3,7 +3,7 @@ The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/too
 other, so it has their image, settings and certificate.
 */}}
 
-{{/* The container. Usage: dict "root" $ "image" IMAGE */}}
+{{/* The container. Usage: dict "root" $ "image" IMAGE "values" VALUES */}}
 {{- define "rabbitmq-workers.tools.container" -}}
 - name: tools
   image: {{ quote .image }}
@@ -19,7 +19,7 @@ other, so it has their image, settings and certificate.
         "RABBITMQ_NODENAME" (printf "rabbit@%s" (include "rabbitmq-workers.broker.host" (dict "root" .root "ordinal" 0)))
         "RABBITMQ_USE_LONGNAME" "true" }}
   {{- include "rabbitmq-workers.env" (list $env) | nindent 2 }}
-  {{- include "rabbitmq-workers.resourcesAndSecurity" .root.facts.admin | nindent 2 }}
+  {{- include "rabbitmq-workers.resourcesAndSecurity" .values | nindent 2 }}
   volumeMounts:
     - name: code
       mountPath: /code/admin

@@ -3,14 +3,42 @@
 {{- include "rabbitmq-workers.facts.state" . -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $timeout := int .Values.reconciler.timeoutSeconds -}}
-# Holds Helm until the broker matches the values, and prints what the broker refused or what is left over.
+{{- include "rabbitmq-workers.facts.brokerPod" . -}}
+{{- $events := "post-install,post-upgrade,post-rollback" -}}
+{{- /* A name of its own for each revision, or DNS could answer with the last one from its cache. */ -}}
+{{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.brokerPod.revision)) -}}
+{{- $command := list "wait" "--timeout" (toString $timeout) "--service" (printf "%s.%s.svc.%s." $service .Release.Namespace .Values.clusterDomain) "--hosts" -}}
+{{- range until (int .Values.broker.replicas) -}}
+{{- $command = append $command (printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .))) -}}
+{{- end -}}
+# Lists the brokers that are updated and ready, for the Job below.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "await" "name" $service "annotations" (dict
+        "helm.sh/hook" $events
+        "helm.sh/hook-weight" "-1"
+        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+        "argocd.argoproj.io/hook" "Skip")) | nindent 2 }}
+spec:
+  clusterIP: None
+  {{- include "rabbitmq-workers.broker.ipFamilies" .Values.broker.service }}
+  selector:
+    {{- include "rabbitmq-workers.selectorLabels" (dict "root" . "component" "broker") | nindent 4 }}
+    {{- toYaml .facts.brokerPod.revision | nindent 4 }}
+  ports:
+    - name: epmd
+      port: 4369
+      targetPort: epmd
+---
+# Holds Helm until the brokers are updated and match the values, and prints what they refused or what is left over.
 {{ include "rabbitmq-workers.admin.job" (dict
       "root" .
       "component" "await"
       "name" "await"
-      "hook" "post-install,post-upgrade,post-rollback"
+      "hook" $events
       "logs" "hook-succeeded,hook-failed"
       "deadline" (add $timeout 300)
-      "command" (list "wait" "--timeout" (toString $timeout))
+      "command" $command
       "env" (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" (printf "http://%s-reconciler:8080" .facts.fullname))) }}
 {{- end }}

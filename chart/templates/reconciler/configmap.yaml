@@ -1,12 +1,11 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
-{{- $code := include "rabbitmq-workers.admin.code" . | trim | nindent 2 -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
 data:
-  {{- $code }}
+  {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "__main__") | trim | nindent 2 }}
 ---
 # The guards run before Helm updates the copy above, which may be older or missing.
 apiVersion: v1
@@ -18,5 +17,5 @@ metadata:
         "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
       )) | nindent 2 }}
 data:
-  {{- $code }}
+  {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "guards") | trim | nindent 2 }}
 {{ end }}

@@ -3,7 +3,7 @@
 {{- include "rabbitmq-workers.facts.state" . -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
-{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" .facts.management) | fromYaml -}}
+{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- $admin := dict
       "root" .
       "component" "reconciler"
@@ -17,7 +17,7 @@
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
-{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" .) -}}
+{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "module" "__main__")) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
 kind: Deployment

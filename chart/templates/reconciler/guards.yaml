@@ -6,30 +6,25 @@
       (include "rabbitmq-workers.admin.cookieSource" .)
       (include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator"))
       (include "rabbitmq-workers.admin.caSource" .)
-      (include "rabbitmq-workers.guard.sizeSource" .) -}}
-{{- $guard := dict "root" . "component" "upgrade-guard" "isPreHook" true "files" $files "logs" "hook-failed" "deadline" 300 -}}
+      (include "rabbitmq-workers.guard.recordSource" .) -}}
+{{- $env := include "rabbitmq-workers.guard.env" . | fromYaml -}}
+{{- $guard := dict "root" . "component" "upgrade-guard" "isPreHook" true "files" $files "env" $env "logs" "hook-failed" "deadline" 300 -}}
 {{- $version := list -}}
 {{- with .facts.version }}{{ $version = list "--version" . }}{{ end -}}
 {{- $image := include "rabbitmq-workers.broker.image" . -}}
 {{- $liveImage := include "rabbitmq-workers.guard.liveImage" . -}}
 {{- $replicas := int .Values.broker.replicas -}}
-{{- /* Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. */ -}}
 {{- $firstLeaving := printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" . "ordinal" $replicas)) -}}
 {{- $size := list "--replicas" (toString $replicas) "--first-leaving-host" $firstLeaving -}}
-{{- $service := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
-{{- $liveManagement := include "rabbitmq-workers.guard.liveManagement" . | fromYaml -}}
-{{- $liveEnv := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" $liveManagement "host" $service) | fromYaml -}}
 # Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
 # revision that it goes back to, so every revision has one.
 {{ include "rabbitmq-workers.admin.job" (merge (dict
       "name" "rollback-guard"
       "hook" "pre-rollback"
       "command" (concat (list "prepare-rollback") $size $version)
-      "env" (include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" .facts.management) | fromYaml)
       "toolsImage" $image
       "deadline" 3600
     ) $guard) }}
-{{- /* An upgrade that keeps the image may be the repair of broken brokers. */}}
 {{- if and .Values.broker.upgradeGuard.enabled $version (ne $liveImage $image) }}
 ---
 # Checks that the running brokers can be upgraded to the new RabbitMQ version.
@@ -37,7 +32,6 @@
       "name" "upgrade-guard"
       "hook" "pre-upgrade"
       "command" (prepend $version "check-upgrade")
-      "env" $liveEnv
     ) $guard) }}
 {{- end }}
 {{- if include "rabbitmq-workers.guard.mayShrink" . }}
@@ -48,7 +42,6 @@
       "hook" "pre-upgrade"
       "weight" "1"
       "command" (prepend $size "shrink")
-      "env" $liveEnv
       "toolsImage" $image
       "deadline" 3600
     ) $guard) }}
@@ -71,31 +64,27 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* The volume source of broker.replicas as the running brokers know it. Usage: root */}}
-{{- define "rabbitmq-workers.guard.sizeSource" }}
+{{/* Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. Usage: root */}}
+{{- define "rabbitmq-workers.guard.env" -}}
+{{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
+{{- include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" $host) -}}
+{{- end -}}
+
+{{/* The volume source of what the last revision has recorded in broker/configmap.yaml. Usage: root */}}
+{{- define "rabbitmq-workers.guard.recordSource" }}
 - configMap:
     name: {{ .facts.broker }}
     optional: true
     items:
-      - key: replicas
-        path: replicas
+      {{- range list "management-url" "replicas" "version" }}
+      - key: {{ . }}
+        path: {{ . }}
+      {{- end }}
 {{- end -}}
 
 {{/* Prints the image of the running brokers, if there are any. Usage: root */}}
 {{- define "rabbitmq-workers.guard.liveImage" -}}
 {{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
 {{- if eq .name "broker" }}{{ .image }}{{ end -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Like `.facts.management`, as YAML, but for the running brokers, which may not have TLS yet. Usage: root */}}
-{{- define "rabbitmq-workers.guard.liveManagement" -}}
-{{- $ports := list -}}
-{{- $service := include "rabbitmq-workers.lookup.service" (dict "root" . "name" .facts.broker) | fromJson -}}
-{{- range dig "spec" "ports" list $service }}{{ $ports = append $ports .name }}{{ end -}}
-{{- if and (has "management" $ports) (not (has "management-tls" $ports)) -}}
-{{- dict "scheme" "http" "number" 15672 "path" .Values.broker.managementPath | toYaml -}}
-{{- else -}}
-{{- toYaml .facts.management -}}
 {{- end -}}
 {{- end -}}

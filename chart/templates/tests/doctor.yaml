@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .Values.broker.enabled -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
-{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "management" .facts.management) | fromYaml -}}
+{{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /* A password in an existing Secret may take two minutes to arrive. */ -}}
 {{- $spec := include "rabbitmq-workers.admin.podSpec" (dict
       "root" .

@@ -19,7 +19,7 @@ def run_command(parser: argparse.ArgumentParser, argv: Sequence[str] | None) -> 
     try:
         succeeded = arguments.run(Settings.from_environment(os.environ), arguments)
     except InputError as error:
-        print(f"error: {error}", file=sys.stderr)
+        sys.stderr.write(f"error: {error}\n")
         return 2
     except (KeyboardInterrupt, BrokenPipeError):
         return INTERRUPTED

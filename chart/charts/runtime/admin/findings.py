@@ -19,6 +19,7 @@ LOST_VOLUME = "docs/chart/runbooks.md#lost-volume"
 LOST_MAJORITY = "docs/chart/runbooks.md#lost-majority"
 FULL_DISK = "docs/chart/runbooks.md#full-disk"
 ROLLBACK = "docs/chart/runbooks.md#rollback"
+OLD_REVISION = "docs/chart/runbooks.md#brokers-stuck-on-an-old-revision"
 UPGRADE = "docs/chart/runbooks.md#upgrade-from-rabbitmq-42"
 
 

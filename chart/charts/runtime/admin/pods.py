@@ -28,26 +28,32 @@ def existing_hosts(first: str) -> list[str]:
     """Return the hosts from `first` upward whose pod has an address, ready or not."""
     numbers = range(ordinal(f"@{first}"), MAX_BROKERS)
     hosts = (ORDINAL.sub(str(number), first, 1) for number in numbers)
-    return [host for host in hosts if _resolves(host)]
+    return [host for host in hosts if addresses_of(host)]
+
+
+def addresses_of(host: str) -> set[str]:
+    """Return the addresses that DNS has for a name, if any."""
+    try:
+        return {str(address[0]) for *_, address in socket.getaddrinfo(host, None)}
+    except OSError:
+        return set()
+
+
+def runs_rabbitmq(host: str) -> bool:
+    """Return whether RabbitMQ has started on a host. It may not be ready."""
+    return any(not re.match(b"empty$|rabbitmqcli", name) for name in _erlang_nodes(host))
 
 
 def is_joining(host: str) -> bool:
     """Return whether RabbitMQ runs on a host while join.sh still calls it empty."""
+    return b"empty" in _erlang_nodes(host) and runs_rabbitmq(host)
+
+
+def _erlang_nodes(host: str) -> list[bytes]:
     try:
         with socket.create_connection((host, EPMD_PORT), TIMEOUT) as connection:
             connection.sendall(b"\0\1n")  # NAMES_REQ
             with connection.makefile("rb") as answer:
-                names = re.findall(rb"name (\S+) at port", answer.read())
+                return re.findall(rb"name (\S+) at port", answer.read())
     except OSError:
-        return False
-
-    runs_rabbitmq = any(not re.match(b"empty$|rabbitmqcli", name) for name in names)
-    return runs_rabbitmq and b"empty" in names
-
-
-def _resolves(host: str) -> bool:
-    try:
-        socket.getaddrinfo(host, None)
-    except OSError:
-        return False
-    return True
+        return []

@@ -96,9 +96,16 @@ class Settings:
             problem = "missing or invalid; run this in the reconciler's pod"
             raise InputError(f"{self.folder / 'release.json'}: {problem}") from None
 
-    def live_size(self) -> int:
+    def recorded(self, key: str) -> str:
+        """Return what the last revision wrote into the brokers' ConfigMap, or nothing.
+
+        That is an intention: if the revision failed, the brokers may never have followed it.
+        """
+        return self.read(key).decode()
+
+    def recorded_size(self) -> int:
         """Return broker.replicas before this upgrade or rollback, or 0 if it is unknown."""
-        return int(self.read("replicas") or 0)
+        return int(self.recorded("replicas") or 0)
 
     def reconciler_login(self) -> Login | None:
         """Derive the reconciler's login from the Erlang cookie, as start.sh does.

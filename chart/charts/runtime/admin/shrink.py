@@ -35,6 +35,7 @@ MARK_AND_EXIT = """
     timer:apply_after(500, erlang, halt, []).
 """
 RETRY_ADVICE = "If this command also changes TLS or a Secret, do that in a step of its own"
+NEVER_FORMED = "docs/chart/operating.md#add-or-remove-brokers"
 
 
 def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
@@ -46,7 +47,7 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
     try:
         members = _await_stable_members(settings, leaving_hosts)
     except (UnreachableError, ApiError, LoginError) as error:
-        if leaving_hosts or settings.live_size() > size:
+        if leaving_hosts or settings.recorded_size() > size:
             return _refuse(_explain_unchecked(error))
         show(f"scale-down: no broker leaves, so nothing was checked ({error})")
         return True
@@ -69,6 +70,19 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
         return False
 
 
+def check_size_is_kept(settings: Settings) -> bool:
+    """Print whether values without broker.replicas, which mean one broker, remove none."""
+    size = settings.recorded_size()
+    if size <= 1:
+        show("scale-down: no broker leaves")
+        return True
+
+    return _refuse(
+        f"broker.replicas is not set, but the release has {size} brokers. Is a values file "
+        f"missing? Set it to {size} to keep them, or to 1 to remove the others"
+    )
+
+
 def _await_stable_members(settings: Settings, leaving_hosts: Sequence[str]) -> list[str]:
     """Return the members, once no leaving broker is joining and no other Job removes one."""
     deadline = monotonic() + STEP_TIMEOUT
@@ -87,8 +101,9 @@ def _explain_unchecked(error: AdminError) -> str:
     if not isinstance(error, UnreachableError):
         return f"the brokers can't be checked ({error}). {RETRY_ADVICE}"
     return (
-        f"the brokers don't answer ({error}). Start them first. {RETRY_ADVICE}. Only if they "
-        "have never formed a cluster, for example because one is Pending, add --no-hooks"
+        f"the brokers don't answer ({error}). Repair them first, with broker.replicas unchanged. "
+        f"{RETRY_ADVICE}. If they have never formed a cluster, for example because one is "
+        f"Pending, follow {NEVER_FORMED}"
     )
 
 

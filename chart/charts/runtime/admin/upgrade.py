@@ -11,12 +11,13 @@ from dataclasses import dataclass, replace
 from time import monotonic, sleep
 
 from admin.cluster import Node, Series, Version, read_nodes
-from admin.errors import ApiError, LoginError, NoHostError, UnreachableError
+from admin.errors import AdminError, ApiError, LoginError, NoHostError, UnreachableError
 from admin.findings import ROLLBACK, UPGRADE, show
 from admin.management import log_in
 from admin.settings import Settings
 
 OFF = "set broker.upgradeGuard.enabled to false"
+REFUSAL = "upgrade guard: upgrade refused; the brokers are unchanged"
 SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 0): ((3, 13),),
     (4, 1): ((4, 0), (3, 13)),
@@ -63,30 +64,36 @@ class Cluster:
 def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     """Print whether the running brokers can be upgraded to a version, and return that.
 
-    Brokers that can't be asked within `timeout` seconds can't. Passes if there are none yet.
+    The upgrade may be the repair of brokers that can't be asked within `timeout` seconds, so then
+    only a newer release series is refused.
     """
     try:
         cluster = read_cluster(settings, timeout)
-        reasons = list(upgrade_refusals(cluster, target))
     except NoHostError as error:
         show(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
         return True
-    except (UnreachableError, ApiError) as error:
-        reasons = [
-            f"the broker does not answer, so the upgrade to {target} can't be checked "
-            f"({error}). Start it first. If this upgrade is the fix, {OFF}"
-        ]
-    except LoginError as error:
-        reasons = [
-            f"{error}: the Secret's password differs from the broker's. "
-            f"Upgrade with the old one first, and change it afterwards; or {OFF}"
-        ]
+    except (UnreachableError, ApiError, LoginError) as error:
+        return _check_silent_upgrade(settings.recorded("version"), target, error)
+
+    reasons = list(upgrade_refusals(cluster, target))
     if reasons:
-        show("upgrade guard: upgrade refused; the brokers are unchanged")
-        show(*(f"- {reason}" for reason in reasons), f"Runbook: {UPGRADE}")
+        show(REFUSAL, *(f"- {reason}" for reason in reasons), f"Runbook: {UPGRADE}")
         return False
     show(f"upgrade guard: {', '.join(map(str, cluster.versions))} can be upgraded to {target}")
     return True
+
+
+def _check_silent_upgrade(recorded: str, target: Version, error: AdminError) -> bool:
+    if not recorded or target.series <= Version.parse(recorded).series:
+        show(f"upgrade guard: nothing was checked ({error})")
+        return True
+
+    show(
+        REFUSAL,
+        f"- the brokers can't be asked ({error}), and an upgrade from {recorded} to {target} can't "
+        f"be undone. Repair them on {recorded} first. If they never ran {recorded}, {OFF}",
+    )
+    return False
 
 
 def check_rollback(settings: Settings, target: Version | None) -> bool:

@@ -6,12 +6,30 @@ from time import monotonic, sleep
 
 from admin.errors import UnreachableError
 from admin.findings import DIFFERS, REFUSED, WAITING, Finding, show, show_findings
+from admin.rollout import Rollout
 from admin.settings import Settings
 from admin.status import Status, fetch_status
 
 PAUSE = 0.5
 CONFIRMATIONS = 3
 """How many passes in a row must see a refusal. One may have met a broker that was restarting."""
+MATCH_GRACE = 30.0
+"""Seconds for the match after a rollout has used up the timeout, since a broker may be starting."""
+
+
+def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bool:
+    """Follow the brokers' rollout, and then wait for the match. Print both, and return success."""
+    deadline = monotonic() + timeout
+    while (pending := rollout.pending_hosts()) and monotonic() < deadline:
+        sleep(PAUSE)
+
+    findings = rollout.findings(pending, timeout)
+    if any(finding.severity == "error" for finding in findings):
+        show_findings([*revision_status(settings).findings, *findings])
+        return False
+
+    show_findings(findings)
+    return wait_for_match(settings, max(round(deadline - monotonic()), min(timeout, MATCH_GRACE)))
 
 
 def wait_for_match(settings: Settings, timeout: float) -> bool:

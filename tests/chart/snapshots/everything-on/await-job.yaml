@@ -43,6 +43,14 @@ spec:
             - wait
             - --timeout
             - '240'
+            - --service
+            - '<masked>'
+            - --hosts
+            - orders-broker-0.orders-broker-nodes.default.svc.cluster.example.
+            - orders-broker-1.orders-broker-nodes.default.svc.cluster.example.
+            - orders-broker-2.orders-broker-nodes.default.svc.cluster.example.
+            - orders-broker-3.orders-broker-nodes.default.svc.cluster.example.
+            - orders-broker-4.orders-broker-nodes.default.svc.cluster.example.
           env:
             - name: CHECKSUM
               value: '<masked>'

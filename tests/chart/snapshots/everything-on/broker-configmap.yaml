@@ -49,5 +49,7 @@ data:
   inetrc: |
     {inet6, true}.
   join.sh: '<masked>'
+  management-url: http://orders-broker.default.svc.cluster.example.:15672
   replicas: '5'
   start.sh: '<masked>'
+  version: '4.3.6'

@@ -37,6 +37,7 @@ spec:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: messaging
+        rabbitmq-workers/revision: '<masked>'
         team: orders
         tier: messaging
     spec:

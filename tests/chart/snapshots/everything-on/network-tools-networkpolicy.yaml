@@ -38,6 +38,7 @@ spec:
         values:
           - reconciler
           - upgrade-guard
+          - await
     matchLabels:
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: messaging

@@ -38,7 +38,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - prepare-rollback
             - --replicas
             - '5'
@@ -50,17 +50,17 @@ spec:
             - name: ADMINISTRATOR
               value: root@orders
             - name: MANAGEMENT_URL
-              value: http://orders-broker:15672
+              value: http://orders-broker.default.svc.cluster.example.:15672
             - name: PYTHONPATH
               value: /code
           image: registry.example.com/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 256Mi
+              memory: 65536Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 2m
+              memory: 12288Ki
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -106,10 +106,10 @@ spec:
           imagePullPolicy: Always
           resources:
             limits:
-              memory: 256Mi
+              memory: 196608Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 7m
+              memory: 36864Ki
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
@@ -169,8 +169,12 @@ spec:
               - configMap:
                   name: orders-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
         - name: tools
           emptyDir:

@@ -38,7 +38,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - check-upgrade
             - --version
             - '4.3.6'
@@ -119,7 +119,11 @@ spec:
               - configMap:
                   name: orders-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
   ttlSecondsAfterFinished: 3600

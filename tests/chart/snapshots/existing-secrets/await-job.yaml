@@ -39,6 +39,10 @@ spec:
             - wait
             - --timeout
             - '240'
+            - --service
+            - '<masked>'
+            - --hosts
+            - release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
             - name: CHECKSUM
               value: '<masked>'

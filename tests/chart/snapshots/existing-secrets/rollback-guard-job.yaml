@@ -34,7 +34,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - prepare-rollback
             - --replicas
             - '1'
@@ -46,17 +46,17 @@ spec:
             - name: ADMINISTRATOR
               value: admin
             - name: MANAGEMENT_URL
-              value: http://release-name-rabbitmq-workers-broker:15672
+              value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
           image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 256Mi
+              memory: 65536Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 2m
+              memory: 12288Ki
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -95,10 +95,10 @@ spec:
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 256Mi
+              memory: 196608Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 7m
+              memory: 36864Ki
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
@@ -150,8 +150,12 @@ spec:
               - configMap:
                   name: release-name-rabbitmq-workers-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
         - name: tools
           emptyDir:

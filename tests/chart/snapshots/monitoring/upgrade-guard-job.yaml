@@ -34,7 +34,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - check-upgrade
             - --version
             - '4.3.6'
@@ -108,7 +108,11 @@ spec:
               - configMap:
                   name: release-name-rabbitmq-workers-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
   ttlSecondsAfterFinished: 3600

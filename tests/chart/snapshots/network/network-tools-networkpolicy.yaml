@@ -35,6 +35,7 @@ spec:
         values:
           - reconciler
           - upgrade-guard
+          - await
     matchLabels:
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers

@@ -31,6 +31,7 @@ spec:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
+        rabbitmq-workers/revision: '<masked>'
     spec:
       affinity:
         podAntiAffinity:

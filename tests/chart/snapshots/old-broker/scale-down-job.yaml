@@ -35,7 +35,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - shrink
             - --replicas
             - '1'
@@ -52,10 +52,10 @@ spec:
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 256Mi
+              memory: 65536Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 2m
+              memory: 12288Ki
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -94,10 +94,10 @@ spec:
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 256Mi
+              memory: 196608Ki
             requests:
-              cpu: 10m
-              memory: 48Mi
+              cpu: 7m
+              memory: 36864Ki
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
@@ -149,8 +149,12 @@ spec:
               - configMap:
                   name: release-name-rabbitmq-workers-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
         - name: tools
           emptyDir:

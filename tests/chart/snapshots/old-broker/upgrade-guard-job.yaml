@@ -34,7 +34,7 @@ spec:
           command:
             - python3
             - -m
-            - admin
+            - admin.guards
             - check-upgrade
             - --version
             - '3.13.7'
@@ -100,7 +100,11 @@ spec:
               - configMap:
                   name: release-name-rabbitmq-workers-broker
                   items:
+                    - key: management-url
+                      path: management-url
                     - key: replicas
                       path: replicas
+                    - key: version
+                      path: version
                   optional: true
   ttlSecondsAfterFinished: 3600

@@ -41,5 +41,7 @@ data:
   inetrc: |
     {inet6, true}.
   join.sh: '<masked>'
+  management-url: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
   replicas: '1'
   start.sh: '<masked>'
+  version: '4.3.6'

@@ -61,5 +61,7 @@ data:
   inetrc: |
     {inet6, true}.
   join.sh: '<masked>'
+  management-url: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
   replicas: '1'
   start.sh: '<masked>'
+  version: '4.3.6'

@@ -82,6 +82,7 @@ data:
       ]}
     ].
   join.sh: '<masked>'
+  management-url: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
   replicas: '1'
   start.sh: '<masked>'
   streams_tls.config: |
@@ -104,3 +105,4 @@ data:
         {verify, verify_peer}
       ]}
     ]}].
+  version: '4.3.6'

@@ -1,0 +1,73 @@
+#!/bin/bash
+# Lets RabbitMQ read its new configuration before any broker restarts with it.
+#
+# It never boots a node, whose static shovels would empty live queues. The first phase of the boot,
+# which it runs instead, is internal. So only errors that we recognize refuse an upgrade.
+settings=$(dirname "$0")
+cd "$(mktemp -d)" || exit
+export HOME=$PWD
+export RABBITMQ_ADVANCED_CONFIG_FILE=$settings/advanced.config
+export RABBITMQ_CONFIG_FILES=$PWD/conf.d
+export RABBITMQ_ENABLED_PLUGINS_FILE=$PWD/enabled_plugins
+export RABBITMQ_MNESIA_BASE=$PWD
+export RABBITMQ_NODENAME=preflight@localhost
+# Erlang would size itself for the whole node.
+export ERL_MAX_PORTS=1024 RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="+S 1:1" RABBITMQ_CTL_ERL_ARGS="+S 1:1"
+
+# Variables and files exist only in the brokers' pods, so their settings get dummy values.
+copy_settings() {
+  printf -- '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n' >dummy.pem
+  cp "$settings/enabled_plugins" .
+  mkdir conf.d
+  for file in "$settings"/*.conf; do
+    sed -E -e 's/\$\(ANY_ADDRESS\)/0.0.0.0/; s/\$\([^)]*\)/1/g' \
+      -e "s#^([^=]*(file|\.path) *= *)'?/.*#\1$PWD/dummy.pem#" \
+      "$file" >"conf.d/${file##*/}"
+  done
+}
+
+find_plugin_errors() {
+  read -ra plugins < <(tr '[],.' ' ' <"$settings/enabled_plugins")
+  rabbitmq-plugins set --offline "${plugins[@]}" 2>&1 |
+    sed -n 's/^The following plugins were not found:/- broker.plugins: the image lacks/p'
+}
+
+parse_settings() {
+  RABBITMQ_NODE_ONLY=1 RABBITMQ_LOGS=- rabbitmq-server -noinput -eval \
+    '{Result, _} = application:ensure_all_started(rabbitmq_prelaunch), io:format("parsed: ~p~n", [Result]), halt().'
+}
+
+# Reads that output. An error about a dummy value or a missing file proves nothing.
+find_setting_errors() {
+  local variables
+  variables=$(sed -nE 's/^ *([^# =]+) *=.*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')
+  sed -nE 's/^[^[]*\[error\] <[0-9.]+> //p' | awk -v variables=" $variables" -v mounts="$MAY_MOUNT_PLUGINS" '
+    function report(key, text) { if (!index(variables, " " key " ")) print "- broker.extraConfig: " text }
+    /^You.ve tried to set / && !mounts { print "- broker.extraConfig: " $0; hints = 1; next }
+    hints && /^  (Did you mean|  [a-z])/ { print; next }
+    { hints = 0 }
+    /^  - Error transforming datatype for: / { key = $NF; next }
+    /^  - .*(cannot be converted|is not a valid enum)/ && key { report(key, key ":" substr($0, 4)); key = "" }
+    /^  - [^ ]+ invalid, / && !/not exist/ { report($2, substr($0, 5)) }
+    /^  - Syntax error in .*90-user/ { sub(/.* after /, ""); report("syntax", "syntax error after " $0) }
+    /^Failed to load advanced configuration/ { print "- broker.advancedConfig: expected one Erlang term and a period" }'
+}
+
+copy_settings
+parse_settings >output 2>stderr
+errors=$(
+  [[ $MAY_MOUNT_PLUGINS ]] || find_plugin_errors
+  find_setting_errors <output
+)
+
+if [[ $errors ]]; then
+  echo "preflight: upgrade refused; the brokers are unchanged"
+  tr -cd '[:print:]\n' <<<"$errors"
+  echo "Correct the values, and upgrade again. If they are right, set broker.preflight.enabled to false."
+  exit 1
+elif grep -q '^parsed: ok' output; then
+  echo "preflight: RabbitMQ accepts the settings. Their variables and files were not checked"
+else
+  echo "preflight: the settings were not checked, because RabbitMQ can't read them outside a broker's pod:"
+  grep -hE '\[error\] <[0-9.]+> (  - |Error)' output | head -n 5 | tr -cd '[:print:]\n'
+fi

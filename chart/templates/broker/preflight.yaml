@@ -1,0 +1,82 @@
+{{- /*
+RabbitMQ reads its new configuration on its new image, so that a typo or a missing image stops no broker. The release's
+Secrets and volumes may not exist yet, so the pod has none. Not before a rollback, which is often the repair.
+*/ -}}
+{{- include "rabbitmq-workers.facts" . -}}
+{{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
+{{- include "rabbitmq-workers.facts.brokerPod" . -}}
+{{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
+{{- if ne (toJson .facts.brokerPod.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
+{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
+{{- $scope := dict "root" . "component" "preflight" -}}
+{{- $pod := include "rabbitmq-workers.preflight.pod" . -}}
+{{- /* For an image that can't be pulled, Helm prints only the Job's name. */ -}}
+{{- $tag := regexReplaceAll "[^a-z0-9]+" (.Values.broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
+{{- $suffix := printf "-preflight-%s" $tag | trimSuffix "-" -}}
+{{- $prefix := trunc (sub 54 (len $suffix) | int) .facts.fullname | trimSuffix "-" -}}
+{{- $hash := print $pod (toJson .facts.brokerPod.revision) | sha256sum | trunc 8 -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" (dict "helm.sh/hook-weight" "-3")) $scope (dict "annotations" $hook)) | nindent 2 }}
+data:
+  preflight.sh: |
+    {{- .Subcharts.runtime.Files.Get "broker/preflight.sh" | trim | nindent 4 }}
+  {{- range $name, $text := (include "rabbitmq-workers.broker.files" . | fromYaml).data }}
+  {{- if regexMatch "\\.conf$|^advanced|^enabled" $name }}
+  {{ $name }}: {{ toJson $text }}
+  {{- end }}
+  {{- end }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- /* Before the guards, one of which has a sidecar on this image. */}}
+  {{- $annotations := merge (dict "helm.sh/hook-weight" "-2" "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed") $hook }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "name" (print $prefix $suffix "-" $hash) "annotations" $annotations) $scope) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: {{ int .Values.broker.preflight.timeoutSeconds }}
+  ttlSecondsAfterFinished: 3600
+  template:
+    {{- $pod | nindent 4 }}
+{{- end }}
+{{- end }}
+
+{{/* It is as small as the other hooks, but runs where a broker would. Usage: root */}}
+{{- define "rabbitmq-workers.preflight.pod" -}}
+{{- include "rabbitmq-workers.facts.admin" . -}}
+{{- $broker := .Values.broker -}}
+{{- $values := omit .facts.admin "serviceAccount" -}}
+{{- $_ := set $values "serviceAccount" (dict "create" false "name" "" "automount" false) -}}
+{{- $_ := set $values "nodeSelector" $broker.nodeSelector -}}
+{{- $_ := set $values "tolerations" $broker.tolerations -}}
+{{- $scope := dict "root" . "component" "preflight" "values" $values -}}
+metadata:
+  {{- include "rabbitmq-workers.podMetadata" $scope | nindent 2 }}
+spec:
+  {{- include "rabbitmq-workers.podSpec" $scope | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: preflight
+      image: {{ include "rabbitmq-workers.broker.image" . | quote }}
+      imagePullPolicy: {{ $broker.image.pullPolicy }}
+      command: [bash, /etc/rabbitmq/conf.d/preflight.sh]
+      {{- if or $broker.extraVolumeMounts (hasKey $broker.env "RABBITMQ_PLUGINS_DIR") }}
+      env:
+        - name: MAY_MOUNT_PLUGINS
+          value: "true"
+      {{- end }}
+      {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 6 }}
+      volumeMounts:
+        - name: config
+          mountPath: /etc/rabbitmq/conf.d
+        - name: tmp
+          mountPath: /tmp
+  volumes:
+    - name: config
+      configMap:
+        name: {{ .facts.fullname }}-preflight
+    - name: tmp
+      emptyDir: {}
+{{- end -}}

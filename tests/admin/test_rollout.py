@@ -1,0 +1,55 @@
+"""How the hook after a change follows the brokers' rollout. tests/cluster has the real DNS."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from admin import rollout, wait
+from admin.rollout import Rollout
+from admin.settings import Settings
+
+HOSTS = [f"mq-{ordinal}.mq-nodes.shop.svc.cluster.local." for ordinal in range(3)]
+Follow = Callable[..., tuple[bool, str]]
+
+
+@pytest.fixture
+def follow(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Follow:
+    """Run the hook while some brokers are updated and ready, and some run. Values always match."""
+
+    def run(updated: set[int], running: set[int]) -> tuple[bool, str]:
+        dns = {host: {f"10.0.0.{n}", f"fd00::{n}"} for n, host in enumerate(HOSTS)}
+        dns["updated."] = {f"10.0.0.{n}" for n in updated}
+        monkeypatch.setattr(rollout, "addresses_of", dns.__getitem__)
+        monkeypatch.setattr(rollout, "runs_rabbitmq", lambda host: HOSTS.index(host) in running)
+        monkeypatch.setattr(wait, "wait_for_match", lambda *_: True)
+        settings = Settings(Path(), reconciler_url="http://127.0.0.1:1")
+        passed = wait.wait_for_release(settings, Rollout("updated.", HOSTS), timeout=0)
+        return passed, capsys.readouterr().out
+
+    return run
+
+
+def test_finished_rollout_passes_silently(follow: Follow) -> None:
+    assert follow(updated={0, 1, 2}, running={0, 1, 2}) == (True, "")
+
+
+def test_slow_rollout_passes_with_a_warning_once_one_broker_is_ready(follow: Follow) -> None:
+    passed, output = follow(updated={2}, running={0, 2})
+    assert passed
+    assert "warning: brokers: still rolling after 0 s: waiting for mq-0, mq-1\n" in output
+
+
+def test_rollout_without_a_ready_broker_fails_and_spares_those_that_run(follow: Follow) -> None:
+    passed, output = follow(updated=set(), running={0, 1})
+    assert not passed
+    assert "`kubectl --namespace shop describe pod mq-2`" in output
+    assert "delete" not in output
+
+
+def test_stuck_rollout_prints_the_command_that_replaces_the_old_pods(follow: Follow) -> None:
+    passed, output = follow(updated=set(), running=set())
+    assert not passed
+    assert "`kubectl --namespace shop delete pod mq-0 mq-1`" in output

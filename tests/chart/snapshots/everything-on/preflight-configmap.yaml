@@ -1,0 +1,26 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: orders-preflight
+  annotations:
+    example.com/owner: orders
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '-3'
+  labels:
+    app.kubernetes.io/component: preflight
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+data:
+  10-chart.conf: '<masked>'
+  20-cluster.conf: '<masked>'
+  30-memory.conf: '<masked>'
+  90-user.conf: '<masked>'
+  advanced.config: '<masked>'
+  enabled_plugins: '<masked>'
+  preflight.sh: '<masked>'

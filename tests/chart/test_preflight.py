@@ -1,0 +1,172 @@
+"""The hook in which RabbitMQ reads its new configuration: when it runs, and what it refuses."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from chartproof import Manifest, Release, RenderOptions
+from devcluster.processes import container
+from devcluster.processes.container import Container, Mount
+from devcluster.processes.images import broker_image
+from tests.support.broker import SETTINGS, Broker, free_ports
+
+Render = Callable[..., Release]
+Preflight = Callable[..., tuple[int, str]]
+
+PLUGIN_VOLUME = {
+    "extraVolumes": [{"name": "plugins", "emptyDir": {}}],
+    "extraVolumeMounts": [{"name": "plugins", "mountPath": "/opt/plugins"}],
+}
+
+
+def jobs(release: Release) -> list[Manifest]:
+    return [job for job in release.of_kind("Job") if "-preflight-" in job.name]
+
+
+@pytest.fixture
+def preflight(render: Render, tmp_path: Path) -> Preflight:
+    """Run the hook on the real RabbitMQ with some of `broker`. Returns its exit code and output."""
+
+    def run(**values: Any) -> tuple[int, str]:
+        release = render({"broker": values})
+        (job,) = jobs(release)
+        (spec,) = job.body["spec"]["template"]["spec"]["containers"]
+
+        for folder in ("settings", "tmp"):
+            (tmp_path / folder).mkdir()
+            (tmp_path / folder).chmod(0o777)
+        for name, text in release.get("ConfigMap", "preflight").body["data"].items():
+            (tmp_path / "settings" / name).write_text(text)
+
+        image = broker_image()
+        settings = Mount(str(tmp_path / "settings"), SETTINGS)
+        tmp = Mount(str(tmp_path / "tmp"), "/tmp", read_only=False)  # noqa: S108 - in the pod
+        epmd, distribution = map(str, free_ports(2))
+        pod = Container(
+            command=["bash", f"{SETTINGS}/{Path(spec['command'][1]).name}"],
+            mounts=[*image.mounts, settings, tmp],
+            env={**image.env, "ERL_EPMD_PORT": epmd, "RABBITMQ_DIST_PORT": distribution}
+            | {each["name"]: each["value"] for each in spec.get("env", [])},
+            user=image.user,
+            group=image.user,
+        )
+        with container.start(pod, subprocess.PIPE) as process:
+            assert process.stdout
+            output = process.stdout.read().decode()
+            return process.wait(), output
+
+    return run
+
+
+@pytest.mark.needs("broker")
+def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -> None:
+    lines = [
+        "management.tcp.idle_timout = 1",
+        "consumer_timeout = 30m",
+        "auth_ldap.dn_lookup_bind.pasword = $(PASSWORD)",
+        "log.console.level = $(LEVEL)",
+    ]
+    code, output = preflight(extraConfig="\n".join(lines), plugins=["rabbitmq_shovle"])
+
+    assert code == 1
+    assert "- broker.plugins: the image lacks rabbitmq_shovle\n" in output
+    assert "set management.tcp.idle_timout, but there is no setting" in output
+    assert "  management.tcp.idle_timeout\n" in output
+    assert '- broker.extraConfig: consumer_timeout: "30m" cannot be converted' in output
+    assert "set auth_ldap.dn_lookup_bind.pasword" in output
+    assert "log.console.level" not in output
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [
+        ({"extraConfig": "heartbeat = 5\nheartbeat: 20"}, "extraConfig: syntax error after line 2"),
+        ({"extraConfig": "max_message_size = 99999999999"}, "max_message_size invalid, Max"),
+        ({"advancedConfig": "[{rabbit, []}]"}, "advancedConfig: expected one Erlang term"),
+    ],
+    ids=["syntax", "range", "advanced"],
+)
+def test_unreadable_configuration_is_refused(
+    preflight: Preflight, values: dict[str, Any], error: str
+) -> None:
+    code, output = preflight(**values)
+    assert (code, error in output) == (1, True), output
+
+
+@pytest.mark.needs("broker")
+def test_valid_configuration_passes_and_starts_no_shovel(
+    preflight: Preflight, broker: Broker
+) -> None:
+    broker.declare("preflight", x_queue_type="classic")
+    with broker.channel() as channel:
+        channel.confirm_delivery()
+        channel.basic_publish("", "preflight", b"kept")
+    ends = f'{{protocol, amqp091}}, {{uris, ["{broker.url()}"]}}'
+    source = f'{{source, [{ends}, {{queue, <<"preflight">>}}]}}'
+    destination = f'{{destination, [{ends}, {{publish_fields, [{{routing_key, <<"void">>}}]}}]}}'
+
+    code, output = preflight(
+        tls={"enabled": True},
+        plugins=["rabbitmq_shovel", "rabbitmq_auth_backend_ldap"],
+        extraConfig="auth_ldap.ssl_options.cacertfile = /mounted/ca.crt\nheartbeat = $(HEARTBEAT)",
+        advancedConfig=f"[{{rabbitmq_shovel, [{{shovels, [{{s, [{source}, {destination}]}}]}}]}}].",
+    )
+
+    assert (code, "RabbitMQ accepts the settings" in output) == (0, True), output
+    assert broker.depth("preflight") == 1
+    broker.delete("preflight")
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_settings_of_a_mounted_plugin_pass_as_not_checked(preflight: Preflight) -> None:
+    code, output = preflight(**PLUGIN_VOLUME, plugins=["mine"], extraConfig="mine.size = 1")
+    assert (code, "the settings were not checked" in output) == (0, True), output
+
+
+@pytest.mark.parametrize(
+    ("change", "runs"),
+    [
+        ({"queues": {"orders": {}}}, False),
+        ({"broker": {"replicas": 3}}, False),
+        ({"broker": {"extraConfig": "heartbeat = 20"}}, True),
+        ({"broker": {"image": {"registry": "mirror.example.com"}}}, True),
+        ({"broker": {"extraConfig": "heartbeat = 20", "preflight": {"enabled": False}}}, False),
+    ],
+    ids=str,
+)
+def test_preflight_runs_only_if_the_brokers_restart(
+    render: Render, release: Release, change: dict[str, Any], runs: bool
+) -> None:
+    live = json.dumps(release.get("StatefulSet", "broker").body)
+    assert bool(jobs(render(change, RenderOptions(is_upgrade=True, objects=(live,))))) is runs
+
+
+def test_preflight_comes_first_and_needs_nothing_that_the_upgrade_creates(render: Render) -> None:
+    env = {"PASSWORD": {"secretKeyRef": {"name": "new", "key": "password"}}}
+    release = render({"broker": {**PLUGIN_VOLUME, "env": env, "tls": {"enabled": True}}})
+    (job,) = jobs(release)
+    pod = job.body["spec"]["template"]["spec"]
+
+    assert job.annotations["helm.sh/hook"] == "pre-upgrade"
+    assert [volume["name"] for volume in pod["volumes"]] == ["config", "tmp"]
+    assert (pod["serviceAccountName"], "secretKeyRef" in str(pod)) == ("default", False)
+    guards = [each for each in release.of_kind("Job") if "initContainers" in str(each.body)]
+    weights = [int(each.annotations.get("helm.sh/hook-weight", 0)) for each in [job, *guards]]
+    assert weights[0] < min(weights[1:])
+
+
+@pytest.mark.parametrize("fullname", ["mq", "a" * 45])
+def test_job_name_shows_the_tag_that_cannot_be_pulled(render: Render, fullname: str) -> None:
+    values = {"fullnameOverride": fullname, "broker": {"image": {"tag": "4.3.66-Management"}}}
+    (job,) = jobs(render(values))
+    assert "-preflight-4-3-66-management-" in job.name
+    assert len(job.name) <= 63

@@ -1,0 +1,83 @@
+"""The mistakes of docs/chart/mistakes.md, and somebody who makes and repairs them."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from dataclasses import dataclass
+
+from devcluster import CHART
+from devcluster.helm import Target
+from tests.cluster.operators import WAIT_OPTIONS, Operator
+from tests.cluster.releases import GENTLE_RATE, worker_image
+
+# Where Helm must wait in vain, it needn't wait for minutes.
+GIVE_UP_SOON = "reconciler.timeoutSeconds=45"
+TRAFFIC = f"audit=true,producer.rate={GENTLE_RATE}"
+
+
+@dataclass(frozen=True)
+class Mistake:
+    """Wrong values, as for --set, and a part of what Helm prints about them."""
+
+    sets: str
+    message: str
+    stops_a_broker: bool = False
+
+
+NOT_READY = "none is ready with these values"
+MISTAKES = {
+    "typo": Mistake(
+        "broker.extraConfig=management.tcp.idle_timout = 1", "no setting with that name"
+    ),
+    "missing image": Mistake(
+        "broker.image.tag=4.3.66-management,broker.preflight.timeoutSeconds=15",
+        "-preflight-4-3-66-management-",
+    ),
+    "unknown plugin": Mistake("broker.plugins={rabbitmq_shovle}", "image lacks rabbitmq_shovle"),
+    "too little memory": Mistake(
+        "broker.resources.requests.memory=70Mi,broker.resources.limits.memory=70Mi,"
+        f"broker.memoryWatermark=65Mi,{GIVE_UP_SOON}",
+        NOT_READY,
+        stops_a_broker=True,
+    ),
+    "unfit request": Mistake(
+        f"broker.resources.requests.cpu=1000,{GIVE_UP_SOON}", NOT_READY, stops_a_broker=True
+    ),
+    "wrong class": Mistake("broker.persistence.storageClass=fsat", "storageClass"),
+}
+
+
+class Maintainer(Operator):
+    """Changes one release. Every command has all of its values, as from files in a repository."""
+
+    def apply(self, sets: str, *options: str, code: int = 0) -> str:
+        """Install or upgrade the release with traffic, and return Helm's output."""
+        image = f"--values={worker_image(self.target.cluster)}"
+        words = (CHART, "--install", image, f"--set={TRAFFIC},{sets}", *options)
+        return self.helm("upgrade", *words, code=code)
+
+    def errs_and_corrects(self, sets: str, mistake: Mistake) -> None:
+        """Upgrade with a mistake and then without, and check how many brokers it stopped."""
+        before = self.broker_pods()
+        output = self.apply(f"{sets},{mistake.sets}", code=1)
+        print(output)
+        assert mistake.message in output
+
+        stopped = before.items() - self.broker_pods().items()
+        assert len(stopped) == mistake.stops_a_broker
+        self.apply(sets, *WAIT_OPTIONS)
+
+    def follows(self, output: str, verb: str) -> None:
+        """Run the kubectl commands in a message that have a verb, as they are printed."""
+        commands = [words for words in re.findall(r"`kubectl ([^`]+)`", output) if verb in words]
+        assert commands, output
+        for words in commands:
+            self.kubectl(*shlex.split(words))
+
+
+def installed(target: Target, sets: str) -> Maintainer:
+    """Return the maintainer of a release that works."""
+    maintainer = Maintainer(target)
+    maintainer.apply(sets, *WAIT_OPTIONS)
+    return maintainer

@@ -1,0 +1,35 @@
+"""Three cells of the table in docs/chart/mistakes.md. mistake_drills.py has all."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import pytest
+
+from devcluster.node.cluster import NodeCluster
+from tests.cluster.mistakes import MISTAKES, Maintainer, installed
+from tests.cluster.releases import create_target, end, loses_nothing
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+ONE_BROKER = "broker.replicas=1"
+
+
+@pytest.fixture(scope="module")
+def maintainer(cluster: NodeCluster) -> Iterator[Maintainer]:
+    target = create_target(cluster, "mistakes")
+    yield installed(target, ONE_BROKER)
+    end(target)
+
+
+def test_typo_and_missing_image_stop_no_broker(maintainer: Maintainer) -> None:
+    for name in ("typo", "missing image"):
+        maintainer.errs_and_corrects(ONE_BROKER, MISTAKES[name])
+
+
+def test_broker_that_fits_no_node_is_repaired_by_corrected_values(maintainer: Maintainer) -> None:
+    mistake = MISTAKES["unfit request"]
+    sooner = replace(mistake, sets=f"{mistake.sets},reconciler.timeoutSeconds=20")
+    with loses_nothing(maintainer.target):
+        maintainer.errs_and_corrects(ONE_BROKER, sooner)
