@@ -28,6 +28,7 @@ masks:
   - {object: Job/await-*, paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}
   - {object: Job/preflight-*, paths: [/metadata/name]}
+  - {object: Job/keep-size-*, paths: [/metadata/name]}
   - {object: Job/rollback-guard-*, paths: [/metadata/name]}
   - {object: Job/scale-down-*, paths: [/metadata/name]}
   - {object: Job/upgrade-guard-*, paths: [/metadata/name]}

@@ -28,6 +28,7 @@ EXTERNAL = {
     "broker": {"enabled": False},
     "externalBroker": {"url": "amqps://u:p@broker.example.com/"},
 }
+ONE_BROKER = {"broker": {"replicas": 1}}
 TLS = {"broker": {"tls": {"enabled": True}}}
 
 
@@ -85,7 +86,7 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
 def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
     holders = {name for name, pod in pod_specs(release) if "erlang-cookie" in str(pod)}
     kinds = {re.sub(r"^release-name-rabbitmq-workers-|-\w{8}$", "", name) for name in holders}
-    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard", "scale-down"}
+    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard", "keep-size"}
 
 
 def test_only_one_reconciler_runs_at_a_time(release: Release) -> None:
@@ -140,7 +141,7 @@ def test_no_hook_needs_more_quota_than_the_one_after_an_upgrade(
                 amounts.update({(kind, name): quantity(named[name]) for name in named})
         return amounts
 
-    release = render({"reconciler": {"resources": resources}})
+    release = render({**ONE_BROKER, "reconciler": {"resources": resources}})
     hooks = [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
     assert len(hooks) >= 4
     assert all(total(pod) <= total(pod_spec(release, "await")) for pod in hooks)
@@ -232,16 +233,21 @@ def test_scale_down_hook_is_rendered_for_brokers_that_were_stopped_by_hand(
 
 
 def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(
-    render: Render, running: Running, release: Release
+    render: Render, running: Running
 ) -> None:
-    (job,) = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
+    (job,) = (job for job in render(ONE_BROKER).of_kind("Job") if "-scale-down-" in job.name)
     metadata = job.body["metadata"]
     options = with_object(running(3), "Job", job.name, metadata=metadata, status={"active": 1})
     assert scale_down(render({"broker": {"replicas": 3}}, options=options))
 
 
-def test_scale_down_hook_is_always_rendered_without_a_cluster(release: Release) -> None:
-    (pod,) = scale_down(release)
+def test_unset_replicas_without_a_cluster_are_checked_and_never_shrink(release: Release) -> None:
+    assert scale_down(release) == []
+    assert command(pod_spec(release, "keep-size"), "upgrade-guard")[3:] == ["keep-size"]
+
+
+def test_scale_down_hook_is_always_rendered_without_a_cluster(render: Render) -> None:
+    (pod,) = scale_down(render(ONE_BROKER))
     assert command(pod, "upgrade-guard")[3:6] == ["shrink", "--replicas", "1"]
     assert [each["name"] for each in pod["initContainers"]] == ["tools"]
 

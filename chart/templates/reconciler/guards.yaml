@@ -34,7 +34,11 @@
       "command" (prepend $version "check-upgrade")
     ) $guard) }}
 {{- end }}
-{{- if include "rabbitmq-workers.guard.mayShrink" . }}
+{{- if and (not .facts.liveStatefulSet) (not .facts.hasReplicas) (eq $replicas 1) }}
+---
+# Without a view of the cluster, an unset broker.replicas means one. This refuses that if the release has more.
+{{ include "rabbitmq-workers.admin.job" (merge (dict "name" "keep-size" "hook" "pre-upgrade" "command" (list "keep-size")) $guard) }}
+{{- else if include "rabbitmq-workers.guard.mayShrink" . }}
 ---
 # Moves the replicas off the brokers beyond broker.replicas, and removes those from the cluster.
 {{ include "rabbitmq-workers.admin.job" (merge (dict

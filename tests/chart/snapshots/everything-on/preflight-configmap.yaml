@@ -16,6 +16,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
+  namespace: default
 data:
   10-chart.conf: '<masked>'
   20-cluster.conf: '<masked>'

@@ -17,6 +17,7 @@ metadata:
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
     team: orders
+  namespace: default
 spec:
   clusterIP: None
   ports:

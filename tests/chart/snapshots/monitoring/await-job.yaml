@@ -15,6 +15,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 spec:
   activeDeadlineSeconds: 540
   backoffLimit: 0

@@ -14,6 +14,7 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
 data:
   10-chart.conf: '<masked>'
   15-tls.conf: '<masked>'

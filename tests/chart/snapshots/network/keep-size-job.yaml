@@ -6,7 +6,6 @@ metadata:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
-    helm.sh/hook-weight: '1'
   labels:
     app.kubernetes.io/component: upgrade-guard
     app.kubernetes.io/instance: release-name
@@ -17,7 +16,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 spec:
-  activeDeadlineSeconds: 3600
+  activeDeadlineSeconds: 300
   backoffLimit: 0
   template:
     metadata:
@@ -36,11 +35,7 @@ spec:
             - python3
             - -m
             - admin.guards
-            - shrink
-            - --replicas
-            - '1'
-            - --first-leaving-host
-            - release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
+            - keep-size
           env:
             - name: ADMINISTRATOR
               value: admin
@@ -52,10 +47,10 @@ spec:
           imagePullPolicy: IfNotPresent
           resources:
             limits:
-              memory: 65536Ki
+              memory: 256Mi
             requests:
-              cpu: 2m
-              memory: 12288Ki
+              cpu: 10m
+              memory: 48Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -67,53 +62,7 @@ spec:
               mountPath: /code/admin
             - name: secrets
               mountPath: /run/secrets/rabbitmq
-            - name: tools
-              mountPath: /run/tools
       enableServiceLinks: false
-      initContainers:
-        - name: tools
-          command:
-            - bash
-            - /code/admin/tools.sh
-          env:
-            - name: ERL_MAX_PORTS
-              value: '1024'
-            - name: HOME
-              value: /run/tools
-            - name: POD_IPS
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIPs
-            - name: RABBITMQ_CONF_ENV_FILE
-              value: /etc/rabbitmq/conf.d/environment.sh
-            - name: RABBITMQ_NODENAME
-              value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
-            - name: RABBITMQ_USE_LONGNAME
-              value: 'true'
-          image: docker.io/library/rabbitmq:4.3.6-management
-          imagePullPolicy: IfNotPresent
-          resources:
-            limits:
-              memory: 196608Ki
-            requests:
-              cpu: 7m
-              memory: 36864Ki
-          restartPolicy: Always
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop:
-                - ALL
-            readOnlyRootFilesystem: true
-          volumeMounts:
-            - name: code
-              mountPath: /code/admin
-            - name: secrets
-              mountPath: /run/secrets/rabbitmq
-            - name: tools
-              mountPath: /run/tools
-            - name: config
-              mountPath: /etc/rabbitmq/conf.d
       restartPolicy: Never
       securityContext:
         fsGroup: 999
@@ -135,15 +84,15 @@ spec:
               - secret:
                   name: broker-credentials
                   items:
-                    - key: cookie
+                    - key: erlang-cookie
                       path: erlang-cookie
                   optional: true
               - secret:
                   name: broker-credentials
                   items:
-                    - key: admin-username
+                    - key: username
                       path: users/administrator/username
-                    - key: admin-password
+                    - key: password
                       path: users/administrator/password
                   optional: true
               - configMap:
@@ -156,12 +105,4 @@ spec:
                     - key: version
                       path: version
                   optional: true
-        - name: tools
-          emptyDir:
-            medium: Memory
-            sizeLimit: 16Mi
-        - name: config
-          configMap:
-            name: release-name-rabbitmq-workers-broker
-            optional: true
   ttlSecondsAfterFinished: 3600
