@@ -181,6 +181,7 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
             return jobs.ready, jobs.unacknowledged, jobs.delayed, jobs.dead
 
         wait_until(lambda: figures() == (3, 1, 2, 1), within_s=20)
+        wait_until(lambda: doctor(running, monkeypatch).healthy, every_s=0.5)
         report = doctor(running, monkeypatch)
     show_report(report)
     output = capsys.readouterr().out
@@ -225,12 +226,9 @@ def test_doctor_fails_for_a_queue_with_a_replica_offline() -> None:
 @pytest.mark.parametrize(
     ("broker", "section"),
     [
-        (Broker("b", "b", error="no answer"), "Lost volume"),
-        (Broker("b", "b", members=list("abc"), members_down=["a"], alarms=[]), "Lost volume"),
-        (
-            Broker("b", "b", members=list("abc"), members_down=list("ac"), alarms=[]),
-            "Lost majority",
-        ),
+        (Broker("b", "b", error="no answer"), "Silent broker"),
+        (Broker("b", "b", members=list("abc"), members_down=["a"], alarms=[]), "Silent broker"),
+        (Broker("b", "b", members=list("abc"), members_down=["a", "c"]), "Silent broker"),
         (Broker("b", "b", members=list("abc"), alarms=["disk"]), "Full disk"),
     ],
 )
@@ -269,3 +267,4 @@ def test_doctor_json_exits_with_1_if_a_broker_cannot_be_asked(running: Deploymen
     assert (code, report["healthy"]) == (1, False)
     assert report["brokers"][0]["host"] == described(running.render({}))["hosts"][0]
     assert report["findings"][-1]["code"] == "unreachable"
+    assert report["unchecked"][-1] == "the queues and their policies"

@@ -252,6 +252,13 @@ def test_scale_down_hook_is_always_rendered_without_a_cluster(render: Render) ->
     assert [each["name"] for each in pod["initContainers"]] == ["tools"]
 
 
+def test_reconciler_starts_without_waiting_for_the_brokers_image(render: Render) -> None:
+    deployment = render({"broker": {"replicas": 3}}).get("Deployment", "reconciler")
+    pod = deployment.body["spec"]["template"]["spec"]
+    assert "initContainers" not in pod
+    assert [each["name"] for each in pod["containers"]] == ["reconciler", "tools"]
+
+
 def scale_down(release: Release) -> list[dict[str, Any]]:
     jobs = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
     return [job.body["spec"]["template"]["spec"] for job in jobs]

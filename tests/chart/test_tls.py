@@ -163,7 +163,7 @@ def test_brokers_that_run_are_not_made_to_misunderstand_each_other(
 ) -> None:
     three = {"broker": {"replicas": 3}}
     release = render(merge(before, three))
-    with pytest.raises(ValuesError, match=r"scale statefulset .* --replicas=0"):
+    with pytest.raises(ValuesError, match=r"stop all brokers with .*=orphan`.*-broker-2`"):
         render(merge(after, three), options=running(release, 3))
     assert render(merge(after, three), options=running(release, 0)).manifests
     assert render(merge(after, three), options=running(release, 1)).manifests
@@ -272,6 +272,29 @@ def test_a_new_name_brings_a_new_certificate_of_the_old_authority(
     host = release_host(second)
     handshake(tmp_path, new, old, host)
     handshake(tmp_path, old, new, host)
+
+
+def test_deleting_the_brokers_secret_renews_the_ca_too_and_old_certificates_still_agree(
+    render: Render, tmp_path: Path
+) -> None:
+    first = render(tls(validityDays=10, verifyClients=True))
+    options = RenderOptions(is_upgrade=True, objects=kept(first, "broker-ca", "broker-client-tls"))
+    second = render(tls(validityDays=365, verifyClients=True), options=options)
+
+    for name in ("broker-tls", "broker-client-tls"):
+        for key in ("ca.crt", "tls.crt"):
+            renewed = x509.load_pem_x509_certificate(secret(second, name)[key].encode())
+            assert (renewed.not_valid_after_utc - renewed.not_valid_before_utc).days == 365
+
+    old, new = secret(first, "broker-tls"), secret(second, "broker-tls")
+    handshake(tmp_path, new, old, release_host(second))
+    handshake(tmp_path, old, new, release_host(second))
+
+
+def test_advice_to_stop_brokers_without_volumes_says_that_messages_are_lost(render: Render) -> None:
+    three = {"broker": {"replicas": 3, "persistence": {"enabled": False}}}
+    (fault,) = faults(render, merge(tls(), three), running(render(three), 3))
+    assert "lose every message" in fault
 
 
 def release_host(release: Release) -> str:

@@ -88,6 +88,23 @@ class OnCall:
         """Type all of a runbook."""
         list(self.types("runbooks.md", heading))
 
+    def upgrade(self, sets: str, *options: str, code: int = 0) -> str:
+        """Change some values, and return what Helm printed."""
+        words = (self.reader.folder / "chart", "--reset-then-reuse-values", f"--set={sets}")
+        return self.operator.helm("upgrade", *words, *options, code=code)
+
+    def follows(self, advice: str) -> None:
+        """Type the commands in a message that change something."""
+        commands = re.findall(r"`(kubectl (?:delete|patch) [^`]+)`", advice)
+        assert commands, advice
+        for command in dict.fromkeys(commands):
+            self.reader.runs(command)
+
+    def upgrades_as_advised(self, sets: str) -> None:
+        """Have an upgrade refused, follow the advice, and upgrade again."""
+        self.follows(self.upgrade(sets, code=1))
+        self.upgrade(sets, *WAIT_OPTIONS)
+
     def diagnosis(self) -> str:
         """Return what doctor says right now."""
         return self.operator.in_reconciler("-m", "admin", "doctor", "--timeout=0")[1]
@@ -147,7 +164,8 @@ def test_lost_volume_is_replaced_under_traffic(on_call: OnCall) -> None:
     on_call.install(3, FLOWING)
     with loses_nothing(on_call.target):
         on_call.kubectl("exec", f"{BROKER}-1", "--", "rabbitmqctl", "stop_app")
-        assert "runbooks.md#lost-volume" in on_call.diagnosis()
+        assert "runbooks.md#silent-broker" in on_call.diagnosis()
+        on_call.types_runbook("Silent broker")
         on_call.types_runbook("Lost volume")
 
 
@@ -196,6 +214,71 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
         on_call.reader.runs(f"{upgrade} & {await_crash}; kill -KILL $!")
         assert "pending-upgrade" in on_call.operator.helm("history")
         on_call.types_runbook("Rollback")
+
+
+def test_scale_down_without_hooks_is_undone_as_doctor_and_the_hook_advise(on_call: OnCall) -> None:
+    # A broker that leaves waits half of this for a quorum that can't come.
+    on_call.install(3, f"{FLOWING},broker.terminationGracePeriodSeconds=60")
+    advice = "Set broker.replicas back to 3"
+    with loses_nothing(on_call.target):
+        on_call.upgrade("broker.replicas=1", "--no-hooks")
+        wait_for(lambda: len(on_call.operator.broker_pods()) == 1)
+        wait_for(lambda: advice in on_call.diagnosis())
+        assert advice in on_call.operator.in_reconciler("-m", "admin", "wait", "--timeout=5")[1]
+        on_call.upgrade("broker.replicas=3", *WAIT_OPTIONS)
+    assert_whole(on_call, 3)
+
+
+def test_doctor_runs_while_the_brokers_image_cannot_be_pulled(on_call: OnCall) -> None:
+    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
+    mistake = "--set=broker.replicas=3,broker.image.tag=4.3.6-typo"
+    on_call.operator.helm("install", CHART, *values, mistake)
+    wait_for(lambda: on_call.diagnosis().count("no answer") == 3)
+    assert "runbooks.md#silent-broker" in on_call.diagnosis()
+    on_call.types_runbook("Silent broker")
+
+
+def test_certificates_are_renewed_and_all_brokers_stopped_as_advised(on_call: OnCall) -> None:
+    risky = "broker.persistence.retentionPolicy.whenScaled=Delete"
+    tls = "broker.tls.enabled=true,broker.tls.validityDays=10"
+    on_call.install(3, f"{FLOWING},{risky},{tls},broker.terminationGracePeriodSeconds=60")
+    claims = [f"data-{BROKER}-{ordinal}" for ordinal in range(3)]
+    volumes = list(map(on_call.volume, claims))
+
+    with loses_nothing(on_call.target):
+        on_call.follows(on_call.diagnosis())
+        on_call.upgrade("broker.tls.validityDays=365", *WAIT_OPTIONS)
+        on_call.kubectl("delete", "pod", f"{BROKER}-2")  # Its peers may still have the old CA.
+        wait_for(lambda: on_call.diagnosis().count("364 days left") == 3)
+        on_call.operator.doctor()
+
+        on_call.upgrades_as_advised("broker.tls.interNode=false")
+    assert list(map(on_call.volume, claims)) == volumes
+    assert_whole(on_call, 3)
+
+
+def test_immutable_settings_of_one_broker_are_changed_as_advised(on_call: OnCall) -> None:
+    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
+    mistake = f"--set={FLOWING},broker.persistence.storageClass=typo,broker.service.type=NodePort"
+    on_call.operator.helm("install", CHART, *values, mistake)
+    wait_for(lambda: len(on_call.operator.broker_pods()) == 1)
+    on_call.upgrades_as_advised("broker.persistence.storageClass=")
+
+    with loses_nothing(on_call.target):
+        on_call.upgrades_as_advised("broker.service.ports={amqp}")
+        on_call.upgrades_as_advised(f"broker.persistence.existingClaim=data-{BROKER}-0")
+
+
+def test_one_broker_over_three_old_claims_is_reached_as_advised(on_call: OnCall) -> None:
+    depths = on_call.builds_backlog()
+    on_call.operator.helm("uninstall", "--cascade=foreground")
+    wait_for(lambda: not on_call.kubectl("get", "statefulsets,deployments", "--output=name"))
+
+    values = f"--values={worker_image(on_call.cluster)}"
+    assert "Set broker.replicas to 3" in on_call.operator.helm("install", CHART, values, code=1)
+    on_call.install(3, "consumer.enabled=false,producer.enabled=false")
+    on_call.upgrade("broker.replicas=1", *WAIT_OPTIONS)
+    wait_for(lambda: on_call.depths() == depths)
 
 
 def kill_scale_down(on_call: OnCall, ordinal: int) -> str:

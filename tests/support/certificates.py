@@ -19,13 +19,13 @@ VALID = timedelta(days=1)
 class Authority:
     """A CA that keeps `ca.crt` in its own folder."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, valid: timedelta = VALID) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         self.folder = folder
         self.ca = folder / "ca.crt"
         self._key = ec.generate_private_key(ec.SECP256R1())
         self._name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"CA of {folder.name}")])
-        builder = self._builder(self._name, self._key).add_extension(
+        builder = self._builder(self._name, self._key, valid).add_extension(
             x509.BasicConstraints(ca=True, path_length=0), critical=True
         )
         self.ca.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))

@@ -8,6 +8,10 @@
 {{- $ca := dict -}}
 {{- with (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" $name) | fromJson).data -}}
 {{- $ca = dict "Cert" (get . "tls.crt" | b64dec) "Key" (get . "tls.key" | b64dec) -}}
+{{- /* Deleting the brokers' Secret asks for a renewal. With the same key, old and new certificates trust each other. */ -}}
+{{- if not (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-tls" $.facts.broker)) | fromJson) -}}
+{{- $ca = genCAWithKey $name $days $ca.Key -}}
+{{- end -}}
 {{- else -}}
 {{- $ca = genCAWithKey $name $days (genPrivateKey "ecdsa") -}}
 {{- end -}}

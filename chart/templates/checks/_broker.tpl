@@ -131,7 +131,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
 - broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
 {{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
-- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or stop all brokers with `kubectl scale statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --replicas=0` and upgrade again
+- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or {{ include "rabbitmq-workers.stopBrokers" . }}
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -33,7 +33,7 @@
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and .enabled .interNode }}
 {{- if ne $isEncrypted $isWanted }}
-- broker.tls.interNode {{ if $isWanted }}is true, but the running brokers do not use TLS between them{{ else }}is off, but the running brokers use TLS between them{{ end }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or stop all brokers with `kubectl scale statefulset --namespace {{ $.Release.Namespace }} {{ $name }} --replicas=0` and upgrade again
+- broker.tls.interNode {{ if $isWanted }}is true, but the running brokers do not use TLS between them{{ else }}is off, but the running brokers use TLS between them{{ end }}: a cluster cannot mix the two. Keep the current setting{{ if $isWanted }} (set it to false){{ end }}, or {{ include "rabbitmq-workers.stopBrokers" $ }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -278,3 +278,13 @@ Usage: dict "pod" POD_SPEC "claims" CLAIM_TEMPLATES
 {{- if has .name $fixed }}{{ $closed = append $closed $path }}{{ end }}
 {{- end }}
 {{- end -}}
+
+{{/*
+Prints how to stop all brokers before an upgrade. `kubectl scale` would delete the claims under whenScaled: Delete, and
+Helm 4 would not take `replicas` back. Usage: root
+*/}}
+{{- define "rabbitmq-workers.stopBrokers" -}}
+{{- $pods := list -}}
+{{- range until (int .facts.liveStatefulSet.spec.replicas) }}{{ $pods = append $pods (printf "%s-%d" $.facts.broker .) }}{{ end -}}
+stop all brokers{{ if not (include "rabbitmq-workers.hasClaim" .facts.liveStatefulSet) }}, which have no volumes and so lose every message,{{ end }} with `kubectl delete statefulset --namespace {{ .Release.Namespace }} {{ .facts.broker }} --cascade=orphan`, then `kubectl delete pods --namespace {{ .Release.Namespace }} {{ join " " $pods }}`, and upgrade again
+{{- end -}}

@@ -4,7 +4,7 @@ The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test
   command           the arguments of `python3 -m admin`, or in a pre-hook of `python3 -m admin.guards`
   env               variables, if any
   files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
-  toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl
+  toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl. Only a hook gets the container here
   isPreHook         true for a hook that runs before the release's objects are updated, and can't rely on them
 */}}
 
@@ -64,8 +64,12 @@ volumes:
   {{- end }}
   {{- if .toolsImage }}
   {{- include "rabbitmq-workers.tools.volumes" .root | nindent 2 }}
+  {{- end }}
+  {{- if and .toolsImage .isPreHook }}
 initContainers:
   {{- include "rabbitmq-workers.tools.container" (dict "root" .root "image" .toolsImage "values" $toolsValues) | nindent 2 }}
+    # A sidecar: it ends with the main container.
+    restartPolicy: Always
   {{- end }}
 containers:
   - name: {{ .component }}

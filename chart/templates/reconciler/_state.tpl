@@ -126,6 +126,8 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
       "spread_leaders" $broker.spreadLeaders
       "closed_ports" $closedPorts
       "consumed_queues" (uniq $consumedQueues)
+      "policies" (keys .Values.policies | sortAlpha)
+      "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated"))
       "warnings" $warnings | toPrettyJson -}}
 {{- end -}}
 

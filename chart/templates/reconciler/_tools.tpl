@@ -8,8 +8,6 @@ other, so it has their image, settings and certificate.
 - name: tools
   image: {{ quote .image }}
   imagePullPolicy: {{ .root.Values.broker.image.pullPolicy }}
-  # A sidecar: it ends with the main container.
-  restartPolicy: Always
   command: [bash, /code/admin/tools.sh]
   {{- $env := dict
         "ERL_MAX_PORTS" "1024"

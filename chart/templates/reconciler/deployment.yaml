@@ -54,6 +54,10 @@ spec:
               port: metrics
             periodSeconds: 30
             timeoutSeconds: 10
+        {{- with $admin.toolsImage }}
+        # Not an init container: `doctor` must run even if the broker's image can't be pulled.
+        {{- include "rabbitmq-workers.tools.container" (dict "root" $ "image" . "values" $.facts.admin) | nindent 8 }}
+        {{- end }}
 {{- end }}
 
 {{/* The desired state, and every Secret that it refers to. Usage: root */}}

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass, field
+from functools import partial
 from time import time
 
 from admin.cluster import read_nodes
 from admin.errors import ApiError, LoginError, UnreachableError
-from admin.findings import FULL_DISK, LOST_MAJORITY, LOST_VOLUME, Finding
+from admin.findings import FULL_DISK, SILENT_BROKER, WAITING, Finding
 from admin.management import log_in
+from admin.pods import ordinal
 from admin.settings import Release, Settings
 
 DAY_SECONDS = 86_400
@@ -26,33 +29,41 @@ ALARM_REMEDIES = {
 
 @dataclass(frozen=True)
 class Broker:
-    """What one broker reports about itself. If it doesn't answer, only `error` is set."""
+    """What one broker reports about itself. If it can't be asked, `error` says why."""
 
     pod: str
     host: str
     error: str = ""
+    refuses_login: bool = False
     version: str = ""
     members: list[str] = field(default_factory=list)
     members_down: list[str] = field(default_factory=list)
     alarms: list[str] | None = None
     """None without statistics: just after a start, or if their collector is off."""
     certificate_days: int | None = None
-    """Whole days until its certificate expires; None without TLS."""
+    """Whole days until its certificate or a CA of it expires; None without TLS."""
     missing_plugins: list[str] = field(default_factory=list)
     open_ports: list[int] = field(default_factory=list)
     """Plaintext ports that should be closed."""
 
+    @property
+    def has_majority(self) -> bool:
+        """Whether it answers, and reaches most of its cluster."""
+        return len(self.members_down) < len(self.members) / 2
+
 
 def read_brokers(settings: Settings, release: Release) -> list[Broker]:
-    """Ask every broker of the release."""
-    brokers = []
-    for ordinal, host in enumerate(release.hosts):
-        pod = f"{release.broker}-{ordinal}"
-        try:
-            brokers.append(_read_broker(settings, release, pod, host))
-        except (UnreachableError, ApiError, LoginError) as error:
-            brokers.append(Broker(pod, host, str(error)))
-    return brokers
+    """Ask all brokers of the release at once, since a frozen one takes a minute."""
+    with ThreadPoolExecutor(len(release.hosts)) as pool:
+        return list(pool.map(partial(_ask, settings, release), range(len(release.hosts))))
+
+
+def _ask(settings: Settings, release: Release, number: int) -> Broker:
+    pod, host = f"{release.broker}-{number}", release.hosts[number]
+    try:
+        return _read_broker(settings, release, pod, host)
+    except (UnreachableError, ApiError, LoginError) as error:
+        return Broker(pod, host, str(error), refuses_login=isinstance(error, LoginError))
 
 
 def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> Broker:
@@ -97,29 +108,26 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
     def error(code: str, message: str, step: str, runbook: str = "") -> Finding:
         return Finding("error", code, broker.pod, message, step, runbook)
 
-    read_log = f"Read its log: {release.kubectl('logs', broker.pod)}"
     if broker.error:
-        yield error("unreachable", broker.error, read_log, LOST_VOLUME)
+        yield _explain_error(broker, release)
         return
 
-    if len(broker.members) != len(release.hosts):
-        counts = f"{len(broker.members)}, but broker.replicas is {len(release.hosts)}"
-        yield error("members", f"the number of members in its cluster is {counts}", read_log)
-
-    if broker.members_down:
+    removed = find_removed_members(broker.members_down, release)
+    if removed:
+        yield removed
+    elif broker.members_down:
         step = f"Check their pods and the network: {release.kubectl('get', 'pods')}"
-        has_majority = len(broker.members_down) < len(broker.members) / 2
-        runbook = LOST_VOLUME if has_majority else LOST_MAJORITY
-        yield error("members", f"it can't reach {', '.join(broker.members_down)}", step, runbook)
+        message = f"it can't reach {', '.join(broker.members_down)}"
+        yield error("members", message, step, SILENT_BROKER)
 
-    if broker.alarms is None:
-        message = "it has no statistics, so alarms, plugins and message counts are unknown"
-        step = "Try again in a moment, or turn on the metrics collector in broker.extraConfig."
-        yield Finding("warning", "statistics", broker.pod, message, step)
+    if not removed and len(broker.members) != len(release.hosts):
+        counts = f"{len(broker.members)}, but broker.replicas is {len(release.hosts)}"
+        step = f"Read its log: {release.kubectl('logs', broker.pod)}"
+        yield error("members", f"the number of members in its cluster is {counts}", step)
 
     for alarm in broker.alarms or []:
         value, runbook = ALARM_REMEDIES[alarm]
-        step = f"Consume or purge the longest queues, or raise {value}."
+        step = f"Give the longest queues consumers, or raise {value}."
         yield error("alarm", f"a {alarm} alarm blocks all publishers", step, runbook)
 
     if broker.missing_plugins:
@@ -131,6 +139,38 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
         yield error("plaintext", f"port {port} is open without TLS", step)
 
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
-        message = f"its certificate expires in {broker.certificate_days} days"
-        step = "Renew it. If the chart generated it, delete its Secret and upgrade."
-        yield Finding("warning", "certificate", broker.pod, message, step)
+        message = f"its certificate or a CA of it expires in {broker.certificate_days} days"
+        yield Finding("warning", "certificate", broker.pod, message, _renewal(release))
+
+
+def find_removed_members(members_down: Iterable[str], release: Release) -> Finding | None:
+    """Explain members whose pods were removed without the scale-down hook, if there are any."""
+    size = len(release.hosts)
+    last = max(map(ordinal, members_down), default=0)
+    if last < size:
+        return None
+
+    before = last + 1 + last % 2  # The number of brokers is odd.
+    message = f"broker.replicas is {size}, but the cluster still counts on {release.broker}-{last}"
+    step = f"Set broker.replicas back to {before}, and keep the claims. Lower it only with hooks."
+    return Finding("error", WAITING, "brokers", message, step)
+
+
+def _explain_error(broker: Broker, release: Release) -> Finding:
+    if broker.refuses_login:
+        step = "Check that the Secret of broker.auth exists, with the login and the Erlang cookie."
+        return Finding("error", "login", broker.pod, broker.error, step)
+
+    if "certificate has expired" in broker.error:
+        return Finding("error", "certificate", broker.pod, broker.error, _renewal(release))
+
+    step = f"See why: {release.kubectl('describe', 'pod', broker.pod)}"
+    return Finding("error", "unreachable", broker.pod, broker.error, step, SILENT_BROKER)
+
+
+def _renewal(release: Release) -> str:
+    if not release.has_generated_certificate:
+        return "Renew whichever expires first, where broker.tls.source gets it."
+
+    command = release.kubectl("delete", "secret", f"{release.broker}-tls")
+    return f"To renew both, run `{command}` and upgrade. Then give your own clients the new ca.crt."

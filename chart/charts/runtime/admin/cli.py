@@ -39,7 +39,7 @@ def _doctor(settings: Settings, arguments: argparse.Namespace) -> bool:
         print(json.dumps(asdict(report), indent=2))
     else:
         show_report(report)
-    return report.healthy
+    return not report.has_errors
 
 
 def _wait(settings: Settings, arguments: argparse.Namespace) -> bool:

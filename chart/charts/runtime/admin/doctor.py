@@ -11,11 +11,16 @@ from admin.brokers import Broker, broker_findings, read_brokers
 from admin.errors import ApiError, LoginError, UnreachableError
 from admin.findings import Finding, show, show_findings
 from admin.management import log_in
+from admin.overrides import override_findings
 from admin.queues import Queue, queue_findings, read_queues
-from admin.settings import Settings
+from admin.settings import Release, Settings
 from admin.wait import revision_status
 
 PAUSE = 2.0
+STATISTICS_SECONDS = 15.0
+"""How long a new broker or queue may take to have statistics."""
+NO_STATISTICS = "no statistics; is the metrics collector off in broker.extraConfig?"
+NEVER_CHECKED = "the workers' pods and handlers; see `kubectl get pods`"
 BROKER_COLUMNS = ("BROKER", "VERSION", "MEMBERS", "ALARMS", "CERTIFICATE")
 QUEUE_COLUMNS = "VHOST QUEUE TYPE READY UNACKED DELAYED DEAD CONSUMERS IN/S OUT/S REPLICAS"
 
@@ -25,17 +30,28 @@ class Report:
     """The result of an examination. It holds no secret."""
 
     healthy: bool
-    """True if no finding is an error."""
+    """True if every check ran, and no finding is an error."""
     brokers: list[Broker]
     queues: list[Queue]
     findings: list[Finding]
+    unchecked: list[str]
+    """The checks that could not run, and why."""
+
+    @property
+    def has_errors(self) -> bool:
+        """Whether a check has failed."""
+        return _has_errors(self.findings)
 
 
 def examine_until_healthy(settings: Settings, timeout: float) -> Report:
-    """Examine the release until it is healthy, for at most `timeout` seconds."""
-    deadline = monotonic() + timeout
+    """Examine the release until it is healthy. Errors have `timeout` seconds to go away."""
+    start = last_error = monotonic()
     while True:
         report = examine(settings)
+        if report.has_errors:
+            last_error = monotonic()
+
+        deadline = start + timeout if report.has_errors else last_error + STATISTICS_SECONDS
         if report.healthy or monotonic() >= deadline:
             return report
         sleep(PAUSE)
@@ -44,47 +60,89 @@ def examine_until_healthy(settings: Settings, timeout: float) -> Report:
 def examine(settings: Settings) -> Report:
     """Ask the reconciler and every broker. Raises InputError."""
     release = settings.release()
+    status = revision_status(settings)
     findings = [Finding("warning", "values", "values", text) for text in release.warnings]
-    findings += revision_status(settings).findings
+    findings += status.findings
+
+    unchecked = []
+    if any(finding.subject in ("reconciler", "brokers", "login") for finding in status.drift):
+        unchecked.append("whether the broker matches the values")
 
     brokers = read_brokers(settings, release)
     for broker in brokers:
         findings += broker_findings(broker, release)
+        if broker.error:
+            unchecked.append(f"the members, alarms, plugins and certificate of {broker.pod}")
+        elif broker.alarms is None:
+            unchecked.append(f"the alarms and plugins of {broker.pod}: {NO_STATISTICS}")
 
-    queues: list[Queue] = []
-    reachable = [broker for broker in brokers if not broker.error]
-    if reachable:
-        # In a split cluster, the largest part knows the most queues.
-        broker = max(reachable, key=lambda broker: len(broker.members))
-        try:
-            with closing(log_in(settings, settings.logins(), broker.host)) as api:
-                queues = read_queues(api)
-        except (UnreachableError, ApiError, LoginError) as error:
-            step = f"Read the log: {release.kubectl('logs', broker.pod)}"
+    try:
+        queues, overrides = _read_queues(settings, release, brokers)
+    except (UnreachableError, ApiError, LoginError) as error:
+        queues, overrides = [], []
+        unchecked.append("the queues and their policies")
+        if not _has_errors(findings):
+            step = f"Read the brokers' logs: {release.kubectl('get', 'pods')}"
             findings.append(Finding("error", "unreachable", "queues", str(error), step))
+
+    findings += overrides
     for queue in queues:
         findings += queue_findings(queue, release)
 
-    healthy = all(finding.severity != "error" for finding in findings)
-    return Report(healthy, brokers, queues, findings)
+    unknown = sum(queue.ready is None for queue in queues)
+    if unknown:
+        unchecked.append(f"the messages and policies of {unknown} of the queues: {NO_STATISTICS}")
+
+    # The reconciler and several brokers may report the same.
+    findings = list(dict.fromkeys(findings))
+    healthy = not unchecked and not _has_errors(findings)
+    return Report(healthy, brokers, queues, findings, unchecked)
+
+
+def _read_queues(
+    settings: Settings, release: Release, brokers: Sequence[Broker]
+) -> tuple[list[Queue], list[Finding]]:
+    """Return the queues, and the findings about their policies. Raises AdminError."""
+    # Without a majority every queue is down, and their errors would bury the cause.
+    candidates = [broker for broker in brokers if broker.has_majority]
+    if not candidates:
+        raise UnreachableError("no broker with a majority answers")
+
+    # In a split cluster, the largest part knows the most queues.
+    broker = max(candidates, key=lambda broker: len(broker.members))
+    with closing(log_in(settings, settings.logins(), broker.host)) as api:
+        return read_queues(api), list(override_findings(api, release))
+
+
+def _has_errors(findings: Sequence[Finding]) -> bool:
+    return any(finding.severity == "error" for finding in findings)
 
 
 def show_report(report: Report) -> None:
-    """Print two tables, the findings and a verdict."""
+    """Print two tables, what was not checked, the findings and a verdict."""
     show(*_format_table([BROKER_COLUMNS, *map(_broker_row, report.brokers)]), "")
     queues = [queue for queue in report.queues if not queue.delays_for]
-    show(*_format_table([QUEUE_COLUMNS.split(), *map(_queue_row, queues)]), "")
+    if queues:
+        show(*_format_table([QUEUE_COLUMNS.split(), *map(_queue_row, queues)]), "")
 
+    show(*(f"not checked: {check}" for check in [NEVER_CHECKED, *report.unchecked]))
     show_findings(report.findings)
-    if report.healthy:
-        show("The release is healthy, and the broker matches the values.")
-    else:
-        show("The release is not healthy.")
+    show(_verdict(report))
+
+
+def _verdict(report: Report) -> str:
+    if report.has_errors:
+        return "The release is not healthy."
+    if report.unchecked:
+        return "No error was found, but some checks could not run."
+    if any(finding.code != "values" for finding in report.findings):
+        return "The release is healthy, apart from the warnings above."
+    return "The release is healthy, and the broker matches the values."
 
 
 def _broker_row(broker: Broker) -> Sequence[object]:
     if broker.error:
-        return broker.pod, "no answer", "-", "-", "-"
+        return broker.pod, "no login" if broker.refuses_login else "no answer", "-", "-", "-"
 
     members = len(broker.members)
     running = members - len(broker.members_down)

@@ -6,7 +6,7 @@ from threading import Condition, Event
 from time import monotonic, sleep, time
 
 from admin.errors import AdminError, LoginError
-from admin.findings import LEFTOVER, WAITING, Finding, show, show_findings
+from admin.findings import LEFTOVER, SILENT_BROKER, WAITING, Finding, show, show_findings
 from admin.reconciler import Reconciler
 from admin.status import PASS_TIMEOUT, Status
 
@@ -88,7 +88,7 @@ class Loop:
             failure = Finding("error", WAITING, "login", str(error), step)
         except AdminError as error:
             step = "Check that the brokers' pods are ready. One that waits says why in its log."
-            failure = Finding("error", WAITING, "brokers", str(error), step)
+            failure = Finding("error", WAITING, "brokers", str(error), step, SILENT_BROKER)
         except Exception as error:  # An answer that we don't understand may not come again.
             message = f"a pass failed: {type(error).__name__}: {error}"
             failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
@@ -106,7 +106,8 @@ class Loop:
             show("the broker matches the values")
 
     def _waiting_status(self, message: str) -> Status:
-        finding = Finding("error", WAITING, "reconciler", message)
+        step = "If the brokers answer, read its log. Deleting its pod is safe, and restarts it."
+        finding = Finding("error", WAITING, "reconciler", message, step)
         return Status(self.reconciler.settings.checksum, [finding])
 
 

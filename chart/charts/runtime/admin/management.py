@@ -48,7 +48,7 @@ class Management:
         self._last_used = monotonic()
         self.login = login
         self.certificate_expiry: float | None = None
-        """When the broker's certificate expires, as Unix time; known after the first request."""
+        """When the broker's certificate or a CA of it expires, as Unix time, once connected."""
 
     def get(self, path: str) -> Any:
         """Return the JSON at a path below /api."""
@@ -112,8 +112,10 @@ class Management:
 
         name = self._settings.server_name or self._url.hostname
         secured = context.wrap_socket(connection, server_hostname=name)
-        certificate = secured.getpeercert() or {}
-        self.certificate_expiry = ssl.cert_time_to_seconds(str(certificate["notAfter"]))
+        # The public method came with Python 3.13, and returns only undecoded certificates.
+        chain = secured._sslobj.get_verified_chain()  # type: ignore[attr-defined]  # noqa: SLF001
+        dates = (certificate.get_info()["notAfter"] for certificate in chain)
+        self.certificate_expiry = min(map(ssl.cert_time_to_seconds, dates))
         return secured
 
     def _tls_context(self) -> ssl.SSLContext | None:

@@ -99,7 +99,8 @@ def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[
 
 
 def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
-    arguments = {name.removeprefix("x-"): value for name, value in row["arguments"].items()}
+    # RabbitMQ ignores other arguments, so anyone can put anything there.
+    arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
     settings = (row.get("effective_policy_definition") or {}) | arguments
     only_delays = delayed_queue(row["name"]) or is_retry_queue(row["name"], settings)
     if "dead-letter-exchange" not in settings or only_delays:
@@ -136,10 +137,10 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         yield Finding("error", "expires", subject, message, step)
 
     is_consumed = [queue.vhost, queue.name] in release.consumed_queues
-    if is_consumed and queue.ready and not queue.consumers:
+    if is_consumed and queue.ready is not None and not queue.consumers:
         message = f"it has no consumer, and its backlog is {queue.ready}"
         step = f"Look at the consumers' pods and logs: {release.kubectl('get', 'pods')}"
-        yield Finding("error", "consumers", subject, message, step)
+        yield Finding("error" if queue.ready else "warning", "consumers", subject, message, step)
 
     if queue.dead:
         where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"

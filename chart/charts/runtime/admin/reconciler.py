@@ -9,12 +9,13 @@ from time import monotonic
 
 from admin import changes, imports
 from admin.actual import Actual, read_actual, write_owned
+from admin.brokers import find_removed_members
 from admin.cluster import Node, Version, read_nodes
 from admin.definitions import Key, of_kind
 from admin.dependencies import admits_clients, find_blocker
 from admin.desired import Desired, read_desired
 from admin.errors import ApiError, InputError
-from admin.findings import REFUSED, WAITING, Finding, show
+from admin.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.growth import Growth
 from admin.management import Management, log_in, path
 from admin.notices import read_notices
@@ -53,8 +54,7 @@ class Reconciler:
             nodes = read_nodes(api)
             running = sum(node.running for node in nodes)
             if running <= len(nodes) / 2:
-                message = f"{running} of {len(nodes)} are running, and changes need a majority"
-                return [_waiting_for_brokers(message, release)]
+                return [_waiting_for_majority(nodes, release)]
 
             this_pass = Pass(self, api, desired, release, nodes)
             plan = this_pass.converge()
@@ -266,9 +266,15 @@ def _declares_queues(change: Change) -> bool:
     return change.key.kind == "queue" or change.key == imports.TOPOLOGY
 
 
-def _waiting_for_brokers(message: str, release: Release) -> Finding:
-    step = f"See why: {release.kubectl('describe', 'statefulset', release.broker)}"
-    return Finding("error", WAITING, "brokers", message, step)
+def _waiting_for_majority(nodes: list[Node], release: Release) -> Finding:
+    down = [node.name for node in nodes if not node.running]
+    removed = find_removed_members(down, release)
+    if removed:
+        return removed
+
+    message = f"{len(nodes) - len(down)} of {len(nodes)} are running, and changes need a majority"
+    step = f"See why: {release.kubectl('get', 'pods')}"
+    return Finding("error", WAITING, "brokers", message, step, SILENT_BROKER)
 
 
 def _waiting_to_join(nodes: list[Node], release: Release) -> Finding:

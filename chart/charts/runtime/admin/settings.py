@@ -40,6 +40,9 @@ class Release:
     closed_ports: list[int] = field(default_factory=list)
     consumed_queues: list[list[str]] = field(default_factory=list)
     """The virtual host and name of each queue that should always have a consumer."""
+    policies: list[str] = field(default_factory=list)
+    """The keys of `policies` in the values."""
+    has_generated_certificate: bool = False
     warnings: list[str] = field(default_factory=list)
 
     def kubectl(self, verb: str, *arguments: str) -> str:

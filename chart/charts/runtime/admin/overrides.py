@@ -1,0 +1,59 @@
+"""Policies that override the values. A queue obeys one policy, and one operator policy on top."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from admin.definitions import APPLY_TO, Body, Key, escape
+from admin.findings import Finding
+from admin.management import Management
+from admin.settings import Release
+
+QUEUES = "queues?columns=vhost,name,type,policy,operator_policy,effective_policy_definition"
+ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
+
+
+def override_findings(api: Management, release: Release) -> Iterator[Finding]:
+    """Yield a finding for each policy that changes what the chart has set for a queue."""
+    policies = {(policy["vhost"], policy["name"]): policy for policy in api.get("policies")}
+    # As topology.py makes a queue's own policy.
+    own_policies = {
+        (policy["vhost"], policy["pattern"], policy["apply-to"]): policy
+        for policy in policies.values()
+        if policy["priority"] == 0
+    }
+
+    for row in api.get(QUEUES):
+        queue = Key("queue", row["vhost"], row["name"])
+        own = own_policies.get((queue.vhost, f"^{escape(queue.name)}$", APPLY_TO.get(row["type"])))
+        obeyed = policies.get((queue.vhost, row.get("policy")))
+        if not own or not obeyed:
+            continue
+
+        # The chart warns about its own `policies` when it renders them.
+        if obeyed["name"] not in release.policies:
+            cause = f"the policy {obeyed['name']} displaces its own"
+            yield from _compare(queue, cause, own["definition"], obeyed["definition"])
+
+        if row.get("operator_policy"):
+            cause = f"the operator policy {row['operator_policy']} applies"
+            effective = row["effective_policy_definition"]
+            yield from _compare(queue, cause, obeyed["definition"], effective)
+
+
+def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Finding]:
+    changes = [
+        f"{name} is {found.get(name, 'unset')} instead of {wanted.get(name, 'unset')}"
+        for name in sorted({*wanted, *found})
+        if found.get(name) != wanted.get(name)
+    ]
+    if not changes:
+        return
+
+    message = f"{cause}, so {', '.join(changes)}"
+    step = "In the management UI, give that policy the queue's settings, or narrow its pattern."
+    if ROUTE[0] in wanted and any(found.get(name) != wanted.get(name) for name in ROUTE):
+        step = f"Failed messages miss their dead-letter queue. {step}"
+        yield Finding("error", "override", str(queue), message, step)
+    else:
+        yield Finding("warning", "override", str(queue), message, step)

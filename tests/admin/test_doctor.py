@@ -1,0 +1,208 @@
+"""What `doctor` says when something is broken, and whether its advice repairs that."""
+
+from __future__ import annotations
+
+import json
+import ssl
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import replace
+from datetime import timedelta
+from http.server import HTTPServer, SimpleHTTPRequestHandler
+from pathlib import Path
+from threading import Thread
+from time import time
+
+import pytest
+
+from admin.brokers import DAY_SECONDS, Broker, broker_findings, read_brokers
+from admin.doctor import Report, examine, show_report
+from admin.errors import ApiError
+from admin.findings import Finding
+from admin.management import Management
+from admin.settings import Login, Release, Settings
+from tests.admin.deployment import OPERATOR, Deployment
+from tests.support.certificates import Authority
+from tests.support.waiting import wait_until
+
+needs_broker = pytest.mark.needs("broker")
+TTL = {"message-ttl": 60_000}
+
+
+def doctor(deployment: Deployment, host: str = "127.0.0.1") -> Report:
+    """Examine the release, whose broker is on `host`. Its reconciler doesn't run."""
+    file = deployment.pod.folder / "release.json"
+    original = file.read_text()
+    file.chmod(0o644)
+    file.write_text(json.dumps(json.loads(original) | {"hosts": [host]}))
+    try:
+        return examine(deployment.pod.settings)
+    finally:
+        file.write_text(original)
+
+
+def await_overrides(deployment: Deployment, *expected: tuple[str, str]) -> list[Finding]:
+    """Wait until these queues, with these severities, are reported for a policy."""
+    found: list[Finding] = []
+
+    def is_reported() -> bool:
+        report = doctor(deployment)
+        found[:] = [finding for finding in report.findings if finding.code == "override"]
+        has_statistics = all(queue.ready is not None for queue in report.queues)
+        return has_statistics and [(it.subject, it.severity) for it in found] == list(expected)
+
+    wait_until(is_reported, every_s=0.3)
+    return found
+
+
+@needs_broker
+@pytest.mark.slow
+def test_policy_that_displaces_a_dead_letter_route_is_an_error_until_the_advice_is_followed(
+    deployment: Deployment,
+) -> None:
+    ours = {"ours": {"pattern": "^audit$", "priority": 5, "definition": TTL}}
+    deployment.upgrade({"queues": {"jobs": {}, "audit": {}}, "policies": ours})
+    by_hand = {"pattern": "^jobs$", "priority": 1}
+    deployment.send("PUT", "policies", "/", "ttl", **by_hand, definition=TTL)
+
+    (finding,) = await_overrides(deployment, ("queue jobs", "error"))
+    assert finding.message.startswith("the policy ttl displaces its own")
+    assert "dead-letter-exchange is unset instead of jobs.dead" in finding.message
+
+    own = deployment.policy("jobs") or {}
+    deployment.send("PUT", "policies", "/", "ttl", **by_hand, definition=own | TTL)
+    (finding,) = await_overrides(deployment, ("queue jobs", "warning"))
+    assert finding.message.endswith("so message-ttl is 60000 instead of unset")
+
+    deployment.publish("jobs")
+    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+        channel = connection.channel()
+        channel.basic_get("jobs")
+        channel.basic_reject(1, requeue=False)
+    wait_until(lambda: deployment.depth("jobs.dead") == 1)
+
+
+@needs_broker
+@pytest.mark.slow
+def test_operator_policy_that_changes_a_queue_is_reported(deployment: Deployment) -> None:
+    policy = ("operator-policies", "/", "cap")
+    deployment.send("PUT", *policy, pattern=r"^test\.dead$", definition={"max-length": 3})
+    try:
+        (finding,) = await_overrides(deployment, ("queue test.dead", "warning"))
+    finally:
+        deployment.send("DELETE", *policy)
+    assert finding.message == "the operator policy cap applies, so max-length is 3 instead of unset"
+
+
+@needs_broker
+def test_without_a_reconciler_the_queues_are_checked_even_one_with_odd_arguments(
+    deployment: Deployment,
+) -> None:
+    arguments = {"dead-letter-exchange": ["a"]}
+    deployment.send("PUT", "queues", "/", "odd", durable=True, arguments=arguments)
+    report = doctor(deployment)
+    assert "odd" in [queue.name for queue in report.queues]
+    assert "whether the broker matches the values" in report.unchecked
+    assert not report.healthy
+
+
+@needs_broker
+def test_with_nothing_answering_every_check_is_named_as_not_run(
+    deployment: Deployment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    show_report(doctor(deployment, host="127.0.0.2"))
+    output = capsys.readouterr().out
+    for check in ("whether the broker matches", "the members, alarms", "the queues"):
+        assert f"not checked: {check}" in output
+    assert output.endswith("runbooks.md#silent-broker\nThe release is not healthy.\n")
+
+
+@needs_broker
+def test_without_the_secret_the_advice_is_the_secret_and_not_the_pod(
+    deployment: Deployment,
+) -> None:
+    files = {"release.json": deployment.pod.settings.read("release.json").decode()}
+    deployment.pod.mount(files)
+    finding = doctor(deployment).findings[-1]
+    assert finding.code == "login"
+    assert "Secret of broker.auth" in finding.next_step
+
+
+@needs_broker
+def test_exchange_of_another_type_is_declared_again_after_its_advised_deletion(
+    deployment: Deployment,
+) -> None:
+    queues = {"test": {"bindings": {"events": ["a.*"]}}}
+    deployment.upgrade({"exchanges": {"events": {}}, "queues": queues})
+    values = {"exchanges": {"events": {"type": "topic"}}, "queues": queues}
+    assert "delete it" in deployment.attempt(values)[-1].next_step
+
+    deployment.send("DELETE", "exchanges", "/", "events")
+    assert deployment.upgrade(values) == []
+    assert deployment.bindings("events") == {("test", "a.*")}
+
+
+@needs_broker
+@pytest.mark.slow
+def test_queue_of_another_type_is_declared_again_after_its_printed_command(
+    deployment: Deployment,
+) -> None:
+    queue = {"bindings": {"amq.topic": ["a"]}}
+    deployment.upgrade({"queues": {"jobs": queue | {"type": "classic"}}})
+    (finding,) = deployment.upgrade({"queues": {"jobs": queue}})
+
+    deployment.broker.ctl(*finding.next_step.partition(" rabbitmqctl ")[2].split())
+    assert deployment.pod.reconcile() == []
+    assert deployment.get("queues", "/", "jobs")["type"] == "quorum"
+    assert deployment.bindings("amq.topic") == {("jobs", "a")}
+
+
+def test_report_without_errors_but_with_a_check_that_did_not_run_never_says_healthy(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    show_report(Report(False, [], [], [], ["the alarms"]))
+    assert "healthy" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("size", "down", "before"), [(1, [1, 2], 3), (1, [1], 3), (3, [3, 4], 5)])
+def test_members_removed_without_the_hook_get_only_the_advice_to_go_back(
+    size: int, down: list[int], before: int
+) -> None:
+    nodes = [f"rabbit@mq-broker-{number}.mq-broker-nodes" for number in range(down[-1] + 1)]
+    broker = Broker("b", "b", members=nodes, members_down=[nodes[number] for number in down])
+    (finding,) = broker_findings(broker, Release("shop", "mq-broker", ["a"] * size))
+    assert finding.next_step.startswith(f"Set broker.replicas back to {before}")
+
+
+@contextmanager
+def tls_server(folder: Path, ca_valid: timedelta) -> Iterator[Settings]:
+    """Serve HTTPS with a certificate for a year, and yield settings that trust its CA."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*Authority(folder, ca_valid).issue("mq", valid=timedelta(days=365)))
+    with HTTPServer(("127.0.0.1", 0), SimpleHTTPRequestHandler) as server:
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+        thread = Thread(target=server.handle_request, daemon=True)
+        thread.start()
+        yield Settings(folder, f"https://127.0.0.1:{server.server_port}", server_name="mq")
+        thread.join()
+
+
+def test_certificate_expires_with_its_ca_if_that_is_earlier(tmp_path: Path) -> None:
+    with (
+        tls_server(tmp_path, timedelta(days=10)) as settings,
+        closing(Management(settings, Login("a", "b"))) as api,
+        pytest.raises(ApiError),
+    ):
+        api.get("overview")
+    assert round(((api.certificate_expiry or 0) - time()) / DAY_SECONDS) == 10
+
+
+def test_expired_ca_gets_the_renewal_command_only_if_the_chart_generated_it(tmp_path: Path) -> None:
+    release = Release("shop", "mq-broker", ["127.0.0.1"])
+    with tls_server(tmp_path, timedelta(minutes=-1)) as settings:
+        (broker,) = read_brokers(settings, release)
+
+    (theirs,) = broker_findings(broker, release)
+    (ours,) = broker_findings(broker, replace(release, has_generated_certificate=True))
+    assert (theirs.code, "delete" in theirs.next_step) == ("certificate", False)
+    assert "`kubectl delete --namespace shop secret mq-broker-tls`" in ours.next_step
