@@ -175,10 +175,10 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- end }}
 {{- if .persistence.existingClaim }}
 {{- if gt (int .replicas) 1 }}
-- broker.persistence.existingClaim is set, but broker.replicas is {{ .replicas }}: brokers cannot share a volume; remove the claim or run one broker
+- broker.persistence.existingClaim is set, but broker.replicas is {{ .replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
 {{- end }}
 {{- if not .persistence.enabled }}
-- broker.persistence.existingClaim is set, but broker.persistence.enabled is false: enable persistence or remove the claim
+- broker.persistence.existingClaim is set, but broker.persistence.enabled is false: enable persistence, or unset existingClaim
 {{- end }}
 {{- end }}
 {{- end }}

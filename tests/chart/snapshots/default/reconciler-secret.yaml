@@ -46,11 +46,13 @@ stringData:
           "test"
         ]
       ],
+      "has_generated_certificate": false,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
       "plugins": [],
+      "policies": [],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [

@@ -93,15 +93,6 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: tools
               mountPath: /run/tools
-      dnsConfig:
-        options:
-          - name: ndots
-            value: '2'
-      enableServiceLinks: false
-      imagePullSecrets:
-        - name: shared-registry
-        - name: registry
-      initContainers:
         - name: tools
           command:
             - bash
@@ -129,7 +120,6 @@ spec:
             requests:
               cpu: 10m
               memory: 48Mi
-          restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -145,6 +135,14 @@ spec:
               mountPath: /run/tools
             - name: config
               mountPath: /etc/rabbitmq/conf.d
+      dnsConfig:
+        options:
+          - name: ndots
+            value: '2'
+      enableServiceLinks: false
+      imagePullSecrets:
+        - name: shared-registry
+        - name: registry
       nodeSelector:
         disk: ssd
       priorityClassName: messaging

@@ -50,6 +50,7 @@ stringData:
           "orders.urgent"
         ]
       ],
+      "has_generated_certificate": false,
       "hosts": [
         "orders-broker-0.orders-broker-nodes.default.svc.cluster.example",
         "orders-broker-1.orders-broker-nodes.default.svc.cluster.example",
@@ -63,6 +64,7 @@ stringData:
         "rabbitmq_shovel_management",
         "rabbitmq_mqtt"
       ],
+      "policies": [],
       "spread_leaders": false,
       "version": "4.3.6",
       "warnings": [

@@ -55,6 +55,7 @@ stringData:
           "mails"
         ]
       ],
+      "has_generated_certificate": false,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
         "release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
@@ -62,6 +63,7 @@ stringData:
       ],
       "namespace": "default",
       "plugins": [],
+      "policies": [],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": []

@@ -90,8 +90,6 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: tools
               mountPath: /run/tools
-      enableServiceLinks: false
-      initContainers:
         - name: tools
           command:
             - bash
@@ -119,7 +117,6 @@ spec:
             requests:
               cpu: 10m
               memory: 48Mi
-          restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -137,6 +134,7 @@ spec:
               mountPath: /etc/rabbitmq/conf.d
             - name: tls
               mountPath: /run/secrets/rabbitmq-tls
+      enableServiceLinks: false
       securityContext:
         fsGroup: 999
         fsGroupChangePolicy: OnRootMismatch

@@ -50,6 +50,7 @@ stringData:
           "test"
         ]
       ],
+      "has_generated_certificate": true,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
         "release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local",
@@ -57,6 +58,7 @@ stringData:
       ],
       "namespace": "default",
       "plugins": [],
+      "policies": [],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [
