@@ -84,7 +84,7 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
 
 
 def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
-    holders = {name for name, pod in pod_specs(release) if "erlang-cookie" in str(pod)}
+    holders = {name for name, pod in pod_specs(release) if "'erlang-cookie'" in str(pod)}
     kinds = {re.sub(r"^release-name-rabbitmq-workers-|-\w{8}$", "", name) for name in holders}
     assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard", "keep-size"}
 

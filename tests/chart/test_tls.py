@@ -311,7 +311,10 @@ def test_a_generated_certificate_holds_for_as_long_as_it_was_asked_to(render: Re
 def test_the_authoritys_key_is_in_no_pod(render: Render) -> None:
     release = render(tls(verifyClients=True))
     authority = release.get("Secret", "broker-ca").name
-    assert not [name for name, pod in pod_specs(release) if authority in json.dumps(pod)]
+    (guard,) = (pod for _, pod in pod_specs(release) if authority in json.dumps(pod))
+    assert "volumes" not in guard
+    references = [it["valueFrom"]["secretKeyRef"] for it in guard["containers"][0]["env"]]
+    assert [it["key"] for it in references if it["name"] == authority] == ["tls.crt"]
     for name in ("broker-tls", "broker-client-tls"):
         assert secret(release, "broker-ca")["tls.key"] not in str(secret(release, name))
 

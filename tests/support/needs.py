@@ -115,6 +115,7 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "cluster": first_missing(missing_root, missing_debian),
     "helm3": lambda: None,  # prebuilt for every platform
     "helm4": lambda: None,
+    "argocd": lambda: None,
     "cosign": lambda: None,
     "buildx": lambda: None,
     "actionlint": lambda: None,
@@ -135,6 +136,7 @@ BUILT = frozenset(
     (
         "helm3",
         "helm4",
+        "argocd",
         "cosign",
         "buildx",
         "actionlint",

@@ -65,17 +65,7 @@ WARNING: broker.podAntiAffinity.preset is none: all brokers can land on one node
 {{- with $given }}
 WARNING: {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
 {{- end }}
-{{- $fixes := list }}
-{{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) }}
-{{- $fixes = append $fixes "broker.auth.existingSecret" }}
-{{- end }}
-{{- range $name, $_ := $.Values.users }}
-{{- if not (or .existingSecret .password) }}{{ $fixes = append $fixes (printf "users.%s.existingSecret" $name) }}{{ end }}
-{{- end }}
-{{- with $.Values.broker.tls }}
-{{- if and .enabled (eq .source "generated") }}{{ $fixes = append $fixes "broker.tls.source" }}{{ end }}
-{{- end }}
-{{- with $fixes }}
+{{- with include "rabbitmq-workers.generated" $ | fromJsonArray }}
 NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only render, such as Argo CD, generate new ones every time: set {{ join ", " . }} for those.
 {{- end }}
 {{- end }}

@@ -1,0 +1,186 @@
+"""The Application of docs/chart/gitops.md, and somebody who commits its values."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from chartproof.chart.values import merge
+from chartproof.paths import dig
+from devcluster import CHART, REPOSITORY
+from devcluster.node.cluster import NodeCluster
+from tests.chart.credentials_guard import parse_advice
+from tests.cluster.argo_cd import argo_cd
+from tests.cluster.operators import Operator
+from tests.cluster.reader import reader
+from tests.cluster.releases import PREVIOUS, TIMEOUT_SECONDS, end, wait_for
+from tests.docs.guide import File, section, steps
+from tests.support.clones import commit, git
+
+PAGE = (REPOSITORY / "docs/chart/gitops.md").read_text("utf-8")
+
+
+@dataclass(frozen=True)
+class State:
+    """What Argo CD shows."""
+
+    sync: str
+    health: str
+    phase: str
+    """Of the last sync."""
+    message: str
+    is_current: bool
+    """Whether it has seen the newest commits."""
+
+    def __str__(self) -> str:
+        return f"{self.sync}, {self.health}, sync {self.phase}"
+
+
+class Application:
+    """The release `demo`. The chart's repository has the tags `previous` and `current`."""
+
+    def __init__(self, argo: Operator, namespace: str, folder: Path) -> None:
+        assert isinstance(argo.target.cluster, NodeCluster)
+        self.reader = reader(argo.target.cluster, namespace, folder)
+        self.operator = Operator(self.reader.target)
+        self.values: Mapping[str, Any] = {}
+        self._argo = argo
+        self._charts = _chart_repository(folder / "charts")
+        self._config = folder / "config"
+        self._config.mkdir()
+        self._tag = ""
+
+    def apply(self, tag: str = "current") -> None:
+        """Apply the page's Application, with our repositories and namespaces."""
+        (file,) = (step for step in steps(PAGE) if isinstance(step, File))
+        manifest = yaml.safe_load(file.text)
+        manifest["metadata"]["namespace"] = self._argo.target.namespace
+        manifest["spec"]["destination"]["namespace"] = self.reader.target.namespace
+        chart, values = manifest["spec"]["sources"]
+        chart.update(repoURL=self._charts.as_uri(), targetRevision=tag)
+        values.update(repoURL=self._config.as_uri())
+
+        self._tag = tag
+        self._argo.kubectl("apply", "--filename=-", text=yaml.safe_dump(manifest))
+
+    def commit(self, changes: Mapping[str, Any]) -> None:
+        """Commit changes to the values."""
+        self.values = merge(self.values, changes)
+        self.commit_file("values.yaml", yaml.safe_dump(self.values))
+
+    def commit_file(self, name: str, text: str) -> None:
+        """Commit a file beside the values."""
+        (self._config / name).write_text(text)
+        commit(self._config)
+        self._refresh()
+
+    def revert(self) -> None:
+        """Revert the last commit."""
+        git(self._config, "revert", "--no-edit", "HEAD")
+        self.values = yaml.safe_load((self._config / "values.yaml").read_text())
+        self._refresh()
+
+    def wait_until(self, condition: Callable[[State], bool]) -> State:
+        """Wait until the state of the newest commits meets a condition, and return it."""
+        states = []
+
+        def is_met() -> bool:
+            states.append(self._state())
+            return states[-1].is_current and condition(states[-1])
+
+        try:
+            wait_for(is_met)
+        except AssertionError:
+            pods = self.operator.kubectl("get", "pods")
+            raise AssertionError(f"{states[-1]!r} after {TIMEOUT_SECONDS} s\n{pods}") from None
+        return states[-1]
+
+    def wait_until_healthy(self) -> State:
+        """Wait until the newest commits are synced and healthy."""
+        return self.wait_until(lambda state: str(state) == "Synced, Healthy, sync Succeeded")
+
+    def wait_until_refused(self) -> State:
+        """Wait until a sync has failed at least once."""
+        return self.wait_until(lambda state: "Retrying" in state.message or state.phase == "Failed")
+
+    def types(self, heading: str) -> str:
+        """Type the one command in a section of the page, and return what it printed."""
+        text = section(PAGE, heading)
+        text = text.replace("--namespace shop", f"--namespace {self.reader.target.namespace}")
+        text = text.replace("--namespace argocd", f"--namespace {self._argo.target.namespace}")
+        (outcome,) = self.reader.types(text)
+        return outcome.printed
+
+    def follow_credentials_advice(self) -> None:
+        """Run the commands that the hook has printed, and commit its values."""
+        logs = []
+
+        def has_log() -> bool:
+            try:
+                logs.append(self.types("Credentials"))
+            except AssertionError:  # Each retry replaces the hook's pod.
+                return False
+            return "gitops.md" in logs[-1]
+
+        wait_for(has_log)
+        commands, values = parse_advice(logs[-1])
+        (self.reader.folder / "advice.sh").write_text(commands)
+        self.reader.runs("sh -e advice.sh")
+        self.commit(values)
+
+    def secrets(self) -> dict[str, Any]:
+        """Return the data of each Secret in the release's namespace."""
+        found = json.loads(self.operator.kubectl("get", "secrets", "--output=json"))
+        return {secret["metadata"]["name"]: secret["data"] for secret in found["items"]}
+
+    def _refresh(self) -> None:
+        """Do what a webhook does. Otherwise Argo CD looks for commits every three minutes."""
+        if self._tag:
+            refresh = "argocd.argoproj.io/refresh=normal"
+            self._argo.kubectl("annotate", "--overwrite", "application/demo", refresh)
+
+    def _state(self) -> State:
+        found = json.loads(self._argo.kubectl("get", "application/demo", "--output=json"))
+        status = found.get("status", {})
+        newest = [
+            git(self._charts, "rev-parse", self._tag).strip(),
+            git(self._config, "rev-parse", "HEAD").strip(),
+        ]
+        return State(
+            sync=str(dig(status, "sync", "status")),
+            health=str(dig(status, "health", "status")),
+            phase=str(dig(status, "operationState", "phase")),
+            message=f"{dig(status, 'operationState', 'message')} {status.get('conditions', '')}",
+            is_current=dig(status, "sync", "revisions") == newest,
+        )
+
+
+@contextmanager
+def application(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[Application]:
+    """Provide an Argo CD and two repositories. Commit values, and then `apply`."""
+    with argo_cd(cluster, namespace, folder / "argo-cd") as argo:
+        app = Application(argo, namespace, folder)
+        try:
+            yield app
+        finally:
+            end(app.reader.target)
+
+
+def _chart_repository(folder: Path) -> Path:
+    shutil.unpack_archive(PREVIOUS, folder)
+    (folder / "rabbitmq-workers").rename(folder / "chart")
+    commit(folder)
+    git(folder, "tag", "previous")
+
+    shutil.rmtree(folder / "chart")
+    shutil.copytree(CHART, folder / "chart", ignore=shutil.ignore_patterns("__pycache__"))
+    commit(folder)
+    git(folder, "tag", "current")
+    return folder

@@ -1,0 +1,149 @@
+"""`make drills ONLY=under_argo_cd`: changes, mistakes and their reverts under a real Argo CD."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+import yaml
+
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch
+from tests.cluster.application import Application, application
+from tests.cluster.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
+
+pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")
+
+TRAFFIC = {"audit": True, "producer": {"rate": GENTLE_RATE}}
+TYPO = {"extraConfig": "management.tcp.idle_timout = 1"}
+BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
+# As docs/chart/broker.md has it for brokers that run without TLS.
+ADD_TLS = {"enabled": True, "interNode": False, "plainListeners": True}
+BROKER = "demo-rabbitmq-workers-broker"
+
+
+@contextmanager
+def step(app: Application, title: str) -> Iterator[None]:
+    """Check that a step ends healthy and loses no message, and print that."""
+    with loses_nothing(app.reader.target):
+        started = time.monotonic()
+        yield
+        state = app.wait_until_healthy()
+        seconds = time.monotonic() - started
+
+    app.operator.doctor()
+    print(f"{title}: {state} after {seconds:.0f} s; doctor passes; lost 0", flush=True)
+
+
+def test_changes_and_reverted_mistakes_under_argo_cd_lose_no_message(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    with application(cluster, "argo-changes", tmp_path) as app:
+        app.commit(yaml.safe_load(worker_image(cluster).read_text()) | TRAFFIC)
+        app.apply()
+        print(f"\nthe defaults: refused; {app.wait_until_refused()}")
+        app.follow_credentials_advice()
+        print(f"the printed commands and values: {app.wait_until_healthy()}")
+
+        commit_something_unrelated(app)
+        revert_a_typo(app)
+        revert_a_typo_that_stopped_the_broker(app)
+        revert_a_refused_definition(app)
+        turn_on_tls(app)
+        scale(app, 3)
+        scale(app, 1)
+
+
+def commit_something_unrelated(app: Application) -> None:
+    before = app.secrets(), app.operator.broker_pods()
+    with step(app, "an unrelated commit"):
+        app.commit_file("README.md", "Our values.\n")
+    assert (app.secrets(), app.operator.broker_pods()) == before
+
+
+def revert_a_typo(app: Application) -> None:
+    before = app.operator.broker_pods()
+    with step(app, "its revert"):
+        app.commit({"broker": TYPO})
+        print(f"a typo: refused; {app.wait_until_refused()}")
+        app.revert()
+    assert app.operator.broker_pods() == before
+
+
+def revert_a_typo_that_stopped_the_broker(app: Application) -> None:
+    with step(app, "its revert"):
+        app.commit({"broker": TYPO | {"preflight": {"enabled": False}}})
+        wait_for(lambda: any(restarts for _, restarts in app.operator.broker_pods().values()))
+        state = app.wait_until(lambda state: state.phase == "Succeeded")
+        print(f"a typo without the preflight: the broker crashes; {state}")
+        app.revert()
+
+
+def revert_a_refused_definition(app: Application) -> None:
+    with step(app, "its revert"):
+        app.commit(BAD_POLICY | {"reconciler": {"timeoutSeconds": 30}})
+        print(f"a refused definition: {app.wait_until(lambda state: state.health == 'Degraded')}")
+        reconciler = app.operator.resource("deployment", "reconciler")
+        assert "policy bad: the broker refuses" in app.operator.kubectl("logs", reconciler)
+        app.revert()
+
+
+def turn_on_tls(app: Application) -> None:
+    with step(app, "TLS with the printed commands and values"):
+        app.commit({"broker": {"tls": ADD_TLS}})
+        print(f"TLS with generated certificates: refused; {app.wait_until_refused()}")
+        app.follow_credentials_advice()
+
+    with step(app, "only TLS"):
+        app.commit({"broker": {"tls": {"plainListeners": False}}})
+
+
+def scale(app: Application, size: int) -> None:
+    with step(app, f"broker.replicas {size}"):
+        app.commit({"broker": {"replicas": size}})
+    assert [len(broker["members"]) for broker in app.operator.doctor()["brokers"]] == [size] * size
+
+
+def test_upgrade_from_the_previous_chart_under_argo_cd_keeps_its_generated_credentials(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    with application(cluster, "argo-upgrade", tmp_path) as app:
+        # The previous chart has no worker image here.
+        app.commit({"producer": {"enabled": False}, "consumer": {"enabled": False}})
+        app.commit({"broker": {"tls": {"enabled": True}}, "users": {"app": {"tags": []}}})
+        app.apply("previous")
+        app.wait_until_healthy()
+        live = {name: data for name, data in app.secrets().items() if name.startswith(BROKER)}
+        assert len(live) == 4
+
+        app.apply("current")
+        app.wait_until_refused()
+        app.follow_credentials_advice()
+        print(f"\nthe upgrade: {app.wait_until_healthy()}")
+        app.operator.doctor()
+        assert app.secrets().items() >= live.items()
+
+
+def test_sync_without_hooks_under_argo_cd_passes_a_full_quota_and_keeps_a_checkpoint(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    with application(cluster, "argo-quota", tmp_path) as app:
+        app.commit(yaml.safe_load(worker_image(cluster).read_text()))
+        app.commit({"producer": {"resume": {"type": "volume"}}})
+        app.apply()
+        app.follow_credentials_advice()
+        app.wait_until_healthy()
+        claims = app.operator.kubectl("get", "pvc", "--output=name")
+        assert "producer-resume" in claims
+
+        app.operator.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
+        app.commit({"producer": {"enabled": False}})
+        print(f"\na full quota: {app.wait_until(lambda state: state.phase == 'Failed')}")
+        app.types("Sync without hooks")
+        print(f"a sync without hooks: {app.wait_until_healthy()}")
+
+        wait_for(lambda: sizes(Watch(app.reader.target))["producer"] == 0)
+        assert app.operator.kubectl("get", "pvc", "--output=name") == claims
