@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from admin.actual import OWNED
+from admin.actual import APPLIED_ROW, DELETIONS, OWNED
 from admin.findings import Finding
 from admin.management import path
 from admin.settings import RECONCILER_USER
@@ -71,6 +71,12 @@ class Deployment:
         assert status in (200, 404), answer
         return answer if status == 200 else None
 
+    def definitions(self) -> Any:
+        """Return the broker's definitions, without the list of what was deleted lately."""
+        found = self.get("definitions")
+        parameters = found["global_parameters"]
+        return found | {"global_parameters": [it for it in parameters if it["name"] != DELETIONS]}
+
     def send(self, method: str, *names: str, **body: object) -> Any:
         """Change something as the operator."""
         status, answer = self.broker.answer_to(OPERATOR, OPERATOR, path(*names), method, body)
@@ -81,6 +87,12 @@ class Deployment:
         """Return a policy's definition."""
         found: Values | None = (self.get("policies", vhost, name) or {}).get("definition")
         return found
+
+    def edit_policy(self, name: str, settings: Values) -> None:
+        """Change some settings of a policy, as in the management UI."""
+        policy = self.get("policies", "/", name)
+        policy["definition"] |= settings
+        self.send("PUT", "policies", "/", name, **policy)
 
     def bindings(self, source: str) -> set[tuple[str, str]]:
         """Return the destination and routing key of an exchange's bindings."""
@@ -113,4 +125,10 @@ class Deployment:
             for each in definitions[section]:
                 if each["name"] not in ALWAYS_THERE:
                     self.send("DELETE", section.replace("_", "-"), each["name"])
+
+        # The record would protect a test's edits, and list its objects as deleted.
+        rows = self.get("global-parameters", OWNED)["value"]
+        self.send("PUT", "global-parameters", OWNED, value=[r for r in rows if r[0] != APPLIED_ROW])
         assert self.attempt({}) == []
+        if self.get("global-parameters", DELETIONS):
+            self.send("DELETE", "global-parameters", DELETIONS)

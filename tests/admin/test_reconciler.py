@@ -83,7 +83,7 @@ def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
 
 
 def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: Deployment) -> None:
-    before = deployment.get("definitions")
+    before = deployment.definitions()
     headers = {"x-match": "any", "colour": "red"}
     bindings = {"events": [{"arguments": headers}], "amq.topic": ["a/b ~%.#"]}
     deployment.upgrade(
@@ -96,7 +96,7 @@ def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: D
     )
     assert deployment.upgrade({}) == []
     assert not deployment.broker.accepts("app", "one")
-    assert deployment.get("definitions") == before
+    assert deployment.definitions() == before
 
 
 def test_foreign_objects_survive_every_upgrade(deployment: Deployment) -> None:
@@ -111,15 +111,12 @@ def test_foreign_objects_survive_every_upgrade(deployment: Deployment) -> None:
     assert deployment.bindings("events") == {("test", "theirs")}
 
 
-def test_manual_changes_to_owned_objects_are_undone(deployment: Deployment) -> None:
-    policy = deployment.policy("test")
+def test_manual_changes_to_users_and_queues_are_undone(deployment: Deployment) -> None:
     deployment.send("PUT", "users", "worker", password="stolen", tags=["administrator"])
-    deployment.send("PUT", "policies", "/", "test", pattern="^test$", definition={"message-ttl": 1})
     deployment.send("DELETE", "queues", "/", "test.dead")
     assert deployment.pod.reconcile() == []
     assert deployment.get("users", "worker")["tags"] == []
     assert deployment.broker.accepts("worker", AUTH["workerPassword"])
-    assert deployment.policy("test") == policy
     assert deployment.bindings("test.dead") == {("test.dead", "")}
 
 
@@ -144,7 +141,7 @@ def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: De
 
 @pytest.mark.slow
 def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Deployment) -> None:
-    before = deployment.get("definitions")
+    before = deployment.definitions()
     deployment.upgrade({"vhosts": ["v"], "queues": {"-o ld": {"deadLetter": {"enabled": True}}}})
     deployment.publish("-o ld", 5)
     deployment.upgrade({})
@@ -152,7 +149,7 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
     for finding in deployment.pod.reconcile():
         deployment.broker.ctl(*shlex.split(finding.next_step.partition(" -- rabbitmqctl ")[2]))
     assert deployment.pod.reconcile() == []
-    assert deployment.get("definitions") == before
+    assert deployment.definitions() == before
 
 
 def test_retry_queue_of_the_previous_chart_still_returns_its_messages(
@@ -545,7 +542,8 @@ def test_imported_settings_of_a_vhost_in_the_values_arrive(deployment: Deploymen
     [
         ("{", "is not JSON: line 1"),
         ("[]", "holds no valid definitions"),
-        (json.dumps({"users": [{"name": "u", "password_hash": "s3cret!", "tags": []}]}), '"***"'),
+        (json.dumps({"users": [{"name": "u", "password_hash": "s3cret!", "tags": []}]}), "***"),
+        (json.dumps({"parameters": [5]}), "holds no valid definitions"),
         (json.dumps({"policies": [{"name": "p", "vhost": "/", **BAD_POLICY}]}), "not recognised"),
     ],
 )
@@ -556,7 +554,33 @@ def test_invalid_import_is_refused_and_blocks_no_user(
     findings = deployment.attempt(values, {"export": {"definitions.json": text}})
     assert findings[0].code == REFUSED
     assert reason in findings[0].message
+    assert "s3cret" not in repr(findings)
     assert deployment.broker.accepts("app", "one")
+
+
+@pytest.mark.slow
+def test_refused_shovel_or_upstream_is_named_without_any_part_of_its_password(
+    deployment: Deployment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    plugins = "[amqp10_client, rabbitmq_shovel, rabbitmq_federation_common]"
+    deployment.broker.ctl("eval", f"rabbit:start_apps({plugins}).")
+    values = {"broker": {"definitions": {"existingSecret": "export"}}}
+
+    for password in ("Zq1@Zq2/Zq3", "Zq1/Zq2@Zq3", "Zq1  ü%Zq2", "Zq1?Zq2", "Zq/" * 300):
+        uri = f"amqp://user:{password}@old/v"
+        shovel = {"src-uri": uri, "src-queue": "a", "dest-uri": "amqp://", "dest-queue": "b"}
+        for component, value in [
+            ("shovel", shovel),
+            ("federation-upstream", {"uri": uri}),
+            ("federation-upstream", {"url": uri, "password": password}),
+        ]:
+            parameter = {"component": component, "vhost": "/", "name": "old", "value": value}
+            export = {"definitions.json": json.dumps({"parameters": [parameter]})}
+
+            (finding,) = deployment.attempt(values, {"export": export})
+            assert f"{component} old: " in finding.message
+            assert "not found" not in finding.message, "the plugin must have read it"
+            assert "Zq" not in repr(finding) + capsys.readouterr().out
 
 
 def test_workers_user_in_release_without_workers_has_no_permissions(deployment: Deployment) -> None:

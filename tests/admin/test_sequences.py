@@ -24,7 +24,8 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from admin.findings import LEFTOVER, REFUSED
+from admin.findings import EDITED, LEFTOVER, REFUSED
+from admin.pause import pause, resume
 from devcluster.processes.container import KILL
 from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
 
@@ -56,6 +57,7 @@ POLICY_KEYS = {
 POLICIES = st.dictionaries(
     st.sampled_from(["expires", "max-length"]), st.integers(1, 2), min_size=1
 )
+RAISED_LIMIT = 5000
 ROUTING_KEYS = st.sampled_from(["", "a.#", "b/~"])
 EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}}
 
@@ -75,6 +77,8 @@ class Upgrades(RuleBasedStateMachine):
         self.foreign: dict[str, set[str]] = {"users": set(), "policies": set(), "bindings": set()}
         self.messages: Counter[str] = Counter()
         self.has_restarted = False
+        self.edited: dict[str, int | None] = {}
+        """The queues whose limit was raised by hand, each with the limit in its values then."""
 
     @initialize(limits=LIMITS)
     def install(self, limits: Values) -> None:
@@ -166,6 +170,24 @@ class Upgrades(RuleBasedStateMachine):
         self.foreign["policies"].add(name)
         self.foreign["bindings"].add(queue)
 
+    @precondition(lambda self: self.values["queues"])
+    @rule(data=st.data())
+    def raise_limit_by_hand(self, data: st.DataObject) -> None:
+        name = data.draw(st.sampled_from(sorted(self.values["queues"])))
+        self.deployment.edit_policy(name, {"max-length": RAISED_LIMIT})
+        self.edited[name] = self.values["queues"][name].get("maxLength")
+
+    @rule(name=QUEUES, limits=LIMITS)
+    def set_queue_while_paused(self, name: str, limits: Values) -> None:
+        pod = self.deployment.pod
+        assert pause(pod.settings)
+        before = self.deployment.get("definitions")
+
+        self.set_queue(name, limits)
+        assert pod.status().is_paused
+        assert self.deployment.get("definitions") == before
+        assert resume(pod.settings)
+
     @invariant()
     def broker_equals_model(self) -> None:
         Upgrades.steps += 1
@@ -177,6 +199,8 @@ class Upgrades(RuleBasedStateMachine):
             for name in self.declared.keys() - self.values["queues"]
             for suffix in ("", ".dead")
         }
+        edited = {finding.subject for finding in status.findings if finding.code == EDITED}
+        assert edited == {f"policy {name}" for name in self.edited}
         definitions = self.deployment.get("definitions")
         assert _users(definitions) == self._expected_users()
         assert _policies(definitions) == self._expected_policies()
@@ -188,6 +212,11 @@ class Upgrades(RuleBasedStateMachine):
     def _upgrade(self) -> None:
         self.history.append(deepcopy(self.values))
         self.declared |= self.values["queues"]
+        self.edited = {
+            name: limit
+            for name, limit in self.edited.items()
+            if self.values["queues"].get(name, {}).get("maxLength") == limit
+        }
         self.deployment.pod.deploy(self.deployment.render(self.values))
 
     def _entries(self) -> list[tuple[str, str]]:
@@ -231,6 +260,8 @@ class Upgrades(RuleBasedStateMachine):
             }
             if "messageTtlSeconds" in kept:
                 policies[name]["message-ttl"] *= 1000
+            if name in self.edited:
+                policies[name]["max-length"] = RAISED_LIMIT
         return policies
 
     def _expected_bindings(self) -> set[tuple[str, str]]:

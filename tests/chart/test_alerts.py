@@ -139,6 +139,10 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         {"RabbitMQBrokerMissing", "RabbitMQQuorumLost"},
     ),
     "the broker refuses a policy": ({DRIFT: constant(1)}, {"RabbitMQDrift"}),
+    "the reconciler is paused": (
+        {series("rabbitmq_reconciler_paused", job="reconciler"): constant(1)},
+        {"RabbitMQReconcilerPaused"},
+    ),
     "the reconciler is away": ({DRIFT: GONE}, {"RabbitMQReconcilerMissing"}),
     "a cable is pulled": (
         on_one("rabbitmq_unreachable_cluster_peers_count", constant(2)),

@@ -205,6 +205,16 @@ def test_full_disk_is_grown_under_traffic(on_call: OnCall) -> None:
     run([*in_node, "umount", "--lazy", disk])
 
 
+def test_leaked_password_is_replaced_under_traffic(on_call: OnCall) -> None:
+    on_call.install(1, f"{FLOWING},broker.auth.workerPassword=leaked")
+    login = ("exec", f"{BROKER}-0", "--", "rabbitmqctl", "authenticate_user", "worker", "leaked")
+    assert on_call.operator.run(KUBECTL, *login)[0] == 0
+
+    with loses_nothing(on_call.target):
+        on_call.types_runbook("Leaked password")
+    assert on_call.operator.run(KUBECTL, *login)[0] != 0
+
+
 def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCall) -> None:
     on_call.install(3, FLOWING)
     mistake = "broker.env.RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+bogus"

@@ -8,7 +8,7 @@ from http import HTTPStatus
 from admin.actual import IMPORTED
 from admin.definitions import Body, Key, key_of
 from admin.errors import ApiError
-from admin.imports import without_passwords
+from admin.imports import split_import, without_values
 from admin.management import Management, path
 from admin.plan import Change, changed_fields
 
@@ -62,10 +62,13 @@ def _describe_field(change: Change, name: str) -> str:
 
 
 def _import(api: Management, key: Key, body: Body) -> None:
-    try:
-        api.request("POST", "definitions", body["definitions"])
-    except ApiError as error:
-        raise ApiError(error.status, without_passwords(str(error), body)) from None
+    for secret_part, document in split_import(key, body["definitions"]):
+        try:
+            api.request("POST", "definitions", document)
+        except ApiError as error:
+            if not secret_part:
+                raise
+            raise ApiError(error.status, f"{secret_part}: {without_values(str(error))}") from None
 
     api.request("PUT", _path(key), {"value": body["checksum"]})
 

@@ -12,6 +12,7 @@ from dataclasses import asdict
 from admin.commands import add_timeout, run_command
 from admin.doctor import examine_until_healthy, show_report
 from admin.loop import Loop
+from admin.pause import pause, resume
 from admin.reconciler import Reconciler
 from admin.rollout import Rollout
 from admin.server import Server
@@ -55,6 +56,12 @@ def _build_parser() -> argparse.ArgumentParser:
     doctor.add_argument("--json", action="store_true", help="print JSON")
     add_timeout(doctor, 0)
     doctor.set_defaults(run=_doctor)
+
+    stop = commands.add_parser("pause", help="stop the reconciler until `resume`")
+    stop.set_defaults(run=lambda settings, _: pause(settings))
+
+    go_on = commands.add_parser("resume", help="let a paused reconciler go on")
+    go_on.set_defaults(run=lambda settings, _: resume(settings))
 
     reconcile = commands.add_parser("reconcile", help="make the broker match the values")
     reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")

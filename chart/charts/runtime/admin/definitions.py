@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import json
 import re
+import signal
+import warnings
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 Body = Mapping[str, Any]
@@ -22,6 +26,9 @@ EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 """The patterns of a permission without limits."""
 APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
 """What a policy for one type of queue applies to."""
+ACCESS_KINDS = ("user", "permission")
+MATCH_SECONDS = 0.25
+"""Of CPU time. RabbitMQ limits a pattern's backtracking, but Python doesn't."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
 
 
@@ -37,8 +44,9 @@ class Key(NamedTuple):
         where = "" if self.vhost in ("", "/") else f" in vhost {self.vhost}"
 
         if self.kind == "binding":
-            source, _, destination, routing_key, _ = json.loads(self.name)
-            return f"binding from {source} to {destination} with key {routing_key!r}{where}"
+            with suppress(ValueError, TypeError):  # The name may come from a damaged record.
+                source, _, destination, routing_key, _ = json.loads(self.name)
+                return f"binding from {source} to {destination} with key {routing_key!r}{where}"
         if self.kind == "permission":
             return f"permissions of {self.name}{where}"
         if self.kind == "import":
@@ -83,9 +91,23 @@ def escape(name: str) -> str:
     return re.sub(r"[\\.+*?()|\[\]{}^$]", r"\\\g<0>", name)
 
 
+@lru_cache(maxsize=10_000)
 def matches(pattern: str, name: str) -> bool:
-    """Match as RabbitMQ does. A pattern that Python can't read may have meant any name."""
+    """Match as RabbitMQ does. A pattern that Python can't read or finish may mean any name.
+
+    Call it in the main thread.
+    """
+    signal.signal(signal.SIGVTALRM, _raise_timeout)
     try:
-        return re.search(pattern or "^$", name) is not None
-    except re.error:
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")  # Python only warns of [[:alpha:]], and misreads it.
+            signal.setitimer(signal.ITIMER_VIRTUAL, MATCH_SECONDS)
+            return re.search(pattern or "^$", name) is not None
+    except (re.error, Warning, TimeoutError, OverflowError, RecursionError, ValueError):
         return True
+    finally:
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+
+
+def _raise_timeout(*_: object) -> None:
+    raise TimeoutError

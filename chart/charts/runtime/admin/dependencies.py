@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from admin import imports
-from admin.definitions import Body, Definitions, Key, matches
+from admin.definitions import ACCESS_KINDS, Body, Definitions, Key, matches
 from admin.plan import Change
 from admin.settings import RECONCILER_USER
-
-ACCESS_KINDS = ("user", "permission")
 
 
 def find_blocker(

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Container
+import re
+from collections.abc import Container, Iterator
 
 from admin.actual import PARAMETER_PREFIX
 from admin.definitions import EVERYTHING, SECTIONS, Body, Key, index, key_of
@@ -21,6 +22,8 @@ def parse_import(text: bytes) -> dict[Key, Body]:
     try:
         document = json.loads(text)
         index(document)  # Raises if an object lacks a field.
+        for parameter in document.get("parameters", []):
+            _parameter_key(parameter)
         # An export of another release includes its ownership record.
         document["global_parameters"] = [
             parameter
@@ -57,9 +60,24 @@ def without_owned(body: Body, owned: Container[Key]) -> Body:
     return {**body, "definitions": document}
 
 
-def without_passwords(reason: str, body: Body) -> str:
-    """Hide an import's passwords in the broker's reason for refusing it."""
-    for user in body["definitions"].get("users", []):
-        for secret in filter(None, [user.get("password"), user.get("password_hash")]):
-            reason = reason.replace(str(secret), "***")
-    return reason
+def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:
+    """Yield the requests of an import. One that may hold a secret comes with a name for it."""
+    if key != USERS:
+        yield "", document
+        return
+
+    yield "its users", {"users": document["users"]}
+    yield "", {section: document[section] for section in ("permissions", "topic_permissions")}
+    for parameter in document["parameters"]:
+        yield str(_parameter_key(parameter)), {"parameters": [parameter]}
+
+
+def without_values(reason: str) -> str:
+    """Cut the broker's reason at the first value: it quotes passwords in pieces, and re-encoded."""
+    if "not a valid URI" in reason:
+        return "not a valid URI; percent-encode characters such as @ and / in its password"
+    return re.sub(r"[^\w ,.;'{-].*", "***", reason)
+
+
+def _parameter_key(parameter: Body) -> Key:
+    return Key(parameter["component"], parameter["vhost"], parameter["name"])

@@ -38,7 +38,7 @@ def exchanges_in_use(objects: Definitions) -> set[Key]:
         else:
             settings = body.get("definition") or body.get("arguments") or {}
             for setting in EXCHANGE_REFERENCES:
-                if setting in settings:
+                if isinstance(settings.get(setting), str):
                     names.add((key.vhost, settings[setting]))
 
     return {Key("exchange", vhost, name) for vhost, name in names}

@@ -6,7 +6,7 @@ from threading import Condition, Event
 from time import monotonic, sleep, time
 
 from admin.errors import AdminError, LoginError
-from admin.findings import LEFTOVER, SILENT_BROKER, WAITING, Finding, show, show_findings
+from admin.findings import DELETED, LEFTOVER, SILENT_BROKER, WAITING, Finding, show, show_findings
 from admin.reconciler import Reconciler
 from admin.status import PASS_TIMEOUT, Status
 
@@ -57,7 +57,7 @@ class Loop:
             self.status = status
             self._finished = self._started
             self._pass_finished.notify_all()
-        if not status.drift:
+        if not status.drift and not status.is_paused:
             self.matched_at = time()
 
         # Workers wait for an empty broker to be filled, so look for it often.
@@ -94,15 +94,19 @@ class Loop:
             failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
         else:
             self.is_ready = True
-            return Status(self.reconciler.settings.checksum, findings)
+            return Status(self.reconciler.settings.checksum, findings + self.reconciler.deletions)
 
         self.failed_passes += 1
-        return Status(self.reconciler.settings.checksum, [failure])
+        return Status(self.reconciler.settings.checksum, [failure, *self.reconciler.deletions])
 
     def _log(self, status: Status) -> None:
         known = set(map(_identity, self.status.findings))
-        show_findings(finding for finding in status.findings if _identity(finding) not in known)
-        if self.status.drift and not status.drift:
+        new = [finding for finding in status.findings if _identity(finding) not in known]
+        show_findings(finding for finding in new if finding.code != DELETED)  # Logged when done.
+
+        if status.drift or status.is_paused:
+            return
+        if self.status.drift or self.status.is_paused:
             show("the broker matches the values")
 
     def _waiting_status(self, message: str) -> Status:

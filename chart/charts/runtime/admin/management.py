@@ -149,7 +149,7 @@ def _parse_reason(status: int, payload: bytes) -> str:
     except (ValueError, KeyError, TypeError):
         return f"HTTP status {status}; the broker's log may say why"
 
-    reason = re.sub(r"(://[^:/@\s]*):[^@\s]*@", r"\1:***@", reason)
+    reason = re.sub(r"(://[^:/@\s]*):\S*@", r"\1:***@", reason)
     return " ".join(reason.split())[:MAX_REASON_LENGTH]
 
 

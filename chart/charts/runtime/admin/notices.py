@@ -1,14 +1,15 @@
-"""Findings for what a plan can only report: leftovers, and settings that can't be changed."""
+"""Findings for what a plan can only report: leftovers, edits, and settings that can't change."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Iterator
 
-from admin.definitions import Key
-from admin.findings import DIFFERS, LEFTOVER, REFUSED, Finding
+from admin.definitions import Body, Key
+from admin.edits import SCOPE
+from admin.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, Finding
 from admin.management import Management
-from admin.plan import Difference, Plan
+from admin.plan import Difference, Edit, Plan
 from admin.settings import Release
 from admin.topology import delayed_queue
 
@@ -16,12 +17,14 @@ QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost
 
 
 def read_notices(api: Management, plan: Plan, release: Release) -> Iterator[Finding]:
-    """Yield a finding for each leftover and each difference."""
+    """Yield a finding for each leftover, difference and edit."""
     messages = _count_messages(api) if plan.leftovers else {}
     for key in plan.leftovers:
         yield _leftover_finding(key, messages.get(key, 0), release)
     for difference in plan.differences:
         yield _difference_finding(difference, release)
+    for edit in plan.edits:
+        yield _edit_finding(edit, release)
 
 
 def _count_messages(api: Management) -> dict[Key, int | None]:
@@ -80,6 +83,28 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
     # values promise, such as replicas or a delivery limit.
     code = REFUSED if key.kind == "exchange" else DIFFERS
     return Finding("error", code, str(key), message, step)
+
+
+def _edit_finding(edit: Edit, release: Release) -> Finding:
+    key, kept, wanted = edit
+    found, expected = _policy_settings(kept), _policy_settings(wanted)
+    details = [
+        f"{name} is {_format(found.get(name))}, not {_format(expected.get(name))}"
+        for name in sorted(found | expected)
+        if found.get(name) != expected.get(name)
+    ]
+    action = "edited" if kept["definition"] else "deleted"
+    message = f"{action} by hand, and left so: {'; '.join(details)}"
+
+    options = [f"--{name}={wanted[name]}" for name in ("vhost", "apply-to", "priority")]
+    arguments = [key.name, wanted["pattern"], json.dumps(wanted["definition"])]
+    command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
+    step = f"Put the change into the values. To undo it, which may drop messages: {command}"
+    return Finding("warning", EDITED, str(key), message, step)
+
+
+def _policy_settings(policy: Body) -> dict[str, object]:
+    return {**{name: policy[name] for name in SCOPE}, **policy["definition"]}
 
 
 def _format(value: object) -> str:

@@ -8,15 +8,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from admin.actual import Actual, Owned
+from admin.actual import Actual, Applied, Owned
 from admin.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
 from admin.desired import Desired
+from admin.edits import SCOPE, find_edits, record_applied
 from admin.imports import without_owned
 from admin.leftovers import exchanges_in_use, find_retained
 from admin.settings import RECONCILER_USER
 
 MUTABLE_FIELDS = {
-    "policy": ("pattern", "apply-to", "priority", "definition"),
+    "policy": (*SCOPE, "definition"),
     "permission": ("configure", "write", "read"),
     "import": ("checksum",),
 }
@@ -58,6 +59,14 @@ class Difference(NamedTuple):
     desired: object
 
 
+class Edit(NamedTuple):
+    """A policy that stays as somebody changed it, and what the values make of it."""
+
+    key: Key
+    kept: Body
+    wanted: Body
+
+
 @dataclass(frozen=True)
 class Plan:
     """What to do, and what can only be reported."""
@@ -66,31 +75,51 @@ class Plan:
     """In order: add first, revoke last."""
     owned: Owned
     """The record to write before the changes, so that an interruption orphans nothing."""
+    applied: Applied
+    """The other half of that record."""
+    deleted: list[Key]
+    """What left the values, and has gone since the record was written."""
     leftovers: list[Key]
     differences: list[Difference]
+    edits: list[Edit]
 
 
 def make_plan(desired: Desired, actual: Actual) -> Plan:
     """Compare the states. An object is the chart's from the moment that the values name it."""
     wanted = {**desired.objects, **find_retained(desired.objects, actual)}
-    still_owned = {key: role for key, role in actual.owned.items() if key in actual.objects}
+    wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
+    gone = {key for key in actual.owned if actual.covers(key) and key not in actual.objects}
+    still_owned = {key: role for key, role in actual.owned.items() if key not in gone}
     owned = still_owned | {key: body.get("role", "") for key, body in wanted.items()}
-    obsolete = [
+    unwanted = [
         key
-        for key, role in owned.items()
-        if key not in wanted and role not in desired.unknown_roles
+        for key, role in actual.owned.items()
+        if actual.covers(key) and key not in wanted and role not in desired.unknown_roles
     ]
+    obsolete = [key for key in unwanted if key not in gone]
+
+    edits = find_edits(wanted, actual)
+    applied = actual.applied if actual.topology_error else record_applied(wanted, edits, actual)
+    emptied = [key for key, policy in edits.items() if not policy["definition"]]
+    targets = {key: {**body, **edits.get(key, {})} for key, body in wanted.items()}
+    for key in emptied:
+        del targets[key]
+        if key in actual.objects:
+            obsolete.append(key)
 
     imports = {key: without_owned(body, owned) for key, body in of_kind(wanted, "import")}
-    additions = _additions(wanted | imports | _reconciler_permissions(owned), actual.objects)
+    additions = _additions(targets | imports | _reconciler_permissions(owned), actual.objects)
     deletions = list(_deletions(obsolete, actual))
     deletions.sort(key=lambda change: DELETE_ORDER.index(change.key.kind))
 
     return Plan(
         changes=[*sorted(additions, key=_add_rank), *deletions],
         owned=owned,
+        applied=applied,
+        deleted=_worth_listing(gone.intersection(unwanted)),
         leftovers=sorted(_leftovers(obsolete, actual.objects)),
         differences=list(_differences(desired.objects, actual.objects)),
+        edits=[Edit(key, policy, wanted[key]) for key, policy in edits.items()],
     )
 
 
@@ -150,6 +179,17 @@ def _deletions(obsolete: list[Key], actual: Actual) -> Iterator[Change]:
         is_reconciler = key.kind in ("user", "permission") and key.name == RECONCILER_USER
         if key.kind in DELETE_ORDER and not (goes_with_user or is_reconciler or key in in_use):
             yield Change("delete", key, old={**actual.objects[key], "role": actual.owned[key]})
+
+
+def _worth_listing(deleted: set[Key]) -> list[Key]:
+    """Leave out what the reconciler never deletes, and permissions that went with their user."""
+    users = {key.name for key in deleted if key.kind == "user"} | {RECONCILER_USER}
+    return [
+        key
+        for key in sorted(deleted)
+        if key.kind in ("binding", "policy", "exchange", "user")
+        or (key.kind == "permission" and key.name not in users)
+    ]
 
 
 def _leftovers(obsolete: list[Key], actual: Definitions) -> Iterator[Key]:

@@ -8,10 +8,11 @@ from http import HTTPStatus
 from time import monotonic
 
 from admin import changes, imports
-from admin.actual import Actual, read_actual, write_owned
+from admin.actual import Actual, read_actual, write_record
 from admin.brokers import find_removed_members
 from admin.cluster import Node, Version, read_nodes
 from admin.definitions import Key, of_kind
+from admin.deletions import record_deletions
 from admin.dependencies import admits_clients, find_blocker
 from admin.desired import Desired, read_desired
 from admin.errors import ApiError, InputError
@@ -19,6 +20,7 @@ from admin.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.growth import Growth
 from admin.management import Management, log_in, path
 from admin.notices import read_notices
+from admin.pause import paused_finding
 from admin.plan import Change, Plan, make_plan
 from admin.pods import ordinal
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
@@ -27,6 +29,10 @@ HANDOVER_SECONDS = 60.0
 """How long a renamed user outlives its successor's creation while clients still use it."""
 SETTLED_SECONDS = 15.0
 """A broker that has run this long is not in the middle of a rollout."""
+FIND_UNEXPORTABLE = (
+    "[D || L <- maps:values(rabbit_definitions:all_definitions()), is_list(L), D <- L,"
+    " element(1, rabbit_json:try_encode(D)) == error]."
+)
 
 
 class Reconciler:
@@ -38,12 +44,14 @@ class Reconciler:
         """How many changes it has made."""
         self.obsolete_since: dict[Key, float] = {}
         """When each renamed user was first due for deletion, in monotonic seconds."""
+        self.deletions: list[Finding] = []
+        """What this revision has deleted, as of the last pass that could tell."""
         self._last_login: Login | None = None
         self._leaders_need_spreading = True
         self._growth = Growth(settings.tools_folder)
 
     def reconcile(self) -> list[Finding]:
-        """Run one pass. The broker matches if no finding is REFUSED or WAITING.
+        """Run one pass. The broker matches if no finding is REFUSED, WAITING, PAUSED or EDITED.
 
         Raises AdminError if the files or the broker can't be read.
         """
@@ -57,16 +65,22 @@ class Reconciler:
                 return [_waiting_for_majority(nodes, release)]
 
             this_pass = Pass(self, api, desired, release, nodes)
-            plan = this_pass.converge()
+            plan, actual = this_pass.converge()
+            if actual.paused_since is not None:
+                return [*desired.findings, paused_finding(actual.paused_since, plan, release)]
+
             for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
                 del self.obsolete_since[key]
+
+            findings = [*desired.findings, *this_pass.findings(plan)]
+            if actual.topology_error:
+                return list(dict.fromkeys([*findings, _unreadable_topology(actual, release)]))
 
             scaling = self._scale(api, release, nodes)
             has_new_replicas = this_pass.declared_queues or bool(scaling)
             self._spread_leaders(api, release, nodes, has_new_replicas)
 
-            findings = [*desired.findings, *this_pass.findings(plan), *scaling]
-            return [*dict.fromkeys(findings), *read_notices(api, plan, release)]
+            return [*dict.fromkeys(findings + scaling), *read_notices(api, plan, release)]
 
     def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
         """Give new brokers their replicas, and return what keeps the cluster from its size."""
@@ -136,20 +150,24 @@ class Pass:
         self._topology_delay: Finding | None = None
         self.declared_queues = False
 
-    def converge(self) -> Plan:
-        """Apply plans until one has nothing new, and return that one.
+    def converge(self) -> tuple[Plan, Actual]:
+        """Apply plans until one has nothing new or a pause begins. Return it, with its state.
 
         An exchange can go only after its bindings have, and the last plan proves the result.
         """
         while True:
             actual = read_actual(self._api)
             plan = make_plan(self._desired, actual)
-            if plan.owned != actual.owned:
-                write_owned(self._api, plan.owned)
+            if actual.paused_since is not None:
+                return plan, actual
+
+            self._record(plan, actual)
+            if actual.topology_error:
+                self._topology_delay = _unreadable_topology(actual, self._release)
 
             untried = [change for change in plan.changes if change.key not in self._tried]
             if not untried:
-                return plan
+                return plan, actual
             for change in untried:
                 self._try_change(change, actual)
 
@@ -160,6 +178,13 @@ class Pass:
             if change.action == "delete" and change.key.kind == "exchange":
                 continue
             yield self._reasons.get(change.key) or _not_kept(change)
+
+    def _record(self, plan: Plan, actual: Actual) -> None:
+        # In this order: once the record is written, no plan knows of these deletions.
+        checksum = self._reconciler.settings.checksum
+        self._reconciler.deletions = record_deletions(self._api, actual, plan.deleted, checksum)
+        if (plan.owned, plan.applied) != (actual.owned, actual.applied):
+            write_record(self._api, plan.owned, plan.applied)
 
     def _try_change(self, change: Change, actual: Actual) -> None:
         self._tried.add(change.key)
@@ -283,6 +308,13 @@ def _waiting_to_join(nodes: list[Node], release: Release) -> Finding:
     missing = min(set(range(replicas)) - {ordinal(node.name) for node in nodes})
     step = f"See why: {release.kubectl('logs', f'{release.broker}-{missing}')}"
     return Finding("error", WAITING, "brokers", message, step)
+
+
+def _unreadable_topology(actual: Actual, release: Release) -> Finding:
+    message = f"RabbitMQ can't export it, so only existing users change: {actual.topology_error}"
+    command = release.on_broker("rabbitmqctl", "eval", FIND_UNEXPORTABLE)
+    step = f"An argument whose name isn't UTF-8 does that. Delete what this lists: {command}"
+    return Finding("error", WAITING, "topology", message, step)
 
 
 def _postponed(change: Change, reason: str) -> Finding:

@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from threading import Thread
 
-from admin.findings import DIFFERS, LEFTOVER, REFUSED, WAITING
+from admin.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, WAITING
 from admin.loop import Loop
 
 PREFIX = "rabbitmq_reconciler"
@@ -83,9 +83,10 @@ def metrics(loop: Loop) -> Iterator[str]:
     )
     yield from _metric(
         "unmanaged",
-        "Leftovers, and settings that can't be changed.",
-        {f'{{reason="{code}"}}': codes.count(code) for code in (LEFTOVER, DIFFERS)},
+        "Leftovers, edited policies, and settings that can't be changed.",
+        {f'{{reason="{code}"}}': codes.count(code) for code in (LEFTOVER, DIFFERS, EDITED)},
     )
+    yield from _metric("paused", "1 while it is paused.", {"": int(loop.status.is_paused)})
     yield from _metric("changes_total", "Changes applied.", {"": loop.reconciler.applied})
     yield from _metric("failed_passes_total", "Passes that ended early.", {"": loop.failed_passes})
     yield from _metric(

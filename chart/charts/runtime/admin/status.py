@@ -9,7 +9,7 @@ from http.client import HTTPConnection, HTTPException
 from urllib.parse import urlsplit
 
 from admin.errors import UnreachableError
-from admin.findings import REFUSED, WAITING, Finding
+from admin.findings import PAUSED, REFUSED, WAITING, Finding
 
 PASS_TIMEOUT = 30.0
 """Seconds that a request for the status waits for a pass."""
@@ -28,6 +28,11 @@ class Status:
     def drift(self) -> list[Finding]:
         """The reasons why the broker doesn't match the values."""
         return [finding for finding in self.findings if finding.code in (REFUSED, WAITING)]
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether the reconciler applies nothing, so that no drift proves nothing."""
+        return any(finding.code == PAUSED for finding in self.findings)
 
 
 def fetch_status(url: str) -> Status:

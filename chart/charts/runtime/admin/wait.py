@@ -5,7 +5,7 @@ from __future__ import annotations
 from time import monotonic, sleep
 
 from admin.errors import UnreachableError
-from admin.findings import DIFFERS, REFUSED, WAITING, Finding, show, show_findings
+from admin.findings import DIFFERS, EDITED, PAUSED, REFUSED, WAITING, Finding, show, show_findings
 from admin.rollout import Rollout
 from admin.settings import Settings
 from admin.status import Status, fetch_status
@@ -60,6 +60,10 @@ def _verdict(status: Status, timeout: float) -> str:
         return (
             f"The broker does not match the values after {timeout:g} s (reconciler.timeoutSeconds)."
         )
+    if PAUSED in codes:
+        return "The reconciler is paused. The values apply once it is resumed."
+    if EDITED in codes:
+        return "The broker follows the values, apart from the differences above."
     if DIFFERS in codes:
         return "The broker matches the values, apart from the settings above that can't change."
     return "The broker matches the values."

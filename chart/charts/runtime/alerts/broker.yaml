@@ -150,6 +150,13 @@
   severity: warning
   summary: The broker doesn't match the values
   description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+- alert: RabbitMQReconcilerPaused
+  to: reconciler
+  expr: max(rabbitmq_reconciler_paused{$reconciler}) > 0
+  for: 10m
+  severity: warning
+  summary: The reconciler is paused
+  description: Upgrades and password changes don't reach the broker until somebody resumes it.
 - alert: RabbitMQReconcilerMissing
   to: reconciler
   expr: absent(rabbitmq_reconciler_drift{$reconciler})

@@ -202,6 +202,16 @@ spec:
           labels:
             severity: warning
             team: orders
+        - alert: RabbitMQReconcilerPaused
+          annotations:
+            description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqreconcilerpaused'
+            summary: The reconciler is paused
+          expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="orders-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+            team: orders
         - alert: RabbitMQReconcilerMissing
           annotations:
             description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'

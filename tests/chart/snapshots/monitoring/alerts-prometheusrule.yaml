@@ -190,6 +190,15 @@ spec:
           for: 10m
           labels:
             severity: warning
+        - alert: RabbitMQReconcilerPaused
+          annotations:
+            description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilerpaused'
+            summary: The reconciler is paused
+          expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
         - alert: RabbitMQReconcilerMissing
           annotations:
             description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
