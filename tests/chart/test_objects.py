@@ -106,6 +106,12 @@ def test_argo_cd_skips_the_hooks_that_would_keep_a_bad_sync_running(release: Rel
         assert (manifest.annotations.get("argocd.argoproj.io/hook") == "Skip") is runs_afterwards
 
 
+def test_failed_sync_leaves_no_hook_config_map_for_its_retry_to_lose(release: Release) -> None:
+    for manifest in release.of_kind("ConfigMap"):
+        policy = manifest.annotations.get("argocd.argoproj.io/hook-delete-policy")
+        assert (policy == "HookFailed") is manifest.is_hook
+
+
 def test_nothing_asks_for_rights_in_the_api(release: Release) -> None:
     kinds = {manifest.kind for manifest in release.manifests}
     assert not kinds & {"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}

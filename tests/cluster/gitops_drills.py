@@ -34,6 +34,7 @@ def step(app: Application, title: str) -> Iterator[None]:
         state = app.wait_until_healthy()
         seconds = time.monotonic() - started
 
+    assert "DeadlineExceeded" not in app.operator.kubectl("get", "events"), "a hook hung"
     app.operator.doctor()
     print(f"{title}: {state} after {seconds:.0f} s; doctor passes; lost 0", flush=True)
 
@@ -54,6 +55,7 @@ def test_changes_and_reverted_mistakes_under_argo_cd_lose_no_message(
         revert_a_refused_definition(app)
         turn_on_tls(app)
         scale(app, 3)
+        revert_a_forgotten_size(app)
         scale(app, 1)
 
 
@@ -99,6 +101,15 @@ def turn_on_tls(app: Application) -> None:
 
     with step(app, "only TLS"):
         app.commit({"broker": {"tls": {"plainListeners": False}}})
+
+
+def revert_a_forgotten_size(app: Application) -> None:
+    before = app.operator.broker_pods()
+    with step(app, "its revert"):
+        app.commit({"broker": {"replicas": None}})
+        print(f"broker.replicas unset: refused; {app.wait_until_refused()}")
+        app.revert()
+    assert app.operator.broker_pods() == before
 
 
 def scale(app: Application, size: int) -> None:

@@ -18,7 +18,8 @@ Secrets and volumes may not exist yet, so the pod has none. Not before a rollbac
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" (dict "helm.sh/hook-weight" "-3")) $scope (dict "annotations" $hook)) | nindent 2 }}
+  {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" "pre-upgrade" "weight" -3) | fromYaml }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" $annotations) $scope) | nindent 2 }}
 data:
   preflight.sh: |
     {{- .Subcharts.runtime.Files.Get "broker/preflight.sh" | trim | nindent 4 }}

@@ -11,11 +11,8 @@ data:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "upgrade-guard" "annotations" (dict
-        "helm.sh/hook" "pre-upgrade,pre-rollback"
-        "helm.sh/hook-weight" "-1"
-        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-      )) | nindent 2 }}
+  {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" "pre-upgrade,pre-rollback" "weight" -1) | fromYaml }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "upgrade-guard" "annotations" $annotations) | nindent 2 }}
 data:
   {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "guards") | trim | nindent 2 }}
 {{ end }}

@@ -14,10 +14,8 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "code-check" "name" $name "annotations" (dict
-        "helm.sh/hook" "pre-install,pre-upgrade"
-        "helm.sh/hook-weight" "-1"
-        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 2 }}
+  {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" "pre-install,pre-upgrade" "weight" -1) | fromYaml }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "code-check" "name" $name "annotations" $annotations) | nindent 2 }}
 {{ include "rabbitmq-workers.codeFiles.data" $modules }}
 ---
 apiVersion: batch/v1

@@ -3,6 +3,7 @@ kind: ConfigMap
 metadata:
   name: '<masked>'
   annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
     example.com/owner: orders
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded

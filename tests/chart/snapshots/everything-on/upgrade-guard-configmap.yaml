@@ -3,6 +3,7 @@ kind: ConfigMap
 metadata:
   name: orders-upgrade-guard
   annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
     example.com/owner: orders
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded

@@ -3,6 +3,7 @@ kind: ConfigMap
 metadata:
   name: release-name-rabbitmq-workers-preflight
   annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-weight: '-3'
