@@ -5,7 +5,7 @@
 
 # -- Settings that a parent chart shares with its subcharts
 global:
-  # -- Override the registry of every image
+  # -- A mirror that replaces the host of every image, and keeps its path
   imageRegistry: ""
   # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
   imagePullSecrets: []

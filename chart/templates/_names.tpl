@@ -70,7 +70,7 @@ app.kubernetes.io/instance: {{ quote .Release.Name }}
       "app.kubernetes.io/part-of" .Chart.Name
       "app.kubernetes.io/version" .Chart.AppVersion
       "app.kubernetes.io/managed-by" .Release.Service
-      "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_"))) -}}
+      "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
 {{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
 {{- end -}}
 

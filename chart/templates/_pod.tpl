@@ -168,14 +168,16 @@ automountServiceAccountToken: false
 {{- end -}}
 
 {{/*
-An image reference. Tags cannot contain a plus sign, so it becomes an underscore, as in `helm push`. Quote it: a registry
-such as [fd00::1]:5000 is YAML syntax.
+An image reference. Quote it: a registry such as [fd00::1]:5000 is YAML syntax.
 Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}
-{{- $registry := .root.Values.global.imageRegistry | default .image.registry -}}
-{{- $name := compact (list $registry .image.repository) | join "/" -}}
-{{- printf "%s:%s" $name (.image.tag | default (replace "+" "_" .tag)) -}}
+{{- $name := compact (list .image.registry .image.repository) | join "/" -}}
+{{- with .root.Values.global.imageRegistry -}}
+{{- /* A mirror replaces only the host. As for Docker, that is localhost, or a first part with a dot or a colon. */ -}}
+{{- $name = printf "%s/%s" . (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
+{{- end -}}
+{{- printf "%s:%s" $name (.image.tag | default .tag) -}}
 {{- /* A digest overrides a tag, so a published chart's own digest must only follow its image, or a mirror of it. */ -}}
 {{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
 {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}

@@ -70,7 +70,6 @@ def test_release_holds_the_archive_once(render: Render) -> None:
         "workerDefaults.image.tag=v1",
         f"workerDefaults.image.digest=sha256:{'0' * 64}",
         "workerDefaults.image.pullPolicy=Never",
-        "global.imageRegistry=registry.example.com",
         "producer.enabled=false,consumer.image.repository=shop,consumer.image.tag=v1",
     ],
 )

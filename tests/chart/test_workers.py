@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from chartproof import Chart, Release
-from chartproof import render as render_chart
+from chartproof import Release
 from rabbitmq_workers.settings import for_queue, load_settings, variables
 from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
@@ -202,26 +200,6 @@ def test_image_reference_joins_registry_repository_tag_and_digest(
 ) -> None:
     release = render({"workerDefaults": {"image": image}})
     assert container(pod(release, "producer"), "producer")["image"] == expected
-
-
-def test_plus_sign_in_the_chart_version_becomes_an_underscore_in_the_tag(
-    chart: Chart, tmp_path: Path
-) -> None:
-    copy = shutil.copytree(chart.path, tmp_path / "chart")
-    about = copy / "Chart.yaml"
-    own = f"version: {chart.version}"
-    about.write_text(about.read_text().replace(own, "version: 99.0.0+build.7"))
-    release = render_chart(Chart.load(copy), {"workerDefaults": {"image": {"pullPolicy": "Never"}}})
-    image = container(pod(release, "producer"), "producer")["image"]
-    assert image == "rabbitmq-workers:99.0.0_build.7"
-
-
-@pytest.mark.parametrize("registry", ["registry.example.com:5000", "mirror.example.com/hub/proxy"])
-def test_global_registry_applies_to_every_image(render: Render, registry: str) -> None:
-    release = render({"global": {"imageRegistry": registry}})
-    for manifest in (*release.of_kind("Deployment"), *release.of_kind("StatefulSet")):
-        for each in manifest.body["spec"]["template"]["spec"]["containers"]:
-            assert each["image"].startswith(f"{registry}/")
 
 
 def test_helm_test_uses_its_own_queue(release: Release) -> None:

@@ -37,11 +37,12 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{/* Adds the fields that follow from a worker's values alone. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.describe" -}}
 {{- $image := .values.image -}}
-{{- $defaultTag := .root.Chart.Version -}}
+{{- /* Flux appends +DIGEST to the chart's version. */ -}}
+{{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
 
 {{- /* A clone of the chart has only a placeholder, so its workers start from the Python image. */ -}}
 {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
-{{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") (not (empty .root.Values.global.imageRegistry)) -}}
+{{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") -}}
 {{- if not $hasImage -}}
 {{- $image = .root.Values.reconciler.image -}}
 {{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
