@@ -319,8 +319,11 @@ broker:
   annotations: {}
   # -- Labels of the pods
   podLabels: {}
-  # -- Annotations of the pods
-  podAnnotations: {}
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar, which runs
+  # before init containers and lets Jobs end. We don't test with a mesh
+  podAnnotations: &nativeSidecar
+    sidecar.istio.io/nativeSidecar: "true"
+    config.alpha.linkerd.io/proxy-enable-native-sidecar: "true"
   # -- Security context of the pods; 999 is the image's own user
   podSecurityContext:
     runAsNonRoot: true
@@ -385,8 +388,8 @@ reconciler:
       memory: 256Mi
   # -- Labels of the pods
   podLabels: {}
-  # -- Annotations of the pods
-  podAnnotations: {}
+  # -- Annotations of the pods; the defaults are those of broker.podAnnotations
+  podAnnotations: *nativeSidecar
   # -- Labels that a node must have; empty for broker.nodeSelector
   nodeSelector: {}
   # -- Taints that the pods tolerate; empty for broker.tolerations
@@ -654,8 +657,8 @@ workerDefaults:
   serviceAccount: *serviceAccount
   # -- Labels of the pods
   podLabels: {}
-  # -- Annotations of the pods
-  podAnnotations: {}
+  # -- Annotations of the pods; the defaults are those of broker.podAnnotations
+  podAnnotations: *nativeSidecar
   # -- Security context of the pods
   podSecurityContext:
     runAsNonRoot: true

@@ -60,6 +60,12 @@ spec:
     - name: distribution
       port: 25672
       targetPort: distribution
+    {{- /* The reconciler and the hooks ask single brokers. A mesh only encrypts ports that a Service lists. */}}
+    {{- range $.facts.ports }}
+    {{- if eq .for "management" }}
+    {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" (list .) "nodePorts" dict) }}
+    {{- end }}
+    {{- end }}
 {{- with .alias }}
 ---
 # Only a DNS alias: a second Service with endpoints would be scraped twice.

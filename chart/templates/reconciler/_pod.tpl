@@ -17,12 +17,10 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $own := .Values.reconciler -}}
 {{- $broker := .Values.broker -}}
 {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
-{{- /* An ordinary sidecar of a service mesh would keep a hook from ending. */ -}}
-{{- $nativeSidecars := dict "sidecar.istio.io/nativeSidecar" "true" "config.alpha.linkerd.io/proxy-enable-native-sidecar" "true" -}}
 {{- $_ := set .facts "admin" (dict
       "resources" $own.resources
       "podLabels" $own.podLabels
-      "podAnnotations" (merge (dict) $own.podAnnotations $nativeSidecars)
+      "podAnnotations" $own.podAnnotations
       "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
       "tolerations" ($own.tolerations | default $broker.tolerations)
       "affinity" (pick $broker.affinity "nodeAffinity")

@@ -23,6 +23,10 @@ spec:
     - name: distribution
       port: 25672
       targetPort: distribution
+    - name: management
+      appProtocol: http
+      port: 15672
+      targetPort: management
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/component: broker

@@ -31,8 +31,10 @@ spec:
     metadata:
       annotations:
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         example.com/backup: data
         example.com/owner: orders
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

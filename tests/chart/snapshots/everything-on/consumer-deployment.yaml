@@ -30,7 +30,9 @@ spec:
         checksum/address: '<masked>'
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         example.com/owner: orders
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

@@ -31,8 +31,10 @@ spec:
         checksum/address: '<masked>'
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         example.com/owner: orders
         example.com/scrape: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: producer
         app.kubernetes.io/instance: release-name

@@ -23,6 +23,8 @@ spec:
         checksum/address: '<masked>'
         checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: consumer
         app.kubernetes.io/instance: release-name

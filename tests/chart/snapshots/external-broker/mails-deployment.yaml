@@ -22,6 +22,8 @@ spec:
       annotations:
         checksum/address: '<masked>'
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

@@ -24,6 +24,8 @@ spec:
     metadata:
       annotations:
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: broker
         app.kubernetes.io/instance: release-name

@@ -3,8 +3,10 @@ kind: Pod
 metadata:
   name: '<masked>'
   annotations:
+    config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
+    sidecar.istio.io/nativeSidecar: 'true'
   labels:
     app.kubernetes.io/component: test
     app.kubernetes.io/instance: release-name

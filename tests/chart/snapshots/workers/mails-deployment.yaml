@@ -24,6 +24,8 @@ spec:
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
         checksum/installer: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: mails
         app.kubernetes.io/instance: release-name

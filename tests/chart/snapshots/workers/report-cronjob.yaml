@@ -24,6 +24,8 @@ spec:
             checksum/code-files: d5d9008b9b95e680dabf33575de8310701f42289a7ef730ab3951d2a14b2e728
             checksum/configmap: 2162ebf38a9705de3f103fe9f9513361505853056265bbf5e7dc8b48c472566c
             checksum/installer: '<masked>'
+            config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+            sidecar.istio.io/nativeSidecar: 'true'
           labels:
             app.kubernetes.io/component: report
             app.kubernetes.io/instance: release-name

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-6075bdfe
+  name: release-name-rabbitmq-workers-backfill-689348eb
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name
@@ -20,6 +20,8 @@ spec:
         checksum/address: '<masked>'
         checksum/code-files: '<masked>'
         checksum/configmap: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
       labels:
         app.kubernetes.io/component: backfill
         app.kubernetes.io/instance: release-name
