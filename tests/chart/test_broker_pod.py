@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -9,12 +10,16 @@ from typing import Any
 import pytest
 
 from chartproof import Release
+from devcluster.processes.container import Container, Mount, start
+from devcluster.processes.images import broker_image
+from devcluster.standin import PATH
 from tests.chart.pods import container
 from tests.chart.running import erlang
 
 Render = Callable[..., Release]
 
 MQTT = {"name": "mqtt", "port": 1883}
+BIND_TYPE = "RABBITMQ_SCHEDULER_BIND_TYPE"
 
 
 def broker_container(release: Release) -> dict[str, Any]:
@@ -67,6 +72,33 @@ def test_broker_offers_refused_dead_letters_again_after_five_seconds(
 ) -> None:
     broker, *_ = erlang(release, tmp_path, "10.0.0.1")
     assert " -rabbit dead_letter_worker_publisher_confirm_timeout 5000 " in broker
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(("env", "bind_type"), [({}, "u"), ({BIND_TYPE: "db"}, "db")])
+def test_schedulers_are_unbound_unless_the_user_binds_them(
+    release: Release, tmp_path: Path, env: dict[str, str], bind_type: str
+) -> None:
+    """RabbitMQ's own start script runs, with an `erl` that prints its arguments."""
+    script = release.get("ConfigMap", "broker").body["data"]["environment.sh"]
+    (tmp_path / "environment.sh").write_text(script)
+    (tmp_path / "erl").write_text('#!/bin/sh\necho "$@"\n')
+    (tmp_path / "erl").chmod(0o755)
+    image = broker_image()
+    own = {"PATH": f"/run/test:{PATH}", "RABBITMQ_CONF_ENV_FILE": "/run/test/environment.sh"}
+    broker = Container(
+        command=["rabbitmq-server"],
+        mounts=[*image.mounts, Mount(str(tmp_path), "/run/test")],
+        env={**image.env, **own, **env},
+        user=image.user,
+        group=image.user,
+    )
+
+    with start(broker, subprocess.PIPE) as process:
+        assert process.stdout
+        arguments = process.stdout.read().decode()
+
+    assert f" +stbt {bind_type} " in arguments
 
 
 def test_extra_port_is_open_in_pods_and_service(render: Render) -> None:

@@ -30,9 +30,9 @@ def test_every_pod_asks_for_a_sidecar_that_starts_before_its_init_containers(
     own = {"podAnnotations": {"team": "shop"}}
     release = render({"broker": own, "reconciler": own, "consumer": own})
 
-    for name, annotations in annotations_by_pod(release).items():
-        is_outside_the_mesh = annotations.get("linkerd.io/inject") == "disabled"
-        assert is_outside_the_mesh or annotations[ISTIO] == annotations[LINKERD] == "true", name
+    for name, given in annotations_by_pod(release).items():
+        is_outside_the_mesh = given.get("linkerd.io/inject") == "disabled"
+        assert is_outside_the_mesh or given[ISTIO] == given[LINKERD] == "true", name
 
 
 def test_worker_can_do_without_the_native_sidecar(render: Render) -> None:

@@ -40,6 +40,15 @@ SERVER_NAME = "broker.example"
 """The name in the broker's certificate, besides localhost."""
 Made = TypeVar("Made")
 EPHEMERAL_PORTS = Path("/proc/sys/net/ipv4/ip_local_port_range")
+# Before it reads its configuration, RabbitMQ adds its 80 folders to the code path again, uncached.
+# Erlang then tries 30,000 files that don't exist. So turn the cache back on once that is done:
+# https://www.erlang.org/doc/apps/kernel/code.html#module-code-path-cache
+CACHE_CODE_PATH = """spawn(fun Wait() ->
+  case erlang:module_loaded(rabbit_prelaunch_conf) of
+    true -> code:set_path(code:get_path(), cache);
+    false -> timer:sleep(50), Wait()
+  end
+end)"""
 
 
 class Broker:
@@ -48,7 +57,7 @@ class Broker:
     Its configuration is in the folder `settings`, which the broker sees as SETTINGS.
     """
 
-    command: tuple[str, ...] = ("rabbitmq-server",)
+    command: tuple[str, ...] = ("env", f"ERL_AFLAGS=-eval '{CACHE_CODE_PATH}'", "rabbitmq-server")
     address = "127.0.0.1"
     vhost = "/"
     """The virtual host for queues and for `url`."""
@@ -258,10 +267,11 @@ class Broker:
             Mount(str(self._path / "settings"), SETTINGS),
         ]
         image = broker_image()
+        unbound = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}  # as in the chart
         return Container(
             command=command,
             mounts=[*image.mounts, *own],
-            env={**image.env, **self._environment()},
+            env={**image.env, **unbound, **self._environment()},
             user=image.user,
             group=image.user,
         )

@@ -49,6 +49,7 @@ def _container(folder: Path, amqp_port: int, management_port: int) -> Container:
         "RABBITMQ_CONFIG_FILE": f"{SETTINGS}/rabbitmq.conf",
         "RABBITMQ_ENABLED_PLUGINS_FILE": f"{SETTINGS}/enabled_plugins",
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1}",
+        "RABBITMQ_SCHEDULER_BIND_TYPE": "u",  # as in the chart
         "ERL_EPMD_PORT": str(_free_port()),
         "ERL_EPMD_ADDRESS": "127.0.0.1",
     }

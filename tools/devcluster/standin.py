@@ -1,6 +1,6 @@
 """The user, home and files of the official RabbitMQ image (docker-library/rabbitmq).
 
-It differs in two ways, so that many brokers fit on one machine: see ENVIRONMENT and SERVER.
+README.md lists how it differs. Put no fix here: the tests would then hide that the chart lacks it.
 """
 
 import re
@@ -24,8 +24,6 @@ ENVIRONMENT = {
     "PATH": PATH,
     "HOME": "/var/lib/rabbitmq",
     "LANG": "C.UTF-8",
-    # Unbound. By default, every broker on this machine pins its busiest thread to the same core.
-    "RABBITMQ_SCHEDULER_BIND_TYPE": "u",
 }
 # Upstream's 4.3 refuses transient queues that aren't exclusive, but Debian's build permits them.
 UPSTREAM_DEFAULTS = "deprecated_features.permit.transient_nonexcl_queues = false\n"
@@ -37,20 +35,6 @@ FILES = {
     # guest may log in from elsewhere, and the log goes to the console
     "etc/rabbitmq/conf.d/10-defaults.conf": "loopback_users.guest = false\nlog.console = true\n",
 }
-# Before it reads its configuration, RabbitMQ adds its 80 folders to the code path again, uncached.
-# Erlang then tries 30,000 files that don't exist. So turn the cache back on once that is done:
-# https://www.erlang.org/doc/apps/kernel/code.html#module-code-path-cache
-SERVER = """\
-#!/bin/sh
-cache_code_path='spawn(fun Wait() ->
-  case erlang:module_loaded(rabbit_prelaunch_conf) of
-    true -> code:set_path(code:get_path(), cache);
-    false -> timer:sleep(50), Wait()
-  end
-end)'
-ERL_AFLAGS="-eval '$cache_code_path' $ERL_AFLAGS" exec /usr/lib/rabbitmq/bin/rabbitmq-server "$@"
-"""
-SCRIPTS = {"usr/local/bin/rabbitmq-server": SERVER}
 
 
 def is_python(reference: str) -> bool:

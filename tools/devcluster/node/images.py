@@ -54,7 +54,6 @@ def broker_image(reference: str) -> Image:
     entries = [Entry(folder, mode=0o777, owner=standin.USER) for folder in folders]
     for path, text in standin.FILES.items():
         entries.append(Entry(path, text.encode(), mode=0o644, owner=standin.USER))
-    entries += [Entry(path, text.encode()) for path, text in standin.SCRIPTS.items()]
     entries.append(Entry("usr/local/bin/docker-entrypoint.sh", ENTRYPOINT.encode()))
 
     base = BROKER_ROOT.archive()

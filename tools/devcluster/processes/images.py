@@ -15,7 +15,6 @@ from devcluster.standin import (
     ENVIRONMENT,
     FILES,
     PACKAGES,
-    SCRIPTS,
     SUITE,
     USER,
     is_broker,
@@ -39,7 +38,6 @@ BROKER_ROOT = Root(
         **{f"etc/{name}": text for name, text in LOOKUP.items()},
         "etc/hosts": "127.0.0.1 localhost\n",
         **FILES,
-        **SCRIPTS,
     },
 )
 

@@ -1,4 +1,4 @@
-# Settings that depend on the pod's IP addresses. RabbitMQ and its CLI tools source this file.
+# Settings that rabbitmq.conf can't hold. RabbitMQ and its CLI tools source this file.
 # Erlang uses a single IP family between brokers: that of the pod's first address.
 settings=/etc/rabbitmq/conf.d
 family=inet
@@ -23,6 +23,8 @@ fi
 # Erlang would start a spinning scheduler per core of the node, and take CPU from the broker.
 frugal="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
 RABBITMQ_CTL_ERL_ARGS="$between $frugal $RABBITMQ_CTL_ERL_ARGS"
+# By default, all brokers on a node would pin their schedulers to the same cores.
+RABBITMQ_SCHEDULER_BIND_TYPE=${RABBITMQ_SCHEDULER_BIND_TYPE:-u}
 # A delay queue offers a message again this long after its full queue refused it. The default is
 # three minutes, and rabbitmq.conf has no such setting.
 delays="-rabbit dead_letter_worker_publisher_confirm_timeout 5000"

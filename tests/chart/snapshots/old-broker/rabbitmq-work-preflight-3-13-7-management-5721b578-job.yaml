@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-work-preflight-3-13-7-management-af23ba3c
+  name: release-name-rabbitmq-work-preflight-3-13-7-management-5721b578
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
