@@ -152,6 +152,8 @@ def test_sync_without_hooks_under_argo_cd_passes_a_full_quota_and_keeps_a_checkp
 
         app.operator.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
         app.commit({"producer": {"enabled": False}})
+        # Five retries take longer than one wait may.
+        app.wait_until(lambda state: "attempt #4" in state.message)
         print(f"\na full quota: {app.wait_until(lambda state: state.phase == 'Failed')}")
         app.types("Sync without hooks")
         print(f"a sync without hooks: {app.wait_until_healthy()}")

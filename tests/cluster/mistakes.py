@@ -54,8 +54,8 @@ class Maintainer(Operator):
     def apply(self, sets: str, *options: str, code: int = 0) -> str:
         """Install or upgrade the release with traffic, and return Helm's output."""
         image = f"--values={worker_image(self.target.cluster)}"
-        words = (CHART, "--install", image, f"--set={TRAFFIC},{sets}", *options)
-        return self.helm("upgrade", *words, code=code)
+        words = ("--install", image, f"--set={TRAFFIC},{sets}", *options)
+        return self.helm("upgrade", CHART, *words, code=code)
 
     def errs_and_corrects(self, sets: str, mistake: Mistake) -> None:
         """Upgrade with a mistake and then without, and check how many brokers it stopped."""

@@ -93,4 +93,5 @@ def test_notes_name_only_values_that_the_chart_has(chart: Chart, name: str) -> N
     for note in load(name).notes.values():
         _, here = note.split("; ")
         for value in re.findall(rf"\b(?:{'|'.join(chart.values)})(?:\.\w+)+", here):
-            assert dig(chart.values, *value.split(".")) is not None, note
+            *parents, key = value.split(".")
+            assert key in dig(chart.values, *parents), note
