@@ -90,8 +90,9 @@ def test_every_setting_that_the_chart_manages_is_removed_with_its_note(chart: Ch
 
 @pytest.mark.parametrize("name", TABLES)
 def test_notes_name_only_values_that_the_chart_has(chart: Chart, name: str) -> None:
+    values = load_values([chart.path / "values.yaml"])  # Helm drops the null ones.
     for note in load(name).notes.values():
         _, here = note.split("; ")
         for value in re.findall(rf"\b(?:{'|'.join(chart.values)})(?:\.\w+)+", here):
             *parents, key = value.split(".")
-            assert key in dig(chart.values, *parents), note
+            assert key in dig(values, *parents), note
