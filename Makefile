@@ -160,7 +160,7 @@ soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none); en
 chaos: .venv/plots ## inject random faults into three Kubernetes nodes for SECONDS; ends with JSON
 	$(BIN)/python -m tests.benchmarks.chaos $(or $(SECONDS),600) $(or $(SEED),1) $(FAULTS)
 
-drills: .venv/ready ## follow the runbooks on a cluster (90 minutes); select with ONLY=name
+drills: .venv/ready ## follow the runbooks and repair mistakes on a cluster (2 hours); select with ONLY=name
 	$(PYTEST) tests/cluster/*drills.py $(if $(ONLY),-k "$(ONLY)")
 
 bench-sizing: .venv/ready ## measure how throughput grows with consumers, queues and brokers; ends with JSON

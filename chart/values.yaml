@@ -94,8 +94,8 @@ broker:
     scalerPassword: ""
     # -- Shared secret that authenticates brokers to each other; generated once if empty
     erlangCookie: ""
-    # -- Existing Secret with all of these credentials. Use one with tools such as Argo CD, where
-    # generated passwords change on every render. Password changes apply within two minutes
+    # -- Existing Secret with all of these credentials. Argo CD needs one: see
+    # docs/chart/gitops.md. Password changes apply within two minutes
     existingSecret: ""
     # Have the External Secrets operator create existingSecret from an external store.
     externalSecret:
@@ -376,10 +376,10 @@ reconciler:
     digest: ""
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
-  # -- Seconds that an install, upgrade or rollback waits for the broker to match. Keep it below
-  # Helm's --timeout, so that Helm can print the reason
+  # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
+  # the values. Keep it 30 seconds or more below Helm's --timeout, so that Helm can print the reason
   timeoutSeconds: 240
-  # -- Requests and limits
+  # -- Requests and limits, also of the hooks that check the brokers
   resources:
     requests:
       cpu: 10m
@@ -388,7 +388,7 @@ reconciler:
       memory: 256Mi
   # -- Labels of the pods
   podLabels: {}
-  # -- Annotations of the pods; the defaults are those of broker.podAnnotations
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
   podAnnotations: *nativeSidecar
   # -- Labels that a node must have; empty for broker.nodeSelector
   nodeSelector: {}
@@ -657,7 +657,7 @@ workerDefaults:
   serviceAccount: *serviceAccount
   # -- Labels of the pods
   podLabels: {}
-  # -- Annotations of the pods; the defaults are those of broker.podAnnotations
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
   podAnnotations: *nativeSidecar
   # -- Security context of the pods
   podSecurityContext:
