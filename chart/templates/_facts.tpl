@@ -31,6 +31,7 @@ With broker.enabled, also:
   bindings                those of `queues` and `exchanges`, as a list
   brokerPod               the brokers' pod template and its hash; loaded on demand
   state, admin            what the reconciler reads, and the values of its pods; loaded on demand
+  preHook                 `admin` for the hooks before an upgrade; loaded with it
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
 {{- define "rabbitmq-workers.facts" -}}

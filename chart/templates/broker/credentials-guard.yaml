@@ -3,9 +3,9 @@ Helm runs no pre-upgrade hook in an install. A tool that does, such as Argo CD, 
 without `lookup`, so it would replace generated credentials. Not before a rollback: revision 1 keeps this hook.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if and .Values.broker.enabled .Release.IsInstall (include "rabbitmq-workers.generated" . | fromJsonArray) -}}
+{{- if and .Values.broker.enabled .Release.IsInstall (include "rabbitmq-workers.generatedCredentials" . | fromJsonArray) -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
-{{- $values := set (omit .facts.admin "serviceAccount") "serviceAccount" (dict "create" false "name" "" "automount" false) -}}
+{{- $values := .facts.preHook -}}
 {{- $scope := dict "root" . "component" "credentials-guard" "values" $values -}}
 {{- $advice := include "rabbitmq-workers.credentialsGuard.advice" . | fromJson -}}
 apiVersion: batch/v1
@@ -53,8 +53,8 @@ spec:
           {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 10 }}
 {{- end }}
 
-{{/* Prints the values that would replace generated credentials, as a JSON array of paths. Usage: root */}}
-{{- define "rabbitmq-workers.generated" -}}
+{{/* Prints the paths of the values to set so that the chart generates no credentials, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.generatedCredentials" -}}
 {{- $paths := list -}}
 {{- with .Values.broker.auth -}}
 {{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) -}}
@@ -75,7 +75,7 @@ Prints {steps, values} as JSON. A step has the commands to `keep` a `secret` tha
 The Secrets keep the chart's names, so nothing is copied, and applications that read them don't change. Usage: root
 */}}
 {{- define "rabbitmq-workers.credentialsGuard.advice" -}}
-{{- $generated := include "rabbitmq-workers.generated" . | fromJsonArray -}}
+{{- $generated := include "rabbitmq-workers.generatedCredentials" . | fromJsonArray -}}
 {{- $kubectl := printf "kubectl --namespace %s" .Release.Namespace -}}
 {{- $random := "$(od -An -N16 -tx8 /dev/urandom | tr -d ' ')" -}}
 {{- $broker := .facts.broker -}}

@@ -7,7 +7,6 @@ Secrets and volumes may not exist yet, so the pod has none. Not before a rollbac
 {{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
 {{- if ne (toJson .facts.brokerPod.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 {{- $scope := dict "root" . "component" "preflight" -}}
 {{- $pod := include "rabbitmq-workers.preflight.pod" . -}}
 {{- /* For an image that can't be pulled, Helm prints only the Job's name. */ -}}
@@ -33,7 +32,11 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- /* Before the guards, one of which has a sidecar on this image. */}}
-  {{- $annotations := merge (dict "helm.sh/hook-weight" "-2" "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed") $hook }}
+  {{- $annotations := dict
+        "helm.sh/hook" "pre-upgrade"
+        "helm.sh/hook-weight" "-2"
+        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed" }}
   {{- include "rabbitmq-workers.metadata" (merge (dict "name" (print $prefix $suffix "-" $hash) "annotations" $annotations) $scope) | nindent 2 }}
 spec:
   backoffLimit: 0
@@ -44,12 +47,11 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* It is as small as the other hooks, but runs where a broker would. Usage: root */}}
+{{/* The Job's pod: as small as the other hooks, but with the brokers' nodeSelector and tolerations. Usage: root */}}
 {{- define "rabbitmq-workers.preflight.pod" -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $broker := .Values.broker -}}
-{{- $values := omit .facts.admin "serviceAccount" -}}
-{{- $_ := set $values "serviceAccount" (dict "create" false "name" "" "automount" false) -}}
+{{- $values := omit .facts.preHook "nodeSelector" "tolerations" -}}
 {{- $_ := set $values "nodeSelector" $broker.nodeSelector -}}
 {{- $_ := set $values "tolerations" $broker.tolerations -}}
 {{- $scope := dict "root" . "component" "preflight" "values" $values -}}

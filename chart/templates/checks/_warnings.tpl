@@ -65,7 +65,7 @@ WARNING: broker.podAntiAffinity.preset is none: all brokers can land on one node
 {{- with $given }}
 WARNING: {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} in the values, which Helm stores with the release. Use broker.auth.existingSecret.
 {{- end }}
-{{- with include "rabbitmq-workers.generated" $ | fromJsonArray }}
+{{- with include "rabbitmq-workers.generatedCredentials" $ | fromJsonArray }}
 NOTE: credentials were generated, and `helm upgrade` keeps them. Tools that only render, such as Argo CD, generate new ones every time: set {{ join ", " . }} for those.
 {{- end }}
 {{- end }}

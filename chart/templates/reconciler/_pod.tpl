@@ -30,6 +30,9 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
       "dnsConfig" $broker.dnsConfig
       "serviceAccount" (dict "create" false "name" $account "automount" false)
       "terminationGracePeriodSeconds" 5) -}}
+{{- /* A hook before an upgrade can't rely on the brokers' ServiceAccount, which may not exist yet. */ -}}
+{{- $noAccount := dict "create" false "name" "" "automount" false -}}
+{{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
 {{- end -}}
 {{- end -}}
 
@@ -41,7 +44,7 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $toolsValues := $values -}}
 {{- if .isPreHook -}}
 {{- $module = "admin.guards" -}}
-{{- $values = set (omit $values "serviceAccount") "serviceAccount" (dict "create" false "name" "" "automount" false) -}}
+{{- $values = .root.facts.preHook -}}
 {{- $code = printf "%s-upgrade-guard" .root.facts.fullname -}}
 {{- end -}}
 {{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total. */ -}}
@@ -147,6 +150,7 @@ Usage: dict "root" $ "module" "guards"
 {{- end }}
 {{- end -}}
 
+{{/* Adds a module and its imports to `found`. Usage: dict "files" FILES "found" TEXT_BY_NAME "module" NAME */}}
 {{- define "rabbitmq-workers.admin.addModule" -}}
 {{- $name := printf "%s.py" .module -}}
 {{- if not (hasKey .found $name) -}}

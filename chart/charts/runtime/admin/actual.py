@@ -43,7 +43,7 @@ class Actual:
     """Why only users and permissions could be read, if so."""
 
     def covers(self, key: Key) -> bool:
-        """Return whether `objects` tells if this one exists."""
+        """Return whether objects of this kind could be read."""
         return not self.topology_error or key.kind in ACCESS_KINDS
 
 
@@ -53,7 +53,7 @@ def read_actual(api: Management) -> Actual:
     try:
         document = api.get("definitions")
     except (ApiError, UnreachableError) as error:
-        # Any client can break the export, and that must not keep it from being revoked.
+        # Any client can break the export, so read enough to revoke its login anyway.
         topology_error = str(error)
         sections = ("users", "permissions", "global_parameters")
         document = {section: api.get(section.replace("_", "-")) for section in sections}

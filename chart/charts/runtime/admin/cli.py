@@ -57,17 +57,17 @@ def _build_parser() -> argparse.ArgumentParser:
     add_timeout(doctor, 0)
     doctor.set_defaults(run=_doctor)
 
-    stop = commands.add_parser("pause", help="stop the reconciler until `resume`")
-    stop.set_defaults(run=lambda settings, _: pause(settings))
+    pause_command = commands.add_parser("pause", help="stop the reconciler until `resume`")
+    pause_command.set_defaults(run=lambda settings, _: pause(settings))
 
-    go_on = commands.add_parser("resume", help="let a paused reconciler go on")
-    go_on.set_defaults(run=lambda settings, _: resume(settings))
+    resume_command = commands.add_parser("resume", help="let a paused reconciler go on")
+    resume_command.set_defaults(run=lambda settings, _: resume(settings))
 
     reconcile = commands.add_parser("reconcile", help="make the broker match the values")
     reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
     reconcile.set_defaults(run=_reconcile)
 
-    wait = commands.add_parser("wait", help="wait until the broker matches the values")
+    wait = commands.add_parser("wait", help="wait until the brokers are updated and match")
     wait.add_argument("--service", default="", help="the DNS name of the updated, ready brokers")
     wait.add_argument("--hosts", nargs="*", default=[], help="the brokers whose rollout to follow")
     add_timeout(wait, 240)

@@ -1,4 +1,4 @@
-"""What a revision has deleted. The list is in the broker, since Helm's hook may come much later."""
+"""What a revision has deleted. The broker stores the list, as Helm's hook may come much later."""
 
 from __future__ import annotations
 

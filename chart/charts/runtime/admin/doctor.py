@@ -82,7 +82,7 @@ def examine(settings: Settings) -> Report:
         queues, overrides = [], []
         unchecked.append("the queues and their policies")
         if not _has_errors(findings):
-            step = f"Read the brokers' logs: {release.kubectl('get', 'pods')}"
+            step = f"Check the brokers' pods and logs: {release.kubectl('get', 'pods')}"
             findings.append(Finding("error", "unreachable", "queues", str(error), step))
 
     findings += overrides

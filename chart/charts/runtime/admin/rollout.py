@@ -24,7 +24,7 @@ class Rollout:
         return [host for host in self.hosts if not done & addresses_of(host)]
 
     def findings(self, pending: Sequence[str], timeout: float) -> list[Finding]:
-        """Explain an unfinished rollout. It is an error unless a broker shows that it works."""
+        """Explain an unfinished rollout. It is an error if no broker is updated and ready."""
         if not pending:
             return []
 

@@ -31,7 +31,7 @@ class Status:
 
     @property
     def is_paused(self) -> bool:
-        """Whether the reconciler applies nothing, so that no drift proves nothing."""
+        """Whether the reconciler is paused. The broker may then differ, though `drift` is empty."""
         return any(finding.code == PAUSED for finding in self.findings)
 
 
