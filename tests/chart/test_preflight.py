@@ -132,6 +132,14 @@ def test_settings_of_a_mounted_plugin_pass_as_not_checked(preflight: Preflight) 
     assert (code, "the settings were not checked" in output) == (0, True), output
 
 
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_typo_beside_a_mounted_certificate_is_refused(preflight: Preflight) -> None:
+    volume = {**PLUGIN_VOLUME, "extraVolumeMounts": [{"name": "plugins", "mountPath": "/ldap-ca"}]}
+    code, output = preflight(**volume, extraConfig="hartbeat = 1")
+    assert (code, "no setting with that name" in output) == (1, True), output
+
+
 @pytest.mark.parametrize(
     ("change", "runs"),
     [

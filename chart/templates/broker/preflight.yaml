@@ -65,7 +65,8 @@ spec:
       image: {{ include "rabbitmq-workers.broker.image" . | quote }}
       imagePullPolicy: {{ $broker.image.pullPolicy }}
       command: [bash, /etc/rabbitmq/conf.d/preflight.sh]
-      {{- if or $broker.extraVolumeMounts (hasKey $broker.env "RABBITMQ_PLUGINS_DIR") }}
+      {{- $mountsPlugins := toJson $broker.extraVolumeMounts | regexMatch `"mountPath":"[^"]*plugins` }}
+      {{- if or $mountsPlugins (hasKey $broker.env "RABBITMQ_PLUGINS_DIR") }}
       env:
         - name: MAY_MOUNT_PLUGINS
           value: "true"
