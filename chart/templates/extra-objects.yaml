@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- /* The common kinds without a namespace. For others, Kubernetes ignores the one that they get. */ -}}
-{{- $clusterWide := "^(Cluster.+|.+Class|.+WebhookConfiguration|Namespace|PersistentVolume|CustomResourceDefinition)$" -}}
+{{- $clusterWide := "^(Cluster.+|(Gateway|Ingress|Priority|Runtime|Storage)Class|.+WebhookConfiguration|Namespace|PersistentVolume|CustomResourceDefinition)$" -}}
 {{- range .Values.extraObjects }}
 {{- $text := include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}
 {{- range $document := regexSplit "(?m)^---" $text -1 }}

@@ -79,6 +79,16 @@ def test_limit_raised_by_hand_keeps_its_messages_through_a_restart_and_an_upgrad
     assert (limit(deployment), deployment.depth("jobs")) == (50, 10)
 
 
+def test_edit_that_drops_the_dead_letter_route_is_an_error(deployment: Deployment) -> None:
+    deployment.upgrade(jobs(type="classic"))
+    policy = {"pattern": "^jobs$", "definition": {"max-length": 100}}
+    deployment.send("PUT", "policies", "/", "jobs", **policy)
+
+    (finding,) = deployment.upgrade(jobs(type="classic"))
+    assert (finding.severity, finding.code) == ("error", EDITED)
+    assert "miss their dead-letter queue" in finding.next_step
+
+
 @pytest.mark.slow
 def test_policy_deleted_by_hand_stays_away_until_the_printed_command_is_run(
     deployment: Deployment,

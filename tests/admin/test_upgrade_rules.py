@@ -114,6 +114,12 @@ def test_unhealthy_cluster_blocks_minor_upgrade() -> None:
     assert said("4.3.5", "4.3.6", down=True) == ""
 
 
+@pytest.mark.parametrize(("newest", "previous"), [("4.3.6", "4.2.10"), ("4.2.10", "4.3.6")])
+def test_stalled_minor_upgrade_admits_its_repair(newest: str, previous: str) -> None:
+    stalled = Cluster([*cluster("4.2.10", newest).nodes, Node("down", running=False)], GOOD)
+    assert list(upgrade_refusals(stalled, Version.parse("4.3.6"), Version.parse(previous))) == []
+
+
 def test_mixed_version_cluster_is_checked_by_oldest_node() -> None:
     target = Version.parse("4.3.6")
     assert list(upgrade_refusals(cluster("4.2.10", "4.3.6"), target)) == []

@@ -139,6 +139,10 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         {"RabbitMQBrokerMissing", "RabbitMQQuorumLost"},
     ),
     "the broker refuses a policy": ({DRIFT: constant(1)}, {"RabbitMQDrift"}),
+    "a policy is edited by hand": (
+        {series("rabbitmq_reconciler_unmanaged", job="reconciler", reason="edited"): constant(1)},
+        {"RabbitMQPolicyEdited"},
+    ),
     "the reconciler is paused": (
         {series("rabbitmq_reconciler_paused", job="reconciler"): constant(1)},
         {"RabbitMQReconcilerPaused"},

@@ -320,6 +320,46 @@ def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> Non
     assert "broker.auth.erlangCookie differs" in fault
 
 
+def upgrade_from_generated(render: Render, name: str, **metadata: object) -> RenderOptions:
+    """Describe three brokers with a generated Secret, and a Secret `name` with another cookie."""
+    running = render({"broker": {"replicas": 3}})
+    generated = json.loads(as_kept(running.get("Secret", "broker")))
+    generated["metadata"].update(metadata)
+    data = {**generated["data"], "erlang-cookie": "b3RoZXI="}
+    other = {**generated, "metadata": {"name": name}, "data": data}
+    objects = (generated, other, running.get("StatefulSet", "broker").body)
+    return RenderOptions(is_upgrade=True, objects=tuple(map(json.dumps, objects)))
+
+
+@pytest.mark.parametrize(
+    ("name", "message"), [("typo", "there is no such Secret"), ("mine", "whose cookie differs")]
+)
+def test_switch_to_a_secret_that_would_stop_a_broker_is_refused(
+    render: Render, name: str, message: str
+) -> None:
+    values = {"broker": {"auth": {"existingSecret": name}}}
+    (fault,) = faults(render, values, options=upgrade_from_generated(render, "mine"))
+    assert message in fault
+
+
+def test_switch_to_a_secret_that_the_release_fetches_is_not_refused(render: Render) -> None:
+    auth = {"existingSecret": "new", "externalSecret": {"key": "k", "storeRef": {"name": "vault"}}}
+    assert render({"broker": {"auth": auth}}, upgrade_from_generated(render, "mine")).manifests
+
+
+def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render: Render) -> None:
+    generated = render({}).get("Secret", "broker")
+    values = {"broker": {"auth": {"existingSecret": generated.name}}}
+    annotations = {"meta.helm.sh/release-name": RenderOptions().release}
+
+    options = upgrade_from_generated(render, "mine", annotations=annotations)
+    (fault,) = faults(render, values, options=options)
+    assert f"{generated.name} helm.sh/resource-policy=keep" in fault
+
+    annotations["helm.sh/resource-policy"] = "keep"
+    assert render(values, upgrade_from_generated(render, "mine", annotations=annotations)).manifests
+
+
 @pytest.mark.parametrize("pull_secret", ["regcred", {"name": "regcred"}], ids=str)
 def test_a_pull_secret_is_given_by_its_name_in_either_form(
     render: Render, pull_secret: object

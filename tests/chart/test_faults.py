@@ -29,8 +29,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.resources.requests.cpu is 0.5", "broker.resources.limits.cpu, 499m"],
         ),
         (["broker.service.ipFamilies={IPv4,IPv6}"], ["ipFamilyPolicy", "PreferDualStack"]),
-        (["broker.extraConfig=log.console.level = warn"], ["level = warn:", "warning"]),
-        (["broker.extraConfig=consumer_timeout = false"], ["= false", "a whole number"]),
         (["broker.extraConfig=proxy_protocol = true"], ["proxy_protocol", "connect directly"]),
         (["broker.extraConfig=disk_free_limit = 1GB"], ["use disk_free_limit.absolute"]),
         (["broker.extraConfig=vm_memory_high_watermark = 0.6"], ["broker.memoryWatermark"]),

@@ -60,6 +60,7 @@ def test_extra_objects_get_the_namespace_unless_they_have_or_need_none(render: R
         dedent(several),
         {"apiVersion": "v1", "kind": "ConfigMap", "metadata": elsewhere},
         {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "up"}},
+        {"apiVersion": "example.com/v1", "kind": "SecretProviderClass", "metadata": {"name": "a"}},
     ]
 
     release = render({"extraObjects": objects}, SHOP)
@@ -69,6 +70,7 @@ def test_extra_objects_get_the_namespace_unless_they_have_or_need_none(render: R
         "ConfigMap/second": "shop",
         "ConfigMap/elsewhere": "monitoring",
         "PriorityClass/up": None,
+        "SecretProviderClass/a": "shop",
     }
     assert expected.items() <= namespaces(release).items()
     assert release.get("ConfigMap", "second").body["data"] == {"script": "---\ntext\n"}

@@ -69,8 +69,9 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
     lines = [
         "management.tcp.idle_timout = 1",
         "consumer_timeout = 30m",
+        "log.file.level = warn",
         "auth_ldap.dn_lookup_bind.pasword = $(PASSWORD)",
-        "log.console.level = $(LEVEL)",
+        "log.console.level\t= $(LEVEL)",
     ]
     code, output = preflight(extraConfig="\n".join(lines), plugins=["rabbitmq_shovle"])
 
@@ -79,6 +80,7 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
     assert "set management.tcp.idle_timout, but there is no setting" in output
     assert "  management.tcp.idle_timeout\n" in output
     assert '- broker.extraConfig: consumer_timeout: "30m" cannot be converted' in output
+    assert "- broker.extraConfig: log.file.level: warn is not a valid enum" in output
     assert "set auth_ldap.dn_lookup_bind.pasword" in output
     assert "log.console.level" not in output
 
@@ -91,8 +93,9 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
         ({"extraConfig": "heartbeat = 5\nheartbeat: 20"}, "extraConfig: syntax error after line 2"),
         ({"extraConfig": "max_message_size = 99999999999"}, "max_message_size invalid, Max"),
         ({"advancedConfig": "[{rabbit, []}]"}, "advancedConfig: expected one Erlang term"),
+        ({"advancedConfig": "[{rabbit, {heartbeat, 5}}]."}, "advancedConfig: expected [{app"),
     ],
-    ids=["syntax", "range", "advanced"],
+    ids=["syntax", "range", "advanced", "shape"],
 )
 def test_unreadable_configuration_is_refused(
     preflight: Preflight, values: dict[str, Any], error: str
@@ -112,11 +115,16 @@ def test_valid_configuration_passes_and_starts_no_shovel(
     ends = f'{{protocol, amqp091}}, {{uris, ["{broker.url()}"]}}'
     source = f'{{source, [{ends}, {{queue, <<"preflight">>}}]}}'
     destination = f'{{destination, [{ends}, {{publish_fields, [{{routing_key, <<"void">>}}]}}]}}'
+    lines = [
+        "auth_ldap.ssl_options.cacertfile = /mounted/ca.crt",
+        "log.dir = /mounted/logs",
+        "heartbeat\t= $(HEARTBEAT)",
+    ]
 
     code, output = preflight(
         tls={"enabled": True},
         plugins=["rabbitmq_shovel", "rabbitmq_auth_backend_ldap"],
-        extraConfig="auth_ldap.ssl_options.cacertfile = /mounted/ca.crt\nheartbeat = $(HEARTBEAT)",
+        extraConfig="\n".join(lines),
         advancedConfig=f"[{{rabbitmq_shovel, [{{shovels, [{{s, [{source}, {destination}]}}]}}]}}].",
     )
 
@@ -138,6 +146,16 @@ def test_typo_beside_a_mounted_certificate_is_refused(preflight: Preflight) -> N
     volume = {**PLUGIN_VOLUME, "extraVolumeMounts": [{"name": "plugins", "mountPath": "/ldap-ca"}]}
     code, output = preflight(**volume, extraConfig="hartbeat = 1")
     assert (code, "no setting with that name" in output) == (1, True), output
+
+
+def test_preflight_pulls_with_the_account_of_the_running_brokers(
+    render: Render, release: Release
+) -> None:
+    live = release.get("StatefulSet", "broker").body
+    options = RenderOptions(is_upgrade=True, objects=(json.dumps(live),))
+    (job,) = jobs(render({"broker": {"extraConfig": "heartbeat = 20"}}, options))
+    account = live["spec"]["template"]["spec"]["serviceAccountName"]
+    assert job.body["spec"]["template"]["spec"]["serviceAccountName"] == account
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,6 @@ import json
 import re
 import subprocess
 import sys
-from collections import Counter
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import replace
@@ -128,23 +127,29 @@ def test_revision_records_the_address_and_version_for_the_next_guard(render: Ren
     }
 
 
-@pytest.mark.parametrize(
-    "resources", [{}, {"requests": {"cpu": 0.1}, "limits": {"cpu": "1", "memory": "0.5Gi"}}]
-)
-def test_no_hook_needs_more_quota_than_the_one_after_an_upgrade(
-    render: Render, resources: dict[str, Any]
-) -> None:
-    def total(pod: dict[str, Any]) -> Counter[tuple[str, str]]:
-        amounts: Counter[tuple[str, str]] = Counter()
-        for each in [*pod["containers"], *pod.get("initContainers", [])]:
-            for kind, named in each["resources"].items():
-                amounts.update({(kind, name): quantity(named[name]) for name in named})
-        return amounts
-
+def hook_containers(render: Render, resources: dict[str, Any]) -> list[list[dict[str, Any]]]:
     release = render({**ONE_BROKER, "reconciler": {"resources": resources}})
-    hooks = [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
-    assert len(hooks) >= 4
-    assert all(total(pod) <= total(pod_spec(release, "await")) for pod in hooks)
+    pods = [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
+    assert len(pods) >= 4
+    return [[*pod["containers"], *pod.get("initContainers", [])] for pod in pods]
+
+
+def test_no_hook_needs_more_of_a_quota_on_limits_than_another(render: Render) -> None:
+    limits = {"cpu": "1", "memory": "0.5Gi", "ephemeral-storage": "1Gi"}
+    for containers in hook_containers(render, {"limits": limits}):
+        for name, limit in limits.items():
+            total = sum(quantity(each["resources"]["limits"][name]) for each in containers)
+            assert total == quantity(limit)
+
+
+def test_no_hook_container_gets_less_than_the_requests_that_a_limit_range_may_demand(
+    render: Render,
+) -> None:
+    least = {"cpu": "100m", "memory": "128Mi"}
+    resources = {"requests": least, "limits": {"cpu": "200m"}}
+    for containers in hook_containers(render, resources):
+        for amounts in (it for each in containers for it in each["resources"].values()):
+            assert all(quantity(amounts[name]) >= quantity(least[name]) for name in least)
 
 
 @pytest.mark.parametrize(

@@ -87,6 +87,9 @@ The Secrets keep the chart's names, so nothing is copied, and applications that 
 {{- range list "password" "worker-password" "erlang-cookie" -}}
 {{- $create = printf "%s \\\n  --from-literal=%s=%s" $create . $random -}}
 {{- end -}}
+{{- if or .Values.broker.auth.password .Values.broker.auth.workerPassword -}}
+{{- $create = print "# To keep a password from your values, put it in place of the random one.\n" $create -}}
+{{- end -}}
 {{- $steps = append $steps (dict "secret" $broker "key" "password" "create" (println $create)) -}}
 {{- if .facts.scaler -}}
 {{- /* KEDA may be new to a running release. */ -}}

@@ -51,9 +51,12 @@ spec:
 {{- define "rabbitmq-workers.preflight.pod" -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $broker := .Values.broker -}}
-{{- $values := omit .facts.preHook "nodeSelector" "tolerations" -}}
+{{- $values := omit .facts.preHook "nodeSelector" "tolerations" "serviceAccount" -}}
 {{- $_ := set $values "nodeSelector" $broker.nodeSelector -}}
 {{- $_ := set $values "tolerations" $broker.tolerations -}}
+{{- /* The running brokers' account is sure to exist, and may have the image's pull secret. */ -}}
+{{- $account := dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet -}}
+{{- $_ := set $values "serviceAccount" (dict "create" false "name" $account "automount" false) -}}
 {{- $scope := dict "root" . "component" "preflight" "values" $values -}}
 metadata:
   {{- include "rabbitmq-workers.podMetadata" $scope | nindent 2 }}

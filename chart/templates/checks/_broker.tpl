@@ -119,20 +119,36 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" (uniq $needed)) }}
 {{- end }}
-{{- /* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
-{{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+{{- if .facts.liveStatefulSet }}{{ include "rabbitmq-workers.checks.liveCookie" . }}{{ end }}
+{{- end -}}
+
+{{/* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
+{{- define "rabbitmq-workers.checks.liveCookie" -}}
+{{- $auth := .Values.broker.auth }}
 {{- $live := dict "root" . "name" .facts.broker "key" "erlang-cookie" }}
 {{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
 {{- if eq .name "secrets" }}{{ $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}{{ end }}
 {{- end }}
 {{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" $live }}
+{{- $named := dict "root" . "name" $auth.existingSecret "key" $auth.secretKeys.erlangCookie }}
+{{- $secret := and $auth.existingSecret (include "rabbitmq-workers.lookup.secret" $named | fromJson) | default dict }}
+{{- $cookie := dig "data" $named.key "" $secret | b64dec }}
+{{- $annotations := dig "metadata" "annotations" dict $secret }}
+{{- $isOurs := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
 {{- if not $liveCookie }}
 {{- /* This upgrade may correct the name of a missing Secret. */}}
+{{- else if and $auth.existingSecret (not $secret) (not $auth.externalSecret.key) }}
+- broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
+{{- else if and $isOurs (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+- broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. Keep it with `kubectl annotate secret --namespace {{ .Release.Namespace }} {{ .facts.broker }} helm.sh/resource-policy=keep`, and upgrade again
+{{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+{{- /* One broker can change its cookie. */}}
+{{- else if and $cookie (ne $cookie $liveCookie) }}
+- broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or {{ include "rabbitmq-workers.stopBrokers" . }}
 {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
 - broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
 {{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
 - broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or {{ include "rabbitmq-workers.stopBrokers" . }}
-{{- end }}
 {{- end }}
 {{- end -}}
 

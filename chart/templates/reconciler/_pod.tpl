@@ -47,7 +47,7 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $values = .root.facts.preHook -}}
 {{- $code = printf "%s-upgrade-guard" .root.facts.fullname -}}
 {{- end -}}
-{{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total. */ -}}
+{{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total of limits. */ -}}
 {{- if and .isPreHook .toolsImage -}}
 {{- $toolsValues = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 75) | fromJson -}}
 {{- $values = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 25) | fromJson -}}
@@ -93,15 +93,21 @@ containers:
       {{- end }}
 {{- end -}}
 
-{{/* Prints values as JSON, with a part of their memory and CPU. Usage: dict "values" VALUES "percent" NUMBER */}}
+{{/*
+Prints values as JSON, with a part of their limits. The requests stay whole, since a LimitRange may allow no less.
+Usage: dict "values" VALUES "percent" NUMBER
+*/}}
 {{- define "rabbitmq-workers.admin.share" -}}
 {{- $values := deepCopy .values -}}
-{{- range $amounts := pick $values.resources "requests" "limits" -}}
-{{- with $amounts.memory -}}
-{{- $_ := set $amounts "memory" (div (mul (include "rabbitmq-workers.bytes" .) $.percent) 102400 | printf "%dKi") -}}
-{{- end -}}
-{{- with $amounts.cpu -}}
-{{- $_ := set $amounts "cpu" (mulf (include "rabbitmq-workers.amount" .) $.percent 10 | int64 | printf "%dm") -}}
+{{- $limits := $values.resources.limits | default dict -}}
+{{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
+{{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
+{{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
+{{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
+{{- if eq $name "cpu" -}}
+{{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
+{{- else -}}
+{{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $values -}}

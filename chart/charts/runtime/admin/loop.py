@@ -84,7 +84,10 @@ class Loop:
         try:
             findings = self.reconciler.reconcile()
         except LoginError as error:
-            step = "Restart a broker: it takes the reconciler's login from the Erlang cookie."
+            step = (
+                "That login comes from the Erlang cookie. If the cookie changed by mistake, roll "
+                "back: a broker that restarts with it can't rejoin. If not, restart a broker."
+            )
             failure = Finding("error", WAITING, "login", str(error), step)
         except AdminError as error:
             step = "Check that the brokers' pods are ready. One that waits says why in its log."

@@ -9,6 +9,7 @@ from admin.definitions import Body, Key
 from admin.edits import SCOPE
 from admin.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, Finding
 from admin.management import Management
+from admin.overrides import LOST_ROUTE, loses_dead_letters
 from admin.plan import Difference, Edit, Plan
 from admin.settings import Release
 from admin.topology import delayed_queue
@@ -100,6 +101,8 @@ def _edit_finding(edit: Edit, release: Release) -> Finding:
     arguments = [key.name, wanted["pattern"], json.dumps(wanted["definition"])]
     command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
     step = f"Put the change into the values. To undo it, which may drop messages: {command}"
+    if loses_dead_letters(wanted["definition"], kept["definition"]):
+        return Finding("error", EDITED, str(key), message, f"{LOST_ROUTE} {step}")
     return Finding("warning", EDITED, str(key), message, step)
 
 

@@ -11,6 +11,7 @@ from admin.settings import Release
 
 QUEUES = "queues?columns=vhost,name,type,policy,operator_policy,effective_policy_definition"
 ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
+LOST_ROUTE = "Failed messages miss their dead-letter queue."
 
 
 def override_findings(api: Management, release: Release) -> Iterator[Finding]:
@@ -52,8 +53,12 @@ def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Find
 
     message = f"{cause}, so {', '.join(changes)}"
     step = "In the management UI, give that policy the queue's settings, or narrow its pattern."
-    if ROUTE[0] in wanted and any(found.get(name) != wanted.get(name) for name in ROUTE):
-        step = f"Failed messages miss their dead-letter queue. {step}"
-        yield Finding("error", "override", str(queue), message, step)
+    if loses_dead_letters(wanted, found):
+        yield Finding("error", "override", str(queue), message, f"{LOST_ROUTE} {step}")
     else:
         yield Finding("warning", "override", str(queue), message, step)
+
+
+def loses_dead_letters(wanted: Body, found: Body) -> bool:
+    """Return whether a policy's definition lacks the dead-letter route that it should have."""
+    return ROUTE[0] in wanted and any(found.get(name) != wanted.get(name) for name in ROUTE)

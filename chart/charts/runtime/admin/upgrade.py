@@ -67,15 +67,17 @@ def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     The upgrade may be the repair of brokers that can't be asked within `timeout` seconds, so then
     only a newer release series is refused.
     """
+    recorded = settings.recorded("version")
+    previous = Version.parse(recorded) if recorded else None
     try:
         cluster = read_cluster(settings, timeout)
     except NoHostError as error:
         show(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
         return True
     except (UnreachableError, ApiError, LoginError) as error:
-        return _check_silent_upgrade(settings.recorded("version"), target, error)
+        return _check_silent_upgrade(previous, target, error)
 
-    reasons = list(upgrade_refusals(cluster, target))
+    reasons = list(upgrade_refusals(cluster, target, previous))
     if reasons:
         show(REFUSAL, *(f"- {reason}" for reason in reasons), f"Runbook: {UPGRADE}")
         return False
@@ -83,15 +85,15 @@ def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     return True
 
 
-def _check_silent_upgrade(recorded: str, target: Version, error: AdminError) -> bool:
-    if not recorded or target.series <= Version.parse(recorded).series:
+def _check_silent_upgrade(previous: Version | None, target: Version, error: AdminError) -> bool:
+    if previous is None or target.series <= previous.series:
         show(f"upgrade guard: nothing was checked ({error})")
         return True
 
     show(
         REFUSAL,
-        f"- the brokers can't be asked ({error}), and an upgrade from {recorded} to {target} can't "
-        f"be undone. Repair them on {recorded} first. If they never ran {recorded}, {OFF}",
+        f"- the brokers can't be asked ({error}), and an upgrade from {previous} to {target} can't "
+        f"be undone. Repair them on {previous} first. If they never ran {previous}, {OFF}",
     )
     return False
 
@@ -147,15 +149,22 @@ def _read_cluster(settings: Settings) -> Cluster:
     )
 
 
-def upgrade_refusals(cluster: Cluster, target: Version) -> Iterator[str]:
-    """Yield each reason against an upgrade, with its fix. Patch upgrades always pass."""
+def upgrade_refusals(
+    cluster: Cluster, target: Version, previous: Version | None = None
+) -> Iterator[str]:
+    """Yield each reason against an upgrade, with its fix. Patch upgrades always pass.
+
+    `previous` is the last revision's version. Once the rollout of a series has begun, the brokers
+    needn't be healthy: this upgrade may be what repairs it.
+    """
     others = [version for version in cluster.versions if version.series != target.series]
     if not others:
         return
     is_downgrade = others[-1].series > target.series
     running = others[-1] if is_downgrade else others[0]
     yield from _jump(running, target)
-    yield from _health(cluster.nodes)
+    if not any(each and each.series == target.series for each in [previous, *cluster.versions]):
+        yield from _health(cluster.nodes)
     yield from _flags(cluster.flags, running, target)
 
 

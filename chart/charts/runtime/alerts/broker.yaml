@@ -150,6 +150,13 @@
   severity: warning
   summary: The broker doesn't match the values
   description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+- alert: RabbitMQPolicyEdited
+  to: reconciler
+  expr: sum(rabbitmq_reconciler_unmanaged{$reconciler,reason="edited"}) > 0
+  for: 10m
+  severity: warning
+  summary: A policy was edited by hand
+  description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
 - alert: RabbitMQReconcilerPaused
   to: reconciler
   expr: max(rabbitmq_reconciler_paused{$reconciler}) > 0

@@ -21,7 +21,8 @@ copy_settings() {
   mkdir conf.d
   for file in "$settings"/*.conf; do
     sed -E -e 's/\$\(ANY_ADDRESS\)/0.0.0.0/; s/\$\([^)]*\)/1/g' \
-      -e "s#^([^=]*(file|\.path) *= *)'?/.*#\1$PWD/dummy.pem#" \
+      -e "s#^([^=]*(file|\.path)[[:blank:]]*=[[:blank:]]*)'?/.*#\1$PWD/dummy.pem#" \
+      -e "s#^([^=]*[._]dir[[:blank:]]*=[[:blank:]]*)'?/.*#\1$PWD#" \
       "$file" >"conf.d/${file##*/}"
   done
 }
@@ -32,15 +33,23 @@ find_plugin_errors() {
     sed -n 's/^The following plugins were not found:/- broker.plugins: the image lacks/p'
 }
 
+# A term of the wrong shape crashes RabbitMQ without an error that we could recognize.
 parse_settings() {
-  RABBITMQ_NODE_ONLY=1 RABBITMQ_LOGS=- rabbitmq-server -noinput -eval \
-    '{Result, _} = application:ensure_all_started(rabbitmq_prelaunch), io:format("parsed: ~p~n", [Result]), halt().'
+  RABBITMQ_NODE_ONLY=1 RABBITMQ_LOGS=- rabbitmq-server -noinput -eval '
+    IsSection = fun({App, Settings}) when is_atom(App), is_list(Settings) -> true; (_) -> false end,
+    case file:consult(os:getenv("RABBITMQ_ADVANCED_CONFIG_FILE")) of
+      {ok, [Term]} -> is_list(Term) andalso lists:all(IsSection, Term) orelse io:format("wrong shape~n");
+      _ -> ok
+    end,
+    {Result, _} = application:ensure_all_started(rabbitmq_prelaunch),
+    io:format("parsed: ~p~n", [Result]),
+    halt().'
 }
 
 # Reads that output. An error about a dummy value or a missing file proves nothing.
 find_setting_errors() {
   local variables
-  variables=$(sed -nE 's/^ *([^# =]+) *=.*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')
+  variables=$(sed -nE 's/^[[:blank:]]*([^#[:blank:]=]+)[[:blank:]]*=.*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')
   sed -nE 's/^[^[]*\[error\] <[0-9.]+> //p' | awk -v variables=" $variables" -v mounts="$MAY_MOUNT_PLUGINS" '
     function report(key, text) { if (!index(variables, " " key " ")) print "- broker.extraConfig: " text }
     /^You.ve tried to set / && !mounts { print "- broker.extraConfig: " $0; hints = 1; next }
@@ -58,6 +67,7 @@ parse_settings >output 2>stderr
 errors=$(
   [[ $MAY_MOUNT_PLUGINS ]] || find_plugin_errors
   find_setting_errors <output
+  sed -n 's/^wrong shape$/- broker.advancedConfig: expected [{application, [{setting, value}]}]./p' output
 )
 
 if [[ $errors ]]; then

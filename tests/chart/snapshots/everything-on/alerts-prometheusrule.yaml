@@ -202,6 +202,16 @@ spec:
           labels:
             severity: warning
             team: orders
+        - alert: RabbitMQPolicyEdited
+          annotations:
+            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqpolicyedited'
+            summary: A policy was edited by hand
+          expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="orders-reconciler",reason="edited"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+            team: orders
         - alert: RabbitMQReconcilerPaused
           annotations:
             description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'

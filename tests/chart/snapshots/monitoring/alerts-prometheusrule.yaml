@@ -190,6 +190,15 @@ spec:
           for: 10m
           labels:
             severity: warning
+        - alert: RabbitMQPolicyEdited
+          annotations:
+            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
+            summary: A policy was edited by hand
+          expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
         - alert: RabbitMQReconcilerPaused
           annotations:
             description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'

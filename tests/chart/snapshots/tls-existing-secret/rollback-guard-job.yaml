@@ -57,8 +57,8 @@ spec:
             limits:
               memory: 65536Ki
             requests:
-              cpu: 2m
-              memory: 12288Ki
+              cpu: 10m
+              memory: 48Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -99,8 +99,8 @@ spec:
             limits:
               memory: 196608Ki
             requests:
-              cpu: 7m
-              memory: 36864Ki
+              cpu: 10m
+              memory: 48Mi
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false
