@@ -80,7 +80,7 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
     assert "set management.tcp.idle_timout, but there is no setting" in output
     assert "  management.tcp.idle_timeout\n" in output
     assert '- broker.extraConfig: consumer_timeout: "30m" cannot be converted' in output
-    assert "- broker.extraConfig: log.file.level: warn is not a valid enum" in output
+    assert '- broker.extraConfig: log.file.level: "warn" is not a valid enum' in output
     assert "set auth_ldap.dn_lookup_bind.pasword" in output
     assert "log.console.level" not in output
 
