@@ -212,7 +212,8 @@ def test_upgrade_to_one_broker_and_only_tls_loses_nothing(
 def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
     watch = Watch(upgraded)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
-    output = refused(upgraded, "broker.image.tag=4.2.10-management")
+    # The nodes lack that image, so the preflight would refuse it before the guard could.
+    output = refused(upgraded, "broker.image.tag=4.2.10-management,broker.preflight.enabled=false")
     assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in output
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(upgraded)
