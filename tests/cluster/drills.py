@@ -95,7 +95,7 @@ class OnCall:
 
     def follows(self, advice: str) -> None:
         """Type the commands in a message that change something."""
-        commands = re.findall(r"`(kubectl (?:delete|patch) [^`]+)`", advice)
+        commands = re.findall(r"`(kubectl (?:annotate|delete|patch) [^`]+)`", advice)
         assert commands, advice
         for command in dict.fromkeys(commands):
             self.reader.runs(command)
@@ -277,6 +277,27 @@ def test_immutable_settings_of_one_broker_are_changed_as_advised(on_call: OnCall
     with loses_nothing(on_call.target):
         on_call.upgrades_as_advised("broker.service.ports={amqp}")
         on_call.upgrades_as_advised(f"broker.persistence.existingClaim=data-{BROKER}-0")
+
+
+def test_generated_secret_is_kept_and_the_cookie_changed_as_advised(on_call: OnCall) -> None:
+    on_call.install(3, f"{FLOWING},broker.terminationGracePeriodSeconds=60")
+    with loses_nothing(on_call.target):
+        assert "no such Secret" in on_call.upgrade("broker.auth.existingSecret=typo", code=1)
+        on_call.upgrades_as_advised(f"broker.auth.existingSecret={BROKER}")
+        on_call.operator.doctor()
+        on_call.upgrades_as_advised("broker.auth.existingSecret=,broker.auth.erlangCookie=another")
+    assert_whole(on_call, 3)
+
+
+def test_series_that_never_ran_is_left_without_the_guard_as_advised(on_call: OnCall) -> None:
+    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
+    on_call.operator.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.0.66")
+
+    corrected = "broker.image.tag=4.3.6-management"
+    assert "set broker.upgradeGuard.enabled to false" in on_call.upgrade(corrected, code=1)
+    on_call.upgrade(f"{corrected},broker.upgradeGuard.enabled=false", *WAIT_OPTIONS)
+    with loses_nothing(on_call.target):
+        on_call.operator.doctor()
 
 
 def test_one_broker_over_three_old_claims_is_reached_as_advised(on_call: OnCall) -> None:
