@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import replace
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
@@ -127,6 +128,12 @@ def test_revision_records_the_address_and_version_for_the_next_guard(render: Ren
     }
 
 
+def amount(text: str) -> Decimal:
+    parsed = quantity(text)
+    assert parsed is not None
+    return parsed
+
+
 def hook_containers(render: Render, resources: dict[str, Any]) -> list[list[dict[str, Any]]]:
     release = render({**ONE_BROKER, "reconciler": {"resources": resources}})
     pods = [job.body["spec"]["template"]["spec"] for job in release.of_kind("Job")]
@@ -138,8 +145,8 @@ def test_no_hook_needs_more_of_a_quota_on_limits_than_another(render: Render) ->
     limits = {"cpu": "1", "memory": "0.5Gi", "ephemeral-storage": "1Gi"}
     for containers in hook_containers(render, {"limits": limits}):
         for name, limit in limits.items():
-            total = sum(quantity(each["resources"]["limits"][name]) for each in containers)
-            assert total == quantity(limit)
+            total = sum(amount(each["resources"]["limits"][name]) for each in containers)
+            assert total == amount(limit)
 
 
 def test_no_hook_container_gets_less_than_the_requests_that_a_limit_range_may_demand(
@@ -149,7 +156,7 @@ def test_no_hook_container_gets_less_than_the_requests_that_a_limit_range_may_de
     resources = {"requests": least, "limits": {"cpu": "200m"}}
     for containers in hook_containers(render, resources):
         for amounts in (it for each in containers for it in each["resources"].values()):
-            assert all(quantity(amounts[name]) >= quantity(least[name]) for name in least)
+            assert all(amount(amounts[name]) >= amount(least[name]) for name in least)
 
 
 @pytest.mark.parametrize(
