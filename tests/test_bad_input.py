@@ -55,7 +55,7 @@ def refused(
 def test_value_of_the_wrong_type_is_reported_with_the_expected_type() -> None:
     output = refused("chartproof", "render", CHART, "--set", "broker.replicas=three")
     assert "broker.replicas" in output
-    assert "got string, want integer" in output
+    assert "got string, want null or integer" in output
 
 
 def test_an_even_broker_count_is_refused() -> None:
