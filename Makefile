@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-render bench-move bench-bad-deploy bench-delays bench-reconciler bench-workers soak-workers chaos drills bench-sizing
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-recall bench-render bench-move bench-bad-deploy bench-delays bench-reconciler bench-workers soak-workers chaos drills bench-sizing
 
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -138,6 +138,9 @@ faults: .venv/ready ## inject broker, network and worker faults; select with ONL
 
 bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template; ends with JSON
 	$(BIN)/python -m tests.benchmarks.tools
+
+bench-recall: .venv/ready ## lint public charts and their fixed bugs, cloned in CLONES; ends with JSON
+	$(BIN)/python -m tests.benchmarks.recall $(CLONES) $(ARGS)
 
 bench-render: .venv/ready ## time rendering this chart and those in PEERS; ends with JSON
 	$(BIN)/python -m tests.benchmarks.render $(PEERS)

@@ -29,6 +29,7 @@ from chartproof import yamlio
 from chartproof.chart.config.file import load_cases
 
 DONE, TIMED_OUT, FAILED = "done", "out of time", "failed"
+CHARTPROOF = (sys.executable, "-c", "from chartproof.cli.main import main; main()")
 
 
 @dataclass(frozen=True)
@@ -96,11 +97,10 @@ def metadata(chart: Path) -> dict[str, Any]:
     return fields if isinstance(fields, dict) else {}
 
 
-def survey(chart: Path, seconds: float) -> Outcome:
-    """Lint a chart in a process of its own."""
+def survey(chart: Path, seconds: float, command: Sequence[str] = CHARTPROOF) -> Outcome:
+    """Lint a chart in a process of its own, without the cache."""
     about = metadata(chart)
-    command = "from chartproof.cli.main import main; main()"
-    words = [sys.executable, "-c", command, "lint", str(chart), "--output", "json"]
+    words = [*command, "lint", str(chart), "--no-cache", "--output", "json"]
     begin = time.perf_counter()
     state, said, findings = DONE, "", []
     try:

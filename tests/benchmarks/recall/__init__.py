@@ -1,0 +1,1 @@
+"""Lint and diff on bugs that public charts really fixed, and on those charts today."""

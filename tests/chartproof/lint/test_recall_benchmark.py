@@ -1,0 +1,43 @@
+"""The benchmark of real bugs credits lint only with what a fix removes."""
+
+from collections import Counter
+from pathlib import Path
+
+from tests.benchmarks.recall.corpus import DEVELOPMENT, HELD_OUT, Fix, read_fixes
+from tests.benchmarks.recall.linters import Alarm, removed_alarms
+from tests.support.clones import commit
+
+
+def test_fixes_are_split_into_equal_halves() -> None:
+    fixes = read_fixes()
+
+    assert Counter(fix.half for fix in fixes) == {DEVELOPMENT: 20, HELD_OUT: 20}
+    assert len({fix.commit for fix in fixes}) == 40
+
+
+def test_fixed_chart_gets_neither_the_test_nor_the_version_of_its_fix(tmp_path: Path) -> None:
+    clone = tmp_path / "owner" / "name"
+    (clone / "ci").mkdir(parents=True)
+    for text, case in (("broken", "old"), ("fixed", "new")):
+        for name in ("Chart.yaml", "values.yaml", f"ci/{case}-values.yaml"):
+            (clone / name).write_text(text)
+        commit(clone)
+
+    fix = Fix("owner/name", "HEAD", ".", DEVELOPMENT, "a bug")
+    broken, fixed = fix.unpack_both(tmp_path, tmp_path / "unpacked")
+
+    assert (broken / "values.yaml").read_text() == "broken"
+    assert (fixed / "values.yaml").read_text() == "fixed"
+    assert (fixed / "Chart.yaml").read_text() == "broken"
+    assert [file.name for file in (fixed / "ci").iterdir()] == ["old-values.yaml"]
+
+
+def test_alarm_that_only_moves_to_another_line_is_not_removed() -> None:
+    texts = {"broken": ["a.yaml:3: stays", "a.yaml:9: goes"], "fixed": ["a.yaml:4: stays"]}
+
+    def lint(chart: Path) -> set[Alarm]:
+        return {Alarm.about(chart, "error", f"{chart}/{text}") for text in texts[chart.name]}
+
+    removed = removed_alarms(lint, Path("broken"), Path("fixed"))
+
+    assert removed == [Alarm("error", "/a.yaml:N: goes")]
