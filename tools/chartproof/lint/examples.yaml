@@ -474,6 +474,21 @@ url-names-a-service:
         ports: [{name: http, port: 80, targetPort: 8080}]
   was: "-web:8080/"
   is: "-web/"
+number-check-accepts-floats:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: {{ .Release.Name }}-settings
+      data:
+        {{- if kindIs "int64" .Values.workers }}
+        workers: "{{ .Values.workers }}"
+        {{- end }}
+    values.yaml: |
+      workers: 3
+  was: kindIs "int64" .Values.workers
+  is: or (kindIs "int64" .Values.workers) (kindIs "float64" .Values.workers)
 object-fits-its-schema:
   files:
     templates/all.yaml: |
