@@ -36,6 +36,7 @@ class Case:
 
     A case from a helm-unittest suite `is_partial`: its values only have to suit the `templates`
     that the suite selects (all, if empty) less the `excluded_templates`, and may be placeholders.
+    A case that `is_environment` was found by a pattern; all but its `home` is shared with others.
 
     Example:
         >>> Case("large", inline={"replicas": 2}, sets=("replicas=3",)).values
@@ -54,6 +55,7 @@ class Case:
     templates: tuple[str, ...] = ()
     excluded_templates: tuple[str, ...] = ()
     object_files: tuple[Path, ...] = ()
+    is_environment: bool = False
 
     @cached_property
     def values(self) -> dict[str, Any]:

@@ -225,7 +225,7 @@ class Chart:
         ]
 
     def cases(self) -> list[Case]:
-        """Return the cases in ci/ and chartproof.yaml, sorted by name. Raises InputError."""
+        """Return the written cases and the environments, by name. Raises InputError."""
         return load_cases(self.path)
 
     def case(self, name: str) -> Case:

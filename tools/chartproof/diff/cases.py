@@ -25,7 +25,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
 
     A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
-    old_cases = {case.name: case for case in old.cases()}
+    old_cases = {case.name: case for case in old.cases() if _is_readable(case)}
     new_cases = {case.name: case for case in new.cases()}
 
     if selection.names:
@@ -47,6 +47,15 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
 
     cases = [case for name in chosen for case in _cases_named(name, old_cases, new_cases)]
     return [case.with_values(selection.files, selection.sets) for case in cases]
+
+
+def _is_readable(case: Case) -> bool:
+    """Return whether a case's values load. No release runs with invalid ones."""
+    try:
+        _ = case.values
+    except InputError:
+        return False
+    return True
 
 
 def _cases_named(

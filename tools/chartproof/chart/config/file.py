@@ -8,18 +8,21 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from chartproof.chart.cases import Case, ci_cases
+from chartproof.chart.config.environments import KEYS, Environments
 from chartproof.chart.config.matrix import expand
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS, apply, read_masks
 from chartproof.errors import InputError, nearest
 from chartproof.workspace import SETTINGS_FILE, Workspace
 
-_SECTIONS = ("cases", "defaults", "masks", "snapshots", "waivers")
-_SHARED_SECTIONS = ("defaults", "exclude", "masks", "snapshots", "waivers")
+_SECTIONS = ("cases", "defaults", "environments", "masks", "snapshots", "waivers")
+_SHARED_SECTIONS = ("defaults", "environments", "exclude", "masks", "snapshots", "waivers")
 _DEFAULT_KEYS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE_KEYS = (*SETTINGS, "matrix")
 _VALUE_KEYS = {"values", "set"}
-"""A case without a file in ci/ needs one of these."""
+"""A case that is neither in ci/ nor an environment needs one of these."""
+_RESERVED_NAMES = ("default", "defaults")
+"""What `test` and `lint` call the chart's own values."""
 _CASE_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 
 
@@ -64,8 +67,20 @@ def base_case(folder: Path, name: str = "defaults") -> Case:
     return case
 
 
+def environments_of(folder: Path) -> Environments:
+    """Return a chart's environments. Its own settings replace the repository's, key by key.
+
+    Raises InputError with file, line and keys.
+    """
+    section: dict[str, Node] = {}
+    for fields in (shared_sections(folder), sections(folder)):
+        if "environments" in fields:
+            section |= fields["environments"].fields(KEYS)
+    return Environments(folder, section)
+
+
 def cases_by_name(folder: Path) -> dict[str, Case]:
-    """Return the cases in a chart's ci/ and chartproof.yaml.
+    """Return the cases in a chart's ci/ and chartproof.yaml, and its environments.
 
     Raises InputError with file, line and keys.
     """
@@ -76,6 +91,16 @@ def cases_by_name(folder: Path) -> dict[str, Case]:
         name: replace(base, name=name, files=case.files, home=case.home)
         for name, case in ci_cases(folder).items()
     }
+
+    declared_files = [
+        *(file for case in known.values() for file in case.files),
+        *(folder / name for node in entries.values() for name in _values_files(node)),
+    ]
+    for case in environments_of(folder).cases(base, declared_files):
+        name = case.files[-1].stem if case.name in {*known, *_RESERVED_NAMES} else case.name
+        if name in known:
+            raise InputError(f"{case.home}: another case has the name {name}; rename the file")
+        known[name] = replace(case, name=name)
 
     cases: dict[str, Case] = {}
     for case in _build_cases(known, entries, replace(base, home=file)):
@@ -108,10 +133,21 @@ def load_case(folder: Path, name: str) -> Case:
     raise InputError(f"{folder / 'ci'}: no case {name!r}{hint}")
 
 
+def _values_files(case: Node) -> Iterator[str]:
+    """Yield the values files that a case names, also in its matrix."""
+    settings = case.fields(_CASE_KEYS)
+    choices = [settings["values"]] if "values" in settings else []
+    if axis := _axes(settings).get("values"):
+        choices += axis.entries().values() if isinstance(axis.value, dict) else axis.items()
+
+    for choice in choices:
+        yield from (item.value for item in choice.each() if isinstance(item.value, str))
+
+
 def _build_cases(
     known: Mapping[str, Case], entries: Mapping[str, Node], base: Case
 ) -> Iterator[Case]:
-    """Yield the `known` cases from ci/ with their settings, then the others, based on `base`."""
+    """Yield the `known` cases from files with their settings, then the others, based on `base`."""
     declared = {name: node.fields(_CASE_KEYS) for name, node in entries.items()}
     for name, case in known.items():
         patterns = [layer for pattern, layer in declared.items() if _is_pattern_for(pattern, name)]

@@ -9,11 +9,13 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
+from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import base_case, load_cases
 from chartproof.chart.loader import would_load
 from chartproof.chart.nondeterminism import suggest_masks
 from chartproof.chart.pinning import FIXED
+from chartproof.chart.render import ValuesError, render_files
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
@@ -67,8 +69,10 @@ class Suite:
         self._start = start
 
         cases = load_cases(folder)
-        if not cases:
-            cases = [replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")]
+        if all(case.is_environment for case in cases):
+            default = replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
+            if not (cases and _is_refused(folder, default)):
+                cases.insert(0, default)
         self.cases = {case.name: case for case in cases}
 
         self._pins = read_pins(folder)
@@ -221,3 +225,12 @@ class Suite:
 
     def _relative(self, path: Path) -> str:
         return os.path.relpath(path, self._start)
+
+
+def _is_refused(folder: Path, case: Case) -> bool:
+    """Return whether a chart asks for more values than a case has."""
+    try:
+        render_files(Chart.load(folder), case.values, case.options)
+    except ChartproofError as error:
+        return isinstance(error, ValuesError)  # the case's test reports any other
+    return False

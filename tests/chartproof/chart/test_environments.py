@@ -1,0 +1,130 @@
+"""A values file per environment is a case, without being declared."""
+
+from pathlib import Path
+
+import pytest
+
+from chartproof.chart.config.file import cases_by_name
+from chartproof.errors import InputError
+from tests.support.clones import commit
+from tests.support.command_line import Run, runner
+from tests.support.inline import write_chart
+
+TEMPLATE = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {size: a{{ .Values.size }}}"
+CHART = Path("charts/shop")
+
+
+@pytest.fixture(autouse=True)
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
+    """Run `chartproof` in a clone whose chart has the environment `prod`."""
+    monkeypatch.chdir(tmp_path)
+    files = {"templates/a.yaml": TEMPLATE, "values.yaml": "size: 1", "values-prod.yaml": "size: 3"}
+    write_chart(CHART, files)
+    commit(Path())
+    return runner(monkeypatch, capsys)
+
+
+def write(files: dict[str, str], folder: Path = CHART) -> None:
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+
+
+def values_by_case() -> dict[str, object]:
+    return {name: case.values for name, case in cases_by_name(CHART).items()}
+
+
+def test_values_files_beside_the_chart_are_cases() -> None:
+    write({"values-eu-test.yml": "size: 2", "values.old.yaml": "size: 0"})
+    assert values_by_case() == {"eu-test": {"size": 2}, "prod": {"size": 3}}
+
+
+@pytest.mark.parametrize("command", ["lint", "test", "diff git:main"])
+def test_invalid_environment_fails_with_its_file_and_line(run: Run, command: str) -> None:
+    run("test", "--update")
+    write({"values-prod.yaml": "size: 3\n  more: 4\n"})
+    code, output, errors = run(*command.split(), str(CHART))
+    assert code != 0
+    assert "values-prod.yaml:2" in output + errors
+
+
+def test_diff_accepts_the_repair_of_an_invalid_environment(run: Run) -> None:
+    write({"values-prod.yaml": "size: ["})
+    commit(Path())
+    write({"values-prod.yaml": "size: 3"})
+    assert run("diff", "git:main", str(CHART)).code == 0
+
+
+def test_environments_are_snapshotted_beside_the_defaults(run: Run) -> None:
+    assert run("test", "--update").code == 0
+    snapshots = Path("tests", CHART, "snapshots")
+    assert "size: a1" in next(snapshots.glob("default/*.yaml")).read_text()
+    assert "size: a3" in next(snapshots.glob("prod/*.yaml")).read_text()
+
+
+def test_defaults_that_lack_a_required_value_are_not_snapshotted(run: Run) -> None:
+    write({"values.yaml": "", "templates/b.yaml": '# {{ required "a size" .Values.size }}'})
+    assert run("test", "--update").code == 0
+    assert [folder.name for folder in Path("tests", CHART, "snapshots").iterdir()] == ["prod"]
+
+
+def test_file_that_git_ignores_is_no_case_even_through_a_link() -> None:
+    write({".gitignore": "values-local.yaml", "values-local.yaml": "size: 9"})
+    (CHART / "values-link.yaml").symlink_to("values-local.yaml")
+    assert [*values_by_case()] == ["prod"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"values-a.yaml": "a: ENC[AES256_GCM,data:a]\nsops:\n  mac: ENC[AES256_GCM,data:a]"},
+        {"values-a.yaml": "$ANSIBLE_VAULT;1.1;AES256\n6162"},
+        {"values-a.yaml": "a: !vault |\n  6162"},
+        {"values-a.yaml": "\0GITCRYPT\0a"},
+        {"values-a.yaml": "-----BEGIN AGE ENCRYPTED FILE-----\na"},
+        {"values-a.yaml": "a: unlocked", ".gitattributes": "values-a.yaml filter=git-crypt"},
+        {"values-a.dec.yaml": "a: decrypted"},
+    ],
+)
+def test_encrypted_file_is_no_case(files: dict[str, str]) -> None:
+    write(files)
+    assert [*values_by_case()] == ["prod"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        ("cases: {live: {values: values-prod.yaml}}", {"live": {"size": 3}}),
+        ("cases: {a: {matrix: {values: {b: [values-prod.yaml]}}}}", {"a-b": {"size": 3}}),
+        ("cases: {prod: {set: a=b}}", {"prod": {"size": 3, "a": "b"}}),
+        ("environments: {files: []}", {}),
+        ("environments: {exclude: values-p*}", {}),
+    ],
+)
+def test_settings_replace_extend_or_remove_an_environment(settings: str, expected: object) -> None:
+    write({"chartproof.yaml": settings})
+    assert values_by_case() == expected
+
+
+def test_environment_whose_name_is_taken_is_named_after_its_file() -> None:
+    write({"ci/prod-values.yaml": "size: 2", "values-default.yaml": "size: 4"})
+    assert [*values_by_case()] == ["prod", "values-default", "values-prod"]
+
+
+def test_shared_pattern_puts_shared_values_below_each_file_and_set_above() -> None:
+    settings = "{files: '../../envs/*/{chart}.yaml', values: envs/all.yaml, set: tag=ci}"
+    files = {
+        "chartproof.yaml": f"environments: {settings}",
+        "envs/all.yaml": "{size: 5, region: eu}",
+        "envs/live/shop.yaml": "{size: 6, tag: old}",
+        "envs/test/other.yaml": "size: 7",
+    }
+    write(files, Path())
+    assert values_by_case() == {"live": {"size": 6, "region": "eu", "tag": "ci"}}
+
+
+@pytest.mark.parametrize("pattern", ["/etc/*", "../../../*", "*/../../../../*", "**/a", "a.yaml"])
+def test_pattern_that_leaves_the_project_or_has_no_single_star_is_refused(pattern: str) -> None:
+    write({"chartproof.yaml": f"environments: {{files: '{pattern}'}}"})
+    with pytest.raises(InputError, match=r"chartproof.yaml:1: environments.files: "):
+        cases_by_name(CHART)

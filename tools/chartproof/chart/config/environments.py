@@ -1,0 +1,93 @@
+"""Environments: values files, found by a pattern, that are cases without being declared."""
+
+import os
+import re
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+from chartproof.chart.cases import Case
+from chartproof.chart.config.node import Node
+from chartproof.chart.config.settings import apply
+from chartproof.encryption import find_encrypted
+from chartproof.workspace import Workspace
+
+_DEFAULT_PATTERNS = ("values-*.yaml", "values-*.yml")
+_SETTINGS = ("values", "set", "release", "namespace", "kubeVersion", "apiVersions", "objects")
+KEYS = ("files", "exclude", *_SETTINGS)
+"""The keys of the `environments` section."""
+
+_CHART = "{chart}"
+_PATTERN = re.compile(r"(\.\./)*(?!/)(?!.*(\.\.|\*\*))[^?\[\0*]*\*[^?\[\0]*")
+"""A relative path with a `*`. It may climb only at its start, so that we can check how far."""
+
+
+@dataclass(frozen=True)
+class Environments:
+    """The environments of the chart in `folder`. `section` has the `KEYS` that are set.
+
+    Methods raise InputError.
+    """
+
+    folder: Path
+    section: Mapping[str, Node]
+
+    def cases(self, base: Case, declared_files: Collection[Path]) -> Iterator[Case]:
+        """Yield a case for each file, except encrypted ones and those that have a case already."""
+        settings = {key: node for key, node in self.section.items() if key in _SETTINGS}
+        shared = apply(replace(base, is_environment=True), settings)
+        names = self._names_by_file()
+        skipped = {file.resolve() for file in (*declared_files, *shared.files, *self.encrypted())}
+
+        for file, name in names.items():
+            if file.resolve() not in skipped:
+                yield replace(shared, name=name, files=(*shared.files, file), home=file)
+
+    def encrypted(self) -> list[Path]:
+        """Return the files that match, but are encrypted."""
+        return find_encrypted([*self._names_by_file()])
+
+    def _names_by_file(self) -> dict[Path, str]:
+        workspace = Workspace(self.folder)
+        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
+
+        names = {}
+        for pattern in self._patterns(workspace):
+            for file in sorted(self.folder.glob(pattern)):
+                relative = file.relative_to(self.folder).as_posix()
+                name = _name(relative, pattern)
+                if not name or any(fnmatchcase(relative, other) for other in excluded):
+                    continue
+                if not _is_ignored(workspace, file) and workspace.resolve(file).is_file():
+                    names[file] = name
+        return names
+
+    def _patterns(self, workspace: Workspace) -> Iterator[str]:
+        if "files" not in self.section:
+            yield from _DEFAULT_PATTERNS
+            return
+
+        for node in self.section["files"].each():
+            pattern = node.string().removeprefix("./").replace(_CHART, workspace.folder.name)
+            if not _PATTERN.fullmatch(pattern):
+                raise node.error(
+                    f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"
+                )
+
+            start = (workspace.folder / pattern.partition("*")[0].rpartition("/")[0]).resolve()
+            if not start.is_relative_to(workspace.root):
+                raise node.error(f"leads to {start}; expected files in {workspace.root}")
+            yield pattern
+
+
+def _name(file: str, pattern: str) -> str | None:
+    """Return what the stars stand for, or None for a hidden file, which a shell wouldn't match."""
+    match = re.fullmatch(re.escape(pattern).replace(r"\*", "([^./][^/]*)"), file)
+    return "-".join(match.groups()) if match else None
+
+
+def _is_ignored(workspace: Workspace, file: Path) -> bool:
+    """Return whether git ignores a file, or the target of a link."""
+    link = file.parent.resolve() / file.name
+    return workspace.is_ignored(link) or workspace.is_ignored(Path(os.path.realpath(file)))

@@ -1,0 +1,51 @@
+"""Recognizing files that a repository stores encrypted."""
+
+import os
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from chartproof.errors import ChartproofError
+from chartproof.git import Git, find_clone
+
+_CIPHERTEXT = re.compile(
+    rb"""\A(\0GITCRYPT | \$ANSIBLE_VAULT; | age-encryption\.org/ | U2FsdGVk | \#\ STRONGBOX
+          | -----BEGIN\ (AGE\ ENCRYPTED\ FILE|PGP\ MESSAGE))
+    | \bmac"?:\ *"?ENC\[AES256_GCM,  # SOPS
+    | !vault\ +\|""",
+    re.VERBOSE,
+)
+_DECRYPTED_COPY = re.compile(r"\.dec(rypted)?\.")
+"""As helm-secrets and editors' SOPS plugins name it."""
+_ENCRYPTING_FILTER = re.compile(rb"crypt|sops|secret|strongbox|vault|\bage")
+
+
+def find_encrypted(files: Sequence[Path]) -> list[Path]:
+    """Return the files that are encrypted, or are the plain text of one that is."""
+    filtered = _decrypted_by_git(files)
+    return [
+        file
+        for file in files
+        if file.resolve() in filtered
+        or _DECRYPTED_COPY.search(file.name)
+        or _CIPHERTEXT.search(file.read_bytes())
+    ]
+
+
+def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
+    """Return the real files that a filter such as git-crypt keeps readable in the work tree."""
+    by_clone: dict[Path, list[str]] = {}
+    for file in map(Path.resolve, files):
+        if clone := find_clone(file):
+            by_clone.setdefault(clone, []).append(str(file))
+
+    found: set[Path] = set()
+    for clone, names in by_clone.items():
+        with suppress(ChartproofError):  # without git, nothing was decrypted
+            listed = Git(clone).read("check-attr", "-z", "filter", "--", *names).split(b"\0")
+            filters = zip(listed[::3], listed[2::3], strict=False)
+            found |= {
+                Path(os.fsdecode(name)) for name, used in filters if _ENCRYPTING_FILTER.search(used)
+            }
+    return found
