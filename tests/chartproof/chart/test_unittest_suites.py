@@ -251,17 +251,6 @@ def test_lint_gives_no_warning_about_the_values_of_a_test(tmp_path: Path) -> Non
     assert "config-map-holds-no-secret" not in {it.rule for it in lint(chart, [case])}
 
 
-def test_lint_asks_for_no_case_with_a_value_that_a_suite_sets(tmp_path: Path) -> None:
-    template = "{{ if .Values.web.enabled }}# {{ .Values.web.host }}{{ end }}"
-    suite = "tests: [{it: serves, set: {web.enabled: true, web.host: b}}]"
-    values = "web: {enabled: false, host: a}"
-    files = {"templates/web.yaml": template, "values.yaml": values, SUITE: suite}
-    chart = write_chart(tmp_path, files)
-    cases = [Case("defaults"), *suite_cases(tmp_path)]
-    assert "value-is-read" in {it.rule for it in lint(chart, cases[:1])}
-    assert "value-is-read" not in {it.rule for it in lint(chart, cases)}
-
-
 def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) -> None:
     certificate = '{{ (genSelfSignedCert "a" nil nil 1).Cert | b64enc }}'
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ndata:\n  crt: " + certificate

@@ -2,11 +2,13 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from chartproof import yamlio
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.mentions import Mentions
 from chartproof.paths import FieldPath, format_path
 
 
@@ -21,6 +23,11 @@ class LintContext:
     cases: Sequence[Case]
     is_deep: bool = False
     sizes: Mapping[str, int] = field(default_factory=dict)
+
+    @cached_property
+    def mentions(self) -> Mentions:
+        """The values that the templates mention."""
+        return Mentions(self.chart)
 
     @property
     def values_text(self) -> str:

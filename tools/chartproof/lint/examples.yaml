@@ -579,6 +579,21 @@ schema-describes-the-values:
       {"properties": {"replicas": {"type": "integer"}}}
   was: "{\"replicas\": {\"type\": \"integer\"}}"
   is: "{\"replicas\": {\"type\": \"integer\"}, \"debug\": {\"type\": \"boolean\"}}"
+override-is-read:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: {{ .Release.Name }}-settings
+      data:
+        replicas: {{ .Values.replicas | quote }}
+    values.yaml: |
+      replicas: 1
+    values-prod.yaml: |
+      replcias: 3
+  was: "replcias"
+  is: "replicas"
 value-is-read:
   files:
     templates/all.yaml: |

@@ -17,12 +17,11 @@ from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
 from chartproof.chart.render import TemplateError, ValuesError, render
 from chartproof.chart.template_selection import is_selected, with_selected_templates
-from chartproof.chart.values import paths
 from chartproof.errors import ChartproofError
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.rules import RULES
-from chartproof.paths import FieldPath, dig, format_path
+from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
 
 RULES_OF_WHOLE_RELEASES = frozenset(
@@ -72,19 +71,11 @@ def with_partial_cases(
             if case.name not in first.cases:
                 added[key] = replace(first, cases=(*first.cases, case.name))
 
-    set_fields = {format_path(path) for case in checked for path, _ in paths(case.values)}
-    kept = [finding for finding in findings if not _is_unused_value_note(finding, set_fields)]
-    return [*kept, *added.values()]
+    return [*findings, *added.values()]
 
 
 def _location(finding: Finding) -> tuple[object, ...]:
     return finding.rule, finding.template, finding.line, finding.field or finding.message
-
-
-def _is_unused_value_note(finding: Finding, set_fields: set[str]) -> bool:
-    """Return whether a note says that no case uses a value which a suite sets."""
-    is_unused = finding.rule == "value-is-read" and finding.severity is Severity.NOTE
-    return is_unused and finding.field in set_fields
 
 
 def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:

@@ -5,12 +5,14 @@ from typing import Any
 
 import pytest
 
+from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.render import render
+from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import examples
 from chartproof.lint.rules import RULES
 from scripts.rules_page import PAGE, page
-from tests.support.inline import found_with, write_chart
+from tests.support.inline import write_chart
 
 EXAMPLES = examples()
 
@@ -23,7 +25,11 @@ def test_every_rule_has_an_example() -> None:
 def test_example_has_one_finding_that_its_fix_removes(rule: str, tmp_path: Path) -> None:
     def found(folder: str, files: dict[str, str], values: dict[str, Any]) -> list[Finding]:
         chart = write_chart(tmp_path / folder, files)
-        return [*RULES[rule].findings(render(chart, values)), *found_with(rule, chart, values)]
+        context = LintContext(chart, [Case("example", inline=values), *chart.cases()])
+        return [
+            *RULES[rule].findings(render(chart, values)),
+            *RULES[rule].findings_of_chart(context),
+        ]
 
     files, mistake, fix = (EXAMPLES[rule][key] for key in ("files", "was", "is"))
     assert sum(text.count(mistake) for text in files.values()) == 1

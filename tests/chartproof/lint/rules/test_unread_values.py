@@ -2,13 +2,15 @@
 
 import shutil
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from chartproof import Chart
+from chartproof.chart import helm_sdk
 from chartproof.chart.findings import Severity
 from chartproof.chart.options import RenderOptions
-from chartproof.lint.probe import Probe
+from chartproof.lint.effects import Trial
 from tests.support.charts import CHARTS
 from tests.support.findings import found
 from tests.support.inline import CHART_YAML, found_with, messages, write_chart
@@ -16,34 +18,25 @@ from tests.support.inline import CHART_YAML, found_with, messages, write_chart
 UNREAD_RULE = "value-is-read"
 
 
-def test_unread_value_is_a_warning_and_value_without_case_is_a_note() -> None:
+def test_unread_value_is_a_warning() -> None:
     findings = found(UNREAD_RULE, f"{UNREAD_RULE}/bad")
     assert [(finding.line, finding.severity, finding.message) for finding in findings] == [
-        *(
-            (line, Severity.WARNING, f"no template reads {name}: changing it changes no output")
-            for line, name in (
-                (3, "service.prot"),
-                (5, "legacy.enabled"),
-                (6, "legacy.hosts"),
-                (7, "legacy.labels"),
-                (8, "legacy.timeout"),
-            )
-        ),
-        (11, Severity.NOTE, "mode has no effect in any case"),
-        (14, Severity.NOTE, "no case uses ingress.host: add one with ingress.enabled=true"),
-        (
-            15,
-            Severity.WARNING,
-            "no template reads ingress.hots: changing it changes no output",
-        ),
-        (19, Severity.NOTE, "proxy.headers.forwarded has no effect in any case"),
+        (line, Severity.WARNING, f"no template reads {name}: changing it changes no output")
+        for line, name in (
+            (3, "service.prot"),
+            (5, "legacy.enabled"),
+            (6, "legacy.hosts"),
+            (7, "legacy.labels"),
+            (8, "legacy.timeout"),
+            (15, "ingress.hots"),
+        )
     ]
 
 
-def test_value_used_by_one_case_is_read() -> None:
+def test_mentioned_value_is_read_even_if_no_case_uses_it() -> None:
     assert found(UNREAD_RULE, f"{UNREAD_RULE}/good") == []
     alone = found_with(UNREAD_RULE, Chart.load(CHARTS / "rules" / UNREAD_RULE / "good"))
-    assert [finding.field for finding in alone] == ["ingress.host", "mode"]
+    assert alone == []
 
 
 def test_chart_that_does_not_render_has_no_unread_values(tmp_path: Path) -> None:
@@ -52,22 +45,12 @@ def test_chart_that_does_not_render_has_no_unread_values(tmp_path: Path) -> None
     assert found_with(UNREAD_RULE, Chart.load(broken)) == []
 
 
-def test_value_behind_flag_is_a_note_and_typo_is_a_warning() -> None:
+def test_value_behind_flag_passes_and_typo_is_a_warning() -> None:
     findings = found_with(UNREAD_RULE, Chart.load(CHARTS / "values-behind-flags"))
-    by_severity = {
-        severity: [one.field for one in findings if one.severity is severity]
-        for severity in (Severity.WARNING, Severity.NOTE)
-    }
-    assert sorted(by_severity[Severity.WARNING]) == [
+    assert sorted(finding.field for finding in findings) == [
         "profile.limits.cpu",
         "route.http.hostname",
         "store.login.usr",
-    ]
-    assert sorted(by_severity[Severity.NOTE]) == [
-        "profile.limits.memory",
-        "route.enabled",
-        "route.http.hostnames",
-        "store.login.user",
     ]
 
 
@@ -84,7 +67,7 @@ def test_condition_of_subchart_with_empty_template_is_read(tmp_path: Path) -> No
 CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n"
 
 
-def test_value_mentioned_by_subchart_is_a_note_not_a_warning(tmp_path: Path) -> None:
+def test_value_mentioned_by_subchart_is_read(tmp_path: Path) -> None:
     chart = write_chart(
         tmp_path,
         {
@@ -96,51 +79,74 @@ def test_value_mentioned_by_subchart_is_a_note_not_a_warning(tmp_path: Path) -> 
             "  size: {{ .Values.size | quote }}\n  {{- end }}\n",
         },
     )
-    typo, size = found_with(UNREAD_RULE, chart)
-    assert (size.field, size.message) == ("db.size", "db.size has no effect in any case")
+    (typo,) = found_with(UNREAD_RULE, chart)
     assert (typo.field, typo.severity) == ("db.sice", Severity.WARNING)
 
 
-def test_value_read_through_variable_is_a_note_not_a_warning(tmp_path: Path) -> None:
+def test_value_read_through_variable_is_read(tmp_path: Path) -> None:
     template = (
         CONFIG_MAP + "  {{- $web := .Values.web }}\n  mode: {{ $web.mode }}\n"
         '  {{- if eq $web.mode "full" }}\n  size: {{ $web.size | quote }}\n  {{- end }}\n'
     )
     values = "web: {mode: plain, size: 2, sice: 2}\n"
     chart = write_chart(tmp_path, {"values.yaml": values, "templates/all.yaml": template})
-    typo, size = found_with(UNREAD_RULE, chart)
-    assert (size.field, size.message) == ("web.size", "web.size has no effect in any case")
+    (typo,) = found_with(UNREAD_RULE, chart)
     assert (typo.field, typo.severity) == ("web.sice", Severity.WARNING)
 
 
-def test_flags_are_tried_on_the_first_case(tmp_path: Path) -> None:
-    template = (
-        '{{ if and .Values.enabled (eq .Values.mode "one") }}\n  a: {{ .Values.text }}\n{{ end }}'
-    )
-    values = "enabled: false\nmode: one\ntext: hello\n"
-    chart = write_chart(
-        tmp_path, {"templates/all.yaml": CONFIG_MAP + template, "values.yaml": values}
-    )
-    (note,) = (
-        finding
-        for finding in found_with(UNREAD_RULE, chart, {}, {"mode": "two"})
-        if finding.field == "text"
-    )
-    assert note.message == "no case uses text: add one with enabled=true"
+def test_every_unused_value_is_found_with_a_few_renders(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    used = [f"used{number}" for number in range(300)]
+    unused = [f"unused{number}" for number in range(300)]
+    printed = ", ".join(f"{name}: true" for name in used)
+    template = "".join(f"# {{{{ .Values.{name} }}}}\n" for name in used)
+    files = {
+        "templates/a.yaml": template + "# {{ toJson .Values.map }}",
+        "values.yaml": "".join(f"{name}: 1\n" for name in used + unused) + f"map: {{{printed}}}",
+    }
+    chart = write_chart(tmp_path, files)
+    render = Mock(wraps=helm_sdk.render_templates)
+    monkeypatch.setattr(helm_sdk, "render_templates", render)
+
+    findings = found_with(UNREAD_RULE, chart, {}, {"used1": 2}, {"used2": 2})
+
+    assert {finding.field for finding in findings} == set(unused)
+    assert render.call_count < 15
 
 
 @pytest.mark.parametrize(
-    ("flag", "advice"), [("enabled", "db.enabled=true"), ("on_", "debug=true,db.on_=true")]
+    ("values", "template", "unread"),
+    [
+        ("old: 1", "{{/* .Values.old */}}", ["old"]),
+        ("port: &port 1\nweb: {port: *port}", "# {{ .Values.web.port }}", []),
+        ("a: 1\nb: '{{ .Values.a }}'", "{{ if .Values.c }}{{ tpl .Values.b . }}{{ end }}", []),
+    ],
 )
-def test_other_flags_are_suggested_only_if_enabled_is_not_enough(
-    tmp_path: Path, flag: str, advice: str
+def test_alias_or_tpl_uses_a_value_but_a_comment_does_not(
+    tmp_path: Path, values: str, template: str, unread: list[str]
 ) -> None:
-    template = "{{ if .Values.db." + flag + " }}{{ .Values.db.host }}{{ end }}"
-    values = f"debug: false\ndb: {{{flag}: false, host: a}}"
     chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": values})
-    assert f"no case uses db.host: add one with {advice}" in messages(
-        found_with(UNREAD_RULE, chart)
+    assert [finding.field for finding in found_with(UNREAD_RULE, chart)] == unread
+
+
+def test_conditions_of_subcharts_are_read_although_they_change_no_template(tmp_path: Path) -> None:
+    dependency = "{name: crds, version: 1.x, condition: crds.install, tags: [base]}"
+    files = {
+        "Chart.yaml": f"{CHART_YAML}dependencies: [{dependency}]",
+        "charts/crds/Chart.yaml": CHART_YAML.replace("shop", "crds"),
+        "values.yaml": "{enabled: true, crds: {install: true}, tags: {base: true}, dead: 1}",
+    }
+    findings = found_with(UNREAD_RULE, write_chart(tmp_path, files))
+    assert [finding.field for finding in findings] == ["dead"]
+
+
+def test_map_of_a_feature_that_needs_other_values_is_not_called_unread(tmp_path: Path) -> None:
+    template = (
+        '{{ with .Values.a }}{{ if .enabled }}{{ fail "no" }}{{ toYaml . }}{{ end }}{{ end }}'
     )
+    files = {"templates/a.yaml": template, "values.yaml": "a: {enabled: false, size: 1}"}
+    assert found_with(UNREAD_RULE, write_chart(tmp_path, files)) == []
 
 
 def test_unmentioned_value_behind_refused_flag_is_a_warning(tmp_path: Path) -> None:
@@ -156,7 +162,7 @@ def test_unmentioned_value_behind_refused_flag_is_a_warning(tmp_path: Path) -> N
     assert dead.severity is Severity.WARNING
 
 
-def test_mentioned_value_without_effect_is_a_note(tmp_path: Path) -> None:
+def test_mentioned_value_without_effect_passes(tmp_path: Path) -> None:
     template = (
         "  a: {{ .Values.web.port }}\n{{ if eq 1 2 }}\n  b: {{ .Values.web.host }}\n{{ end }}"
     )
@@ -168,7 +174,6 @@ def test_mentioned_value_without_effect_is_a_note(tmp_path: Path) -> None:
         },
     )
     assert [(finding.field, finding.severity) for finding in found_with(UNREAD_RULE, chart)] == [
-        ("web.host", Severity.NOTE),
         ("web.other", Severity.WARNING),
     ]
 
@@ -190,13 +195,6 @@ def test_empty_map_with_field_access_is_read(tmp_path: Path) -> None:
     assert messages(found_with(UNREAD_RULE, write_chart(tmp_path, files))) == [
         "no template reads d: changing it changes no output",
     ]
-
-
-def test_value_over_budget_is_counted_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("chartproof.lint.probe.BUDGET", 0)
-    files = {"templates/a.yaml": f"{CONFIG_MAP}  a: b\n", "values.yaml": "c: text\n"}
-    (reported,) = messages(found_with(UNREAD_RULE, write_chart(tmp_path, files)))
-    assert reported.startswith("tried 0 value changes and skipped 1 ")
 
 
 @pytest.mark.parametrize(
@@ -236,10 +234,11 @@ def test_value_read_through_index_variable_or_with_is_not_a_warning(
         ("{{ fail `never` }}", "name", False),
     ],
 )
-def test_probe_ignores_random_lines_but_not_their_neighbors(
+def test_trial_ignores_random_lines_but_not_their_neighbors(
     template: str, path: str, has_effect: bool, tmp_path: Path
 ) -> None:
     chart = write_chart(
         tmp_path, {"templates/a.yaml": template, "values.yaml": "{count: 3, name: shop}"}
     )
-    assert Probe(chart, {}, RenderOptions()).has_effect((path,)) is has_effect
+    trial = Trial(chart, {}, RenderOptions())
+    assert bool(trial.effective(trial.alternatives([(path,)]))) is has_effect

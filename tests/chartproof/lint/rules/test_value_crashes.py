@@ -16,7 +16,6 @@ from tests.support.charts import CHARTS
 from tests.support.findings import found
 from tests.support.inline import CHART_YAML, found_with, messages, write_chart
 
-UNREAD_RULE = "value-is-read"
 NULL_RULE = "null-is-handled"
 TYPE_RULE = "wrong-type-is-refused"
 
@@ -64,7 +63,7 @@ def test_case_that_already_crashes_blames_no_value(rule: str, tmp_path: Path) ->
     assert check_defaults(rule, broken) == []
 
 
-@pytest.mark.parametrize("rule", [UNREAD_RULE, NULL_RULE, TYPE_RULE])
+@pytest.mark.parametrize("rule", [NULL_RULE, TYPE_RULE])
 def test_values_over_budget_are_counted_and_tried_with_deep(rule: str, tmp_path: Path) -> None:
     large = shutil.copytree(CHARTS / "rules" / rule / "bad", tmp_path / "chart")
     comment = "{{/* " + "a long story " * 80_000 + "*/}}\n"
@@ -190,7 +189,7 @@ def test_null_refused_by_subchart_is_no_finding(
     assert [finding.field for finding in found_with(NULL_RULE, chart)] == fields
 
 
-@pytest.mark.parametrize(("rule", "first"), [(NULL_RULE, "image"), ("value-is-read", "typo")])
+@pytest.mark.parametrize(("rule", "first"), [(NULL_RULE, "image")])
 def test_small_budget_tries_the_likeliest_problem_first(
     rule: str, first: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

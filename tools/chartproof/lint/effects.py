@@ -1,0 +1,118 @@
+"""Whether values have an effect: change them, render again, and compare."""
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from chartproof.chart import helm_sdk
+from chartproof.chart.chart import Chart
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.values import merge, with_value
+from chartproof.paths import FieldPath, dig
+
+Changes = Mapping[FieldPath, Any]
+
+_KEY = re.compile(r'[."]([A-Za-z_][\w-]*)')
+_MARKER = re.compile(r"changed\d+x")
+
+
+@dataclass(frozen=True)
+class Trial:
+    """A chart with the values and options of a case, ready to render with values changed.
+
+    Values are changed together, so a render is needed for each effect, not for each value.
+    """
+
+    chart: Chart
+    values: Mapping[str, Any]
+    options: RenderOptions
+
+    @cached_property
+    def all_values(self) -> dict[str, Any]:
+        """The case's values, merged into values.yaml."""
+        return merge(self.chart.own_values, self.values)
+
+    @cached_property
+    def lines(self) -> list[str] | None:
+        """The unchanged output, or None if the render fails."""
+        return self._render(self.values)
+
+    @property
+    def is_random(self) -> bool:
+        """Whether two unchanged renders differ. A random line hides changes to that line."""
+        return self.lines != self._second_render
+
+    def markers(self, paths: Iterable[FieldPath]) -> Changes:
+        """Return a replacement for each value that can be recognized in the output."""
+        return {
+            path: _shaped_like(dig(self.all_values, *path), f"changed{number}x")
+            for number, path in enumerate(paths)
+        }
+
+    def alternatives(self, paths: Iterable[FieldPath]) -> Changes:
+        """Return a replacement of the same type for each value."""
+        return {path: self._alternative(path) for path in paths}
+
+    def effective(self, changes: Changes) -> set[FieldPath]:
+        """Return the paths whose change breaks the render, or alters a line that isn't random."""
+        if not changes or self.lines is None:
+            return set()
+
+        values = self.values
+        for path, value in changes.items():
+            values = with_value(values, path, value)
+        lines = self._render(values)
+        if lines is not None and not self._differs(lines):
+            return set()
+        if len(changes) == 1:
+            return set(changes)
+
+        shown = set(_MARKER.findall("\n".join(lines or ())))
+        printed = {path for path, it in changes.items() if shown & set(_MARKER.findall(str(it)))}
+        rest = [item for item in changes.items() if item[0] not in printed]
+        groups = [rest] if printed else [rest[: len(rest) // 2], rest[len(rest) // 2 :]]
+        return printed.union(*(self.effective(dict(group)) for group in groups))
+
+    def _alternative(self, path: FieldPath) -> Any:
+        value = dig(self.all_values, *path)
+        if isinstance(value, bool):
+            return not value
+        if isinstance(value, int | float):
+            return value + 1
+        if isinstance(value, list):
+            return [] if value else ["changed"]
+        if isinstance(value, Mapping):
+            # It may be read only by key, as in `dig "options" "timeout"`.
+            near = (text for text in self.chart.templates.values() if str(path[-1]) in text)
+            return dict.fromkeys(_KEY.findall("\n".join(near)), "changed")
+        return "" if value else "changed"
+
+    def _differs(self, lines: list[str]) -> bool:
+        if lines == self.lines or self.lines is None:
+            return False
+
+        stable = Counter(self.lines) & Counter(self._second_render)
+        is_resized = len(lines) != len(self.lines) == len(self._second_render)
+        return is_resized or bool(stable - Counter(lines))
+
+    @cached_property
+    def _second_render(self) -> list[str]:
+        """A second unchanged render, which reveals random lines."""
+        return self._render(self.values) or []
+
+    def _render(self, values: Mapping[str, Any]) -> list[str] | None:
+        try:
+            archive = self.chart.without_schema.archive
+            files = helm_sdk.render_templates(archive, values, self.options)
+        except helm_sdk.SdkError:
+            return None
+        return [line for text in files.values() for line in text.splitlines()]
+
+
+def _shaped_like(value: Any, marker: str) -> Any:
+    if isinstance(value, Mapping):
+        return {marker: marker}
+    return [marker] if isinstance(value, list) else marker
