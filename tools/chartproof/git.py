@@ -1,6 +1,7 @@
 """A wrapper around the git command."""
 
 import os
+import re
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -11,6 +12,7 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.shell import failure
 
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"
+_SUBMODULE_ENTRY = re.compile(rb"160000 (?P<commit>\w+) \d\t(?P<path>.*)", re.DOTALL)
 _REPOSITORY_SCOPES = {"local", "worktree"}
 
 
@@ -24,6 +26,20 @@ def find_clone(folder: Path) -> Path | None:
         if (parent / ".git").exists():
             return parent
     return None
+
+
+def find_superproject(folder: Path) -> Path | None:
+    """Return the clone whose revisions the user means for a folder, or None.
+
+    For a submodule, that is the clone around it, unless the current folder is in the submodule.
+    """
+    clone = find_clone(folder)
+    while clone and not Path.cwd().is_relative_to(clone):
+        outer = find_clone(clone.parent)
+        if outer is None or clone not in Git(outer).submodules():
+            break
+        clone = outer
+    return clone
 
 
 def path_in(clone: Path, path: Path) -> str:
@@ -124,6 +140,12 @@ class Git:
     def find_commit(self, name: str) -> str | None:
         """Return the commit that a tag, a branch or another reference names, or None."""
         return self.try_output("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}")
+
+    def submodules(self, env: Mapping[str, str] | None = None) -> dict[Path, str]:
+        """Return the commit of each submodule in the index, by its folder."""
+        entries = self.run("ls-files", "--stage", "-z", env=env).stdout.split(b"\0")
+        links = filter(None, map(_SUBMODULE_ENTRY.fullmatch, entries))
+        return {self.folder / os.fsdecode(link["path"]): link["commit"].decode() for link in links}
 
     @property
     def top(self) -> Path | None:

@@ -137,6 +137,20 @@ def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> N
     assert "git fetch --unshallow" in run("lint", "--changed-since", "nope").err
 
 
+def test_changed_since_follows_the_charts_of_a_submodule_that_lacks_the_branch(run: Run) -> None:
+    write_chart(Path("vendor/web"), {"Chart.yaml": metadata("web"), "values.yaml": "a: 1"})
+    commit(Path("vendor"))
+    git(Path("vendor"), "branch", "--move", "trunk")
+    commit(Path())
+    assert selected(since="main") == []
+
+    append("vendor/web/values.yaml", "\nb: 2")
+    assert selected(since="main") == ["web"]
+    commit(Path("vendor"))
+    assert selected("vendor/web", since="main") == ["web"]
+    assert "1 chart: 1 minor" in run("diff", "--changed-since", "main").out
+
+
 def test_broken_chart_stops_no_other_and_is_named_at_the_end(run: Run) -> None:
     append("other/alone/Chart.yaml", "a: b: c")
     append("chartproof.yaml", WAIVER)

@@ -9,7 +9,7 @@ from chartproof.chart.config.file import base_case, load_cases, shared_sections
 from chartproof.chart.inputs import find_inputs, follow_links
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
-from chartproof.git import Git, find_clone
+from chartproof.git import Git, find_clone, find_superproject
 from chartproof.workspace import SETTINGS_FILE, Workspace, is_chart
 
 
@@ -76,7 +76,7 @@ def changed_since(
     changes: dict[Path, set[Path]] = {}
     selected = []
     for chart in charts:
-        clone = find_clone(chart)
+        clone = find_superproject(chart)
         if clone is None:
             raise InputError(f"{chart}: --changed-since needs a chart in a git repository")
         if clone not in changes:
@@ -111,7 +111,13 @@ def _changed_paths(clone: Path, revision: str) -> set[Path]:
     listed += git.read("ls-files", "-z", "--others", "--exclude-standard")
 
     files = [clone / os.fsdecode(name) for name in listed.split(b"\0") if name]
-    return {path for file in files for path in (file, *file.parents)}
+    changed = {path for file in files for path in (file, *file.parents)}
+
+    # Git itself would run the filters of a submodule to see whether it is dirty.
+    for folder in git.submodules():
+        if find_clone(folder) == folder:
+            changed |= _changed_paths(folder, "HEAD")
+    return changed
 
 
 def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: Path) -> bool:

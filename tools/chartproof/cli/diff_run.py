@@ -21,7 +21,7 @@ from chartproof.diff.reference import GIT, check_out, load_checked_out
 from chartproof.diff.reports import format_json, print_verdict
 from chartproof.diff.wording import one_line
 from chartproof.errors import InputError
-from chartproof.git import find_clone, path_in
+from chartproof.git import find_superproject, path_in
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
@@ -74,8 +74,8 @@ def diff_repository(
 
     folders = references[1:] if has_old else references
     paths = [Path(folder) for folder in folders] or [Path()]
-    clone = find_clone(paths[0])
-    if clone is None or any(find_clone(path) != clone for path in paths):
+    clone = find_superproject(paths[0])
+    if clone is None or any(find_superproject(path) != clone for path in paths):
         raise InputError(f"{paths[0]}: expected folders of one git repository")
 
     selection = select(paths, changed_since, jobs)

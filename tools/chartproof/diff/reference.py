@@ -14,7 +14,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.dependencies import download_missing
 from chartproof.chart.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
-from chartproof.git import Git, path_in
+from chartproof.git import Git, find_clone, path_in
 from chartproof.registry_login import registry_config
 from chartproof.workspace import Workspace, is_chart
 
@@ -153,12 +153,23 @@ def check_out(revision: str, target: Path, cwd: Path) -> Path:
         raise InputError(f"{revision}: no such revision in the repository at {cwd.absolute()}")
 
     tree = target / "tree"
-    index = {"GIT_INDEX_FILE": str(target / "index")}
-    Git(top).output("read-tree", revision, env=index)
     (tree / ".git").mkdir(parents=True)  # marks how far links may lead
-    # With --prefix instead, the .gitattributes of today's work tree would apply.
-    Git(top).output("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
+    _write_tree(top, revision, tree, target / "index")
     return tree
+
+
+def _write_tree(clone: Path, revision: str, tree: Path, index_file: Path) -> None:
+    """Write a revision into `tree`, with the submodules whose commits are at hand."""
+    git, index = Git(clone), {"GIT_INDEX_FILE": str(index_file)}
+    git.output("read-tree", revision, env=index)
+    # With --prefix instead, the .gitattributes of today's work tree would apply.
+    git.output("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
+
+    for folder, commit in git.submodules(index).items():
+        inner = tree / folder.relative_to(clone)
+        is_inside = inner.resolve().is_relative_to(tree.resolve())
+        if is_inside and find_clone(folder) == folder and Git(folder).find_commit(commit):
+            _write_tree(folder, commit, inner, index_file)
 
 
 def load_checked_out(tree: Path, path: str, revision: str) -> Chart:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release, cached_per_release
 from chartproof.kubernetes.texts import name_of, text_at, texts, without_blobs, without_comments
-from chartproof.paths import FieldPath, each, fields
+from chartproof.paths import FieldPath, dig, each, fields
 
 _HOST = r"[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?"
 _URL = re.compile(
@@ -32,6 +32,11 @@ _SHELL_CALL = re.compile(
     rf"|/dev/tcp/(?P<device>{_HOST})/"
     rf"|(?:-h|--host)[= ]+(?P<option>{_HOST})\s+(?:-p|-P|--port)[= ]+)(?P<port>\d{{2,5}})\b"
 )
+_ASSIGNS = r"""["']?[\s=:]+["']?"""
+_URL_SETTING = (
+    rf"(?<![\w.-])(?P<prefix>[\w.-]*?)(?:url|uri|host|addr|address|endpoint|server){_ASSIGNS}"
+)
+_NEARBY_LINES = 3
 _HOST_VARIABLE = re.compile(r"(?P<prefix>.*_)(?:HOST|ADDR|ADDRESS)")
 _DEFAULT_PORTS = {
     "amqp": 5672,
@@ -126,11 +131,39 @@ def _urls(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
             port = int(url["port"])
         elif text.startswith(";", url.end()):
             port = None  # nginx may append the port elsewhere
+        elif _has_separate_port(manifest, path, text, url):
+            port = None  # the program joins them, unless that is the port it listens on
         else:
             port = _DEFAULT_PORTS.get(url["scheme"])
 
         is_certain = url["scheme"].partition("+")[0] in _SCHEMES
         yield Address(manifest, path, f"{url['scheme']}://", url["host"], port, is_certain)
+
+
+def _has_separate_port(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> bool:
+    """Return whether a URL's setting has a twin for the port, as `--db-url` has `--db-port`."""
+    settings = _settings_around(manifest, path, text, url)
+    setting = re.search(_URL_SETTING + re.escape(url[0]), settings, re.IGNORECASE)
+    if setting is None:
+        return False
+
+    twin = rf"(?<![\w.-]){re.escape(setting['prefix'])}port{_ASSIGNS}[\d$]"
+    return re.search(twin, settings, re.IGNORECASE) is not None
+
+
+def _settings_around(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> str:
+    """Return the lines next to a URL, or else its fellow arguments, variables or keys."""
+    if "\n" in text.strip():
+        before, after = text[: url.start()].split("\n"), text[url.start() :].split("\n")
+        return "\n".join(before[-_NEARBY_LINES:]) + "\n".join(after[:_NEARBY_LINES])
+    if isinstance(path[-1], int):
+        return " ".join(map(str, dig(manifest.body, *path[:-1])))
+
+    if isinstance(path[-2], int):
+        siblings = [(*at, "value") for at, _ in each(manifest.body, *path[:-2])]
+    else:
+        siblings = [(*path[:-1], key) for key in fields(manifest.body, *path[:-1])]
+    return " ".join(f"{name_of(manifest, at)}={text_at(manifest, at)}" for at in siblings)
 
 
 def _bare_hosts(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:

@@ -47,11 +47,18 @@ def definition_of(release: Release, resource: Manifest) -> Definition | None:
     return definition_in((*release.of_kind(CRD), *release.crds, *extra), resource)
 
 
-@lru_cache(maxsize=32)
+@lru_cache(maxsize=256)
+def parsed_objects(document: Manifest) -> list[Manifest]:
+    """Parse a document. Cached, because each case has its own copy of crds/.
+
+    Raises ManifestError.
+    """
+    return [manifest for manifest in document.objects() if manifest.body]
+
+
 def _definitions(document: Manifest) -> list[Definition]:
-    """Parse a document's CRDs. Cached, because each case has its own copy of crds/."""
     try:
-        bodies = [manifest.body for manifest in document.objects() if manifest.kind == CRD]
+        bodies = [manifest.body for manifest in parsed_objects(document) if manifest.kind == CRD]
     except ManifestError:
         return []  # its kinds are reported as unchecked
     current = (body for body in bodies if body.get("apiVersion") == "apiextensions.k8s.io/v1")

@@ -5,7 +5,7 @@ pkg/apis/{apps,batch,core,rbac,scheduling,storage,networking,node}/validation an
 apiextensions-apiserver.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from chartproof.chart.manifest import Manifest
@@ -123,6 +123,15 @@ def is_immutable(manifest: Manifest, change: FieldChange) -> bool:
             below = pattern(change.path[depth:])
             return not any(f"{below}.".startswith(f"{path}.") for path in part.mutable)
     return False
+
+
+def immutable_parts(manifest: Manifest) -> Iterator[object]:
+    """Yield the parts of an object that hold its immutable fields."""
+    for part in _IMMUTABLE.get((api_group(manifest), manifest.kind), ()):
+        value = dig(manifest.body, *part.within)
+        if isinstance(value, dict):
+            value = {key: inner for key, inner in value.items() if key not in part.mutable}
+        yield value
 
 
 def deletes_itself(manifest: Manifest) -> bool:

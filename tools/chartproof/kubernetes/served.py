@@ -16,12 +16,17 @@ from chartproof.kubernetes.schemas import (
 )
 
 
+def version_of(release: Release) -> Version:
+    """Return the Kubernetes version that a release is rendered for."""
+    return parse_version(kube_version.resolved(release.options.kube_version))
+
+
 def schemas_of(release: Release) -> tuple[Schemas, str | None]:
     """Return the schemas for a release's Kubernetes version, and an optional note.
 
     If that version has no schemas, use the closest one and say so in the note.
     """
-    requested = parse_version(kube_version.resolved(release.options.kube_version))
+    requested = version_of(release)
     available = versions()
     closest = min(max(requested, available[0]), available[-1])
     if closest == requested:

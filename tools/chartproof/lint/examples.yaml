@@ -579,6 +579,53 @@ schema-describes-the-values:
       {"properties": {"replicas": {"type": "integer"}}}
   was: "{\"replicas\": {\"type\": \"integer\"}}"
   is: "{\"replicas\": {\"type\": \"integer\"}, \"debug\": {\"type\": \"boolean\"}}"
+autoscaled-workload-sets-no-replicas:
+  files:
+    templates/all.yaml: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: web
+      spec:
+        replicas: 2
+        selector:
+          matchLabels: {app: web}
+        template:
+          metadata:
+            labels: {app: web}
+          spec:
+            containers: [{name: web, image: web:1}]
+      ---
+      apiVersion: autoscaling/v2
+      kind: HorizontalPodAutoscaler
+      metadata:
+        name: web
+      spec:
+        scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+        maxReplicas: 9
+  was: "  replicas: 2\n"
+  is: ""
+namespace-is-set-everywhere:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: web
+        namespace: {{ .Release.Namespace }}
+      ---
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: jobs
+        namespace: {{ .Release.Namespace }}
+      ---
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: mail
+  was: "name: mail"
+  is: "name: mail\n  namespace: {{ .Release.Namespace }}"
 override-is-read:
   files:
     templates/all.yaml: |

@@ -7,6 +7,7 @@ import pytest
 
 from chartproof.chart.findings import Severity
 from chartproof.kubernetes.exposed_secrets import find_secrets
+from tests.chartproof.lint.rules.objects import pod
 from tests.support.findings import found, location_of
 from tests.support.inline import found_in, messages
 
@@ -189,3 +190,27 @@ def test_address_of_kubernetes_api_service_is_accepted() -> None:
         "ENV", "{name: API_URL, value: 'https://kubernetes.default.svc/'}"
     )
     assert found_in("url-names-a-service", pod) == []
+
+
+SERVICE_ON_4445 = (
+    "apiVersion: v1\nkind: Service\nmetadata: {name: svc}\nspec: {ports: [{port: 4445}]}"
+)
+
+
+@pytest.mark.parametrize(
+    ("container", "is_reported"),
+    [
+        ("args: ['--url=http://svc', '--port=4445']", False),
+        ("args: [--db-port, '4445', --db-url, 'http://svc']", False),
+        ("command: [sh, -c, 'run --url http://svc --port 4445']", False),
+        ('args: ["url: http://svc\\nport: 4445"]', False),
+        ("env: [{name: A_URL, value: 'http://svc'}, {name: A_PORT, value: '4445'}]", False),
+        ("env: [{name: A_URL, value: 'http://svc'}, {name: PORT, value: '4445'}]", True),
+        ("args: ['--url=http://svc', '--metrics-port=4445']", True),
+        ("args: ['--url=http://svc:80', '--port=4445']", True),
+    ],
+)
+def test_url_with_a_separate_port_setting_has_no_default_port(
+    container: str, is_reported: bool
+) -> None:
+    assert bool(found_in(RULE, f"{SERVICE_ON_4445}\n---\n{pod(container)}")) is is_reported

@@ -1,9 +1,15 @@
 """Immutable fields that would change in an upgrade."""
 
+from pathlib import Path
+from unittest.mock import Mock
+
 import pytest
 
+from chartproof.chart import helm_sdk
+from chartproof.chart.render import render
+from chartproof.lint.rules import RULES
 from tests.support.findings import found, location_of
-from tests.support.inline import found_in
+from tests.support.inline import found_in, write_chart
 
 RULE = "immutable-field-carries-no-version"
 
@@ -94,3 +100,23 @@ def test_random_value_that_lookup_may_keep_is_not_reported() -> None:
 
 def test_object_named_after_the_revision_is_not_reported() -> None:
     assert found_in(RULE, CLAIM % ("data-{{ .Release.Revision }}", ".Chart.Version")) == []
+
+
+def test_cases_with_the_same_immutable_fields_share_one_upgrade(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    template = CLAIM % ("data", ".Values.class") + "  resources: {{ .Values.size }}"
+    chart = write_chart(tmp_path, {"templates/a.yaml": template})
+    releases = [render(chart, {"class": name, "size": size}) for name in "ab" for size in range(9)]
+    counted = Mock(wraps=helm_sdk.render)
+    monkeypatch.setattr(helm_sdk, "render", counted)
+
+    assert not [finding for release in releases for finding in RULES[RULE].findings(release)]
+    assert counted.call_count == 2
+
+
+def test_case_that_pins_the_version_hides_no_case_that_follows_it(tmp_path: Path) -> None:
+    template = CLAIM % ("data", ".Values.tag | default .Chart.Version")
+    chart = write_chart(tmp_path, {"templates/a.yaml": template})
+    assert not [*RULES[RULE].findings(render(chart, {"tag": chart.version}))]
+    assert [*RULES[RULE].findings(render(chart))]

@@ -34,17 +34,14 @@ def test_invalid_names_labels_and_keys_are_errors() -> None:
     assert {finding.severity for finding in findings} == {Severity.ERROR}
 
 
-def test_name_invalid_only_with_long_release_name_is_a_warning() -> None:
-    stateful_set, clash = (finding for finding in found(RULE, f"{RULE}/bad") if finding.cases)
+def test_names_invalid_only_with_long_release_name_are_one_note() -> None:
+    (note,) = (finding for finding in found(RULE, f"{RULE}/bad") if finding.cases)
     long = "long-long-long-long-long-long-long-long-long-long-one"
-    assert stateful_set.message == (
+    assert note.message == (
         f"with a release name of 53 characters, the name '{long}-broker' has 60 characters, "
-        "52 are allowed"
+        "52 are allowed (and 2 more like it)"
     )
-    assert clash.message == (
-        f"with a release name of 53 characters, another Service is named '{long}-b' too"
-    )
-    assert {stateful_set.severity, clash.severity} == {Severity.WARNING}
+    assert note.severity is Severity.NOTE
 
 
 def test_invalid_label_of_bare_pod_is_reported_once() -> None:

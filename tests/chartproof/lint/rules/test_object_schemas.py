@@ -1,13 +1,17 @@
 """API versions and schemas of built-in kinds."""
 
+from pathlib import Path
+
 import pytest
 
 from chartproof.chart.findings import Severity
 from chartproof.chart.options import RenderOptions
+from chartproof.chart.render import render
 from chartproof.kubernetes.schemas import versions
+from chartproof.lint.rules import RULES
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.findings import found, location_of
-from tests.support.inline import found_in, messages
+from tests.support.inline import found_in, messages, write_chart
 
 API_RULE = "api-is-served"
 SCHEMA_RULE = "object-fits-its-schema"
@@ -169,3 +173,45 @@ def test_numeric_key_is_validated_as_a_string() -> None:
         "metadata.1",
         "metadata.c",
     ]
+
+
+@pytest.mark.parametrize(
+    ("version", "api", "kind", "is_served"),
+    [
+        ("1.24", "policy/v1beta1", "PodSecurityPolicy", True),
+        ("1.24", "batch/v1beta1", "CronJob", True),
+        ("1.21", "extensions/v1beta1", "Ingress", True),
+        ("1.24", "extensions/v1beta1", "Ingress", False),
+        ("1.21", "apps/v1beta2", "Deployment", False),
+        ("1.25", "policy/v1beta1", "PodSecurityPolicy", False),
+    ],
+)
+def test_beta_api_is_judged_by_the_requested_version_even_without_its_schemas(
+    version: str, api: str, kind: str, is_served: bool
+) -> None:
+    found = messages(found_in(API_RULE, f"apiVersion: {api}\nkind: {kind}", kubernetes(version)))
+    expected = [] if is_served else [f"Kubernetes {version} has no {api} {kind}"]
+    assert [message.partition(",")[0] for message in found] == expected
+
+
+CRD = """\
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: cats.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Cat, plural: cats, %s: [c]}
+  versions: [{name: v1, served: true, storage: true}]
+"""
+
+
+@pytest.mark.parametrize(
+    ("key", "problems"),
+    [("shortNames", []), ("shortName", ["unknown field 'shortName'"]), ("[", ["invalid YAML"])],
+)
+def test_crd_in_the_crds_folder_is_validated(tmp_path: Path, key: str, problems: list[str]) -> None:
+    release = render(write_chart(tmp_path, {"crds/cat.yaml": CRD % key}))
+    for finding, problem in zip(RULES[SCHEMA_RULE].findings(release), problems, strict=True):
+        assert problem in finding.message
+        assert finding.template == str(tmp_path / "crds/cat.yaml")

@@ -98,3 +98,10 @@ def test_token_that_is_an_identifier_gets_no_warning(key: str, value: str, count
     settings = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata: {{{key}: {value}}}\n"
     findings = found_in("config-map-holds-no-secret", settings)
     assert sum(finding.severity is Severity.WARNING for finding in findings) == count
+
+
+@pytest.mark.parametrize(("pipe", "fields"), [("b64enc", ["stringData.password"]), ("quote", [])])
+def test_base64_under_string_data_is_a_warning(pipe: str, fields: list[str]) -> None:
+    secret = "kind: Secret\nstringData:\n  password: {{ `longpassword` | " + pipe + " }}"
+    findings = found_in("secret-data-is-base64", secret)
+    assert [finding.field for finding in findings if finding.severity == "warning"] == fields

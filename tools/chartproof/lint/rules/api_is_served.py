@@ -17,10 +17,20 @@ from chartproof.chart.options import RenderOptions
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, nearest
-from chartproof.kubernetes.schemas import Schemas, group_of, schemas_for, versions
-from chartproof.kubernetes.served import format_version, schemas_of
+from chartproof.kubernetes.schemas import Schemas, Version, group_of, schemas_for, versions
+from chartproof.kubernetes.served import format_version, schemas_of, version_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
+
+# What was gone before our oldest schemas (kubernetes.io/docs/reference/using-api/deprecation-guide)
+_BETA_REMOVED_IN = {
+    "apps": (1, 16),
+    **dict.fromkeys(
+        ("autoscaling", "batch", "discovery.k8s.io", "events.k8s.io", "node.k8s.io", "policy"),
+        (1, 25),
+    ),
+}
+_OTHER_BETAS_REMOVED_IN = (1, 22)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -58,9 +68,11 @@ def _check_apis(release: Release) -> Iterator[Finding]:
             continue
         if not _is_built_in(manifest.api_version, current):
             continue
+        if _is_older_beta(manifest.api_version, release):
+            continue
 
         if api not in current.kinds:
-            yield _not_served(manifest, current)
+            yield _not_served(manifest, current, min(version_of(release), current.version))
         elif removal := _find_removal(api, current):
             yield Finding.at(
                 manifest,
@@ -77,6 +89,12 @@ def _is_built_in(api_version: str, schemas: Schemas) -> bool:
     return group in schemas.groups or "." not in group
 
 
+def _is_older_beta(api_version: str, release: Release) -> bool:
+    """Return whether the release's Kubernetes is old enough for a beta that no schemas have."""
+    removed_in = _BETA_REMOVED_IN.get(group_of(api_version), _OTHER_BETAS_REMOVED_IN)
+    return "beta" in api_version and version_of(release) < removed_in
+
+
 def _find_removal(api: tuple[str, str], current: Schemas) -> Schemas | None:
     """Return the schemas of the version that removes an API, or None."""
     if current.version == versions()[-1] or api in schemas_for(versions()[-1]).kinds:
@@ -85,13 +103,12 @@ def _find_removal(api: tuple[str, str], current: Schemas) -> Schemas | None:
     return next(schemas for schemas in later if api not in schemas.kinds)
 
 
-def _not_served(manifest: Manifest, current: Schemas) -> Finding:
-    version = format_version(current.version)
+def _not_served(manifest: Manifest, current: Schemas, version: Version) -> Finding:
     kinds = {kind for api_version, kind in current.kinds if api_version == manifest.api_version}
     return Finding.at(
         manifest,
         ("apiVersion",),
-        f"Kubernetes {version} has no {manifest.api_version} {manifest.kind}, "
+        f"Kubernetes {format_version(version)} has no {manifest.api_version} {manifest.kind}, "
         f"{_alternative(manifest.kind, current)}",
         hint=nearest(manifest.kind, kinds),
     )

@@ -21,12 +21,13 @@ from chartproof.chart.archive import repack
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding
 from chartproof.chart.manifest import Manifest
+from chartproof.chart.options import RenderOptions
 from chartproof.chart.pinning import FIXED, render_pinned
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
-from chartproof.kubernetes.immutable import KINDS, deletes_itself, is_immutable
+from chartproof.kubernetes.immutable import KINDS, deletes_itself, immutable_parts, is_immutable
 from chartproof.kubernetes.scope import namespace_of
 from chartproof.paths import FieldPath, indexed
 
@@ -38,16 +39,39 @@ _MESSAGE = "this immutable field changes with {}, so upgrades will fail"
 
 def check(release: Release) -> Iterator[Finding]:
     """Find immutable fields that change in an upgrade to the next version."""
-    if not _immutable_objects(release):
+    fields = _describe_fields(release)
+    stable = _stable_fields(release.chart, release.options)
+    if fields <= stable:
         return
 
     chart = release.chart.without_schema
     options = replace(release.options, is_upgrade=True, revision=release.options.revision + 1)
     with suppress(ChartproofError):  # the chart may reject other versions
         upgrade = render(_next_version(chart), release.values, options)
-        if any(_changes(release, upgrade)):
+        upgrade = upgrade.sharing({document: document for document in release.documents})
+        if _describe_fields(upgrade) != fields and any(_changes(release, upgrade)):
             # `release` may contain real keys, so confirm with the same fake ones on both sides.
             yield from _explain_changes(render(chart, release.values, release.options), upgrade)
+        else:
+            stable.update(text for text in fields if not _has_version(text, release.chart))
+
+
+def _describe_fields(release: Release) -> set[str]:
+    """Return a text for each object, which is the same while its immutable fields are."""
+    objects = _immutable_objects(release)
+    return {repr((key, *immutable_parts(manifest))) for key, manifest in objects.items()}
+
+
+@lru_cache(maxsize=8)
+def _stable_fields(_chart: Chart, _options: RenderOptions) -> set[str]:
+    """Return the fields that survived an upgrade. Most cases have the same, and need no render."""
+    return set()
+
+
+def _has_version(text: str, chart: Chart) -> bool:
+    """Return whether a text has the chart's version, which one case may pin and another not."""
+    versions = (chart.version, chart.metadata.get("appVersion"))
+    return any(version in text for version in versions if version)
 
 
 def _explain_changes(release: Release, upgrade: Release) -> Iterator[Finding]:

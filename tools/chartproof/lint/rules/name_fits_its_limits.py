@@ -3,26 +3,24 @@
 Most names can have 253 characters. Services and label values are limited to 63. StatefulSets and
 CronJobs are limited to 52, because their names get a suffix and go into a label.
 
-The rule also renders every case with a 53-character release name, the longest that Helm allows.
-Names must still fit, and must stay unique after truncation.
+The rule also renders the first and the largest case with a 53-character release name, the longest
+that Helm allows. If names no longer fit, or collide after truncation, the chart gets one note.
 """
 
 from collections import Counter
-from collections.abc import Iterator, MutableMapping
+from collections.abc import Iterator
 from dataclasses import replace
 
 from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity, across_cases
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.names import invalid_names, invalid_pod_names
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.context import LintContext
-from chartproof.threads import parallel_map
 
-SEVERITIES = (Severity.ERROR, Severity.WARNING)
+SEVERITIES = (Severity.ERROR, Severity.NOTE)
 
 _LONG_RELEASE = "long-" * 10 + "one"
 _MESSAGE_PREFIX = f"with a release name of {len(_LONG_RELEASE)} characters"
@@ -39,21 +37,23 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
-    """Find what a long release name breaks."""
-    documents: dict[Manifest, Manifest] = {}
-    found = parallel_map(lambda case: _with_long_name(context, case, documents), context.cases)
-    for finding in across_cases(zip(context.cases, found, strict=True)):
-        yield replace(finding, severity=Severity.WARNING)
+    """Note what a long release name breaks."""
+    largest = sorted(context.cases, key=lambda case: -context.sizes.get(case.name, 0))[:1]
+    for case in {case.name: case for case in (*largest, *context.cases[:1])}.values():
+        if findings := _with_long_name(context, case):
+            first, *others = findings
+            more = f" (and {len(others)} more like it)" if others else ""
+            message = f"{_MESSAGE_PREFIX}, {first.message}{more}"
+            yield replace(first, message=message, severity=Severity.NOTE, cases=(case.name,))
+            return
 
 
-def _with_long_name(
-    context: LintContext, case: Case, documents: MutableMapping[Manifest, Manifest]
-) -> list[Finding]:
+def _with_long_name(context: LintContext, case: Case) -> list[Finding]:
     """Return the findings that only a long release name causes, or [] if the render fails."""
     try:
         options = replace(case.options, release=_LONG_RELEASE)
         release = render(context.chart.without_schema, case.values, options)
-        findings = _name_findings(release.sharing(documents))
+        findings = _name_findings(release)
 
         if not findings:
             return []
@@ -62,11 +62,7 @@ def _with_long_name(
     except ChartproofError:
         return []
 
-    return [
-        replace(finding, message=f"{_MESSAGE_PREFIX}, {finding.message}")
-        for finding in findings
-        if _location(finding) not in known
-    ]
+    return [finding for finding in findings if _location(finding) not in known]
 
 
 def _name_findings(release: Release) -> list[Finding]:

@@ -1,14 +1,16 @@
 """Every object matches the Kubernetes schema for its kind.
 
 The rule finds unknown fields (which the API server drops or rejects), missing fields, and wrong
-types such as a number in an environment variable. It uses `--kube-version` or Helm's default, skips
-custom resources, and works offline.
+types such as a number in an environment variable. It covers the CRDs in crds/ too. It uses
+`--kube-version` or Helm's default, skips custom resources, and works offline.
 """
 
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.manifest import ManifestError
 from chartproof.chart.release import Release
+from chartproof.kubernetes.crds import parsed_objects
 from chartproof.kubernetes.served import schema_violations, schemas_of
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
@@ -20,7 +22,14 @@ def check(release: Release) -> Iterator[Finding]:
     if note:
         yield Finding(note, Severity.NOTE)
 
-    for manifest in release.manifests:
+    manifests = list(release.manifests)
+    for document in release.crds:
+        try:
+            manifests += parsed_objects(document)
+        except ManifestError as error:
+            yield Finding(str(error), template=str(release.chart.locate(document.source)))
+
+    for manifest in manifests:
         for violation in schema_violations(manifest, schemas.version):
             yield Finding.at(
                 manifest, violation.path, violation.describe(manifest), hint=violation.hint

@@ -1,10 +1,10 @@
-"""A Secret's `data` is base64-encoded exactly once.
+"""A Secret's `data` is base64-encoded exactly once, and its `stringData` not at all.
 
 Kubernetes rejects `data` that isn't base64. Use `b64enc`, or put plain text in `stringData`.
 
-Double-encoded data is accepted, but the program gets base64 instead of its password. That may be
-intended, so the rule only warns, when a value decodes twice to eight or more printable characters.
-It skips cryptographic keys, which are often base64 already.
+Double-encoded `data` and encoded `stringData` are accepted, but the program gets base64 instead of
+its password. That may be intended, so the rule only warns, when what the program gets decodes to
+eight or more printable characters. It skips cryptographic keys, which are often base64.
 """
 
 import base64
@@ -30,13 +30,27 @@ def check(release: Release) -> Iterator[Finding]:
                 yield Finding.at(
                     secret, ("data", key), "the value is not valid base64: use b64enc or stringData"
                 )
-            elif _is_plain_text(_decode(decoded)) and "key" not in str(key).lower():
+            elif _is_still_encoded(key, decoded):
                 yield Finding.at(
                     secret,
                     ("data", key),
                     "the value is base64-encoded twice, but Kubernetes decodes it only once",
                     severity=Severity.WARNING,
                 )
+
+        for key, value in fields(secret.body, "stringData").items():
+            if _is_still_encoded(key, value):
+                yield Finding.at(
+                    secret,
+                    ("stringData", key),
+                    "the value is base64-encoded, but Kubernetes doesn't decode stringData:"
+                    " remove b64enc, or use data",
+                    severity=Severity.WARNING,
+                )
+
+
+def _is_still_encoded(key: object, value: object) -> bool:
+    return _is_plain_text(_decode(value)) and "key" not in str(key).lower()
 
 
 def _decode(value: object) -> str | None:
