@@ -91,6 +91,11 @@ def test_encrypted_file_is_no_case(files: dict[str, str]) -> None:
     assert [*values_by_case()] == ["prod"]
 
 
+def test_lint_names_the_encrypted_environment_that_it_skips(run: Run) -> None:
+    write({"values-a.yaml": "$ANSIBLE_VAULT;1.1;AES256\n6162"})
+    assert "values-a.yaml: note: this environment is encrypted" in run("lint", "--all").out
+
+
 @pytest.mark.parametrize(
     ("settings", "expected"),
     [

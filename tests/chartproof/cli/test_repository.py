@@ -127,6 +127,21 @@ def test_update_without_deep_keeps_the_baseline_of_flips(run: Run) -> None:
     assert run("lint", "other/alone", "--deep").code == 0
 
 
+@pytest.mark.parametrize(
+    "waivers", ["[]", "[{rule: values-are-accepted, reason: the pipeline sets it}]"]
+)
+def test_chart_that_never_renders_cannot_be_baselined_or_waived(run: Run, waivers: str) -> None:
+    append("other/alone/templates/a.yaml", '# {{ required "give a name" .Values.name }}')
+    append("other/alone/chartproof.yaml", f"waivers: {waivers}")
+
+    code, out, _ = run("lint", "other/alone", "--update-baseline")
+
+    assert (code, "ci/default-values.yaml" in out) == (1, True)
+    assert not Path("chartproof-baseline.yaml").exists()
+    append("other/alone/ci/default-values.yaml", "name: a")
+    assert run("lint", "other/alone").code == 0
+
+
 def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> None:
     git(Path(), "branch", "topic")
     append("charts/cart/values.yaml", "\n")

@@ -18,6 +18,7 @@ from chartproof.lint.report_formats import FORMATS
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.repository import Repository
 from chartproof.lint.run import Report, lint_with_waivers
+from chartproof.lint.unrendered import split_total_failure
 from chartproof.lint.waivers import Waived
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
@@ -68,10 +69,10 @@ class LintRun:
         }
 
         work = partial(_lint, self.request, self.options, self.uses_cache)
-        for chart, (cases, unfiltered) in self.selection.run(work):
+        for chart, (cases, unfiltered, failures) in self.selection.run(work):
             repository = repositories[roots[chart]]
             report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
-            yield chart, cases, self._record(report)
+            yield chart, cases, self._record(report._replace(kept=[*failures, *report.kept]))
 
         if self.request.has_values:
             return  # One case can't tell which waivers are unused.
@@ -98,9 +99,9 @@ class LintRun:
 
 def _lint(
     request: Request, options: LintOptions, uses_cache: bool, path: Path
-) -> tuple[list[str], Report]:
-    """Return the names of a chart's cases, and its report."""
+) -> tuple[list[str], Report, list[Finding]]:
+    """Return the names of a chart's cases, its report, and the errors that nothing may hide."""
     cases = request.cases(path)
     check = cached_lint if uses_cache else lint_with_waivers
     report = check(Chart.load(path), cases, options, is_whole=not request.has_values)
-    return [case.name for case in cases], report
+    return [case.name for case in cases], *split_total_failure(report, cases)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.file import environments_of
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.loader import Source
 from chartproof.lint.explanations import CHART_LOADS
@@ -13,9 +14,16 @@ _RENDERED = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.jso
 
 
 def unread_files(chart: Chart) -> Iterator[Finding]:
-    """Report files that only git ignores, and dependencies that aren't read from their source."""
+    """Report files that only git ignores, and dependencies that aren't read from their source.
+
+    Also name the environments that aren't checked because they are encrypted.
+    """
     if chart.source is None:
         return
+
+    for file in environments_of(chart.path).encrypted():
+        message = "this environment is encrypted, so it isn't checked"
+        yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
 
     ignored = chart.source.ignored
     if ignored:

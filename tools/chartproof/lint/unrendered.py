@@ -1,0 +1,33 @@
+"""A chart that renders in no case. Nothing of it is checked, so its failure can't be accepted."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding
+from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
+from chartproof.lint.run import Report
+
+_ADVICE = (
+    "No case renders, so no waiver or baseline can accept this."
+    " Fix it, or put the values that the chart needs into ci/default-values.yaml"
+)
+
+
+def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, list[Finding]]:
+    """If no case renders, take the reasons out of a report, also the waived ones."""
+    names = {case.name for case in cases if not case.is_partial and case.expected_failure is None}
+    failures = [
+        finding
+        for finding in (*report.kept, *(finding for finding, _ in report.waived))
+        if finding.rule in (TEMPLATES_RENDER.id, VALUES_ARE_ACCEPTED.id)
+        and names & {*finding.cases}
+    ]
+    if not failures or names - {name for finding in failures for name in finding.cases}:
+        return report, []
+
+    rest = report._replace(
+        kept=[finding for finding in report.kept if finding not in failures],
+        waived=[waived for waived in report.waived if waived.finding not in failures],
+    )
+    return rest, [replace(it, message=f"{it.message}\n{_ADVICE}") for it in failures]
