@@ -14,6 +14,7 @@ from chartproof.chart.template_selection import is_selected
 from chartproof.chart.unittest_suites import find_case, suite_cases
 from chartproof.cli.main import app
 from chartproof.errors import InputError
+from chartproof.lint.options import LintOptions
 from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES
 from chartproof.lint.rules import RULES
 from chartproof.lint.run import lint
@@ -236,7 +237,8 @@ def test_lint_reports_error_only_if_a_template_of_the_suite_is_to_blame(
 def test_lint_reports_a_problem_once_whatever_the_release_is_called(tmp_path: Path) -> None:
     suite = pod_suite({}, release={"name": "other"})
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: suite, "values.yaml": "port: 80"})
-    findings = lint(chart, [Case("defaults"), *suite_cases(tmp_path)])
+    cases = [Case("defaults"), *suite_cases(tmp_path)]
+    findings = lint(chart, cases, LintOptions(generates_cases=False))
     errors = [finding for finding in findings if finding.severity is Severity.ERROR]
     assert [error.cases for error in errors] == [("defaults",)]
 
@@ -285,7 +287,7 @@ def test_commands_use_suites_but_snapshots_do_not(tmp_path: Path) -> None:
         return CliRunner().invoke(app, [command, str(tmp_path), *options]).stdout
 
     assert "value: 8080" in run("render", "--case", "pod/test")
-    assert "1 error" in run("lint", "--no-cache")
+    assert "], in pod/test" in run("lint", "--no-cache")
     assert "1 error" in run("lint", "--no-cache", "--case", "pod/test")
     assert "%" in run("coverage", "--case", "pod/test")
     assert chart.cases() == []

@@ -10,6 +10,7 @@ import pytest
 
 from tests.support.charts import CHARTS
 from tests.support.command_line import CHARTPROOF, Run, runner
+from tests.support.inline import write_chart
 from tests.support.words import Words
 
 NOTES = CHARTS / "notes"
@@ -109,12 +110,16 @@ def test_lint_tries_only_the_values_it_is_given(run: Run) -> None:
     assert run("lint", CHARTS / "cases", "--set", "a=1").out.endswith("in 1 case: given values\n")
 
 
-def test_lint_deep_probes_more_values(run: Run, tmp_path: Path) -> None:
-    large = shutil.copytree(CHARTS / "rules/null-is-handled/bad", tmp_path / "chart")
-    with (large / "templates/all.yaml").open("a") as template:
-        template.write("{{/* " + "large " * 700_000 + "*/}}")
-    assert "skipped" in run("lint", large).out
-    assert "skipped" not in run("lint", large, "--deep").out
+def test_lint_generates_cases_unless_it_is_given_values(run: Run, tmp_path: Path) -> None:
+    template = "{{ if .Values.a }}{{ .Values.b.c }}{{ else }}{{ end }}"
+    write_chart(tmp_path, {"values.yaml": "a: false", "templates/a.yaml": template})
+
+    ended = run("lint", tmp_path)
+    assert ended.code == 1
+    assert "[templates-render], in --set a=true\n" in ended.out
+    assert "Reached at least 1 of 2 template branches, with 1 generated case." in ended.out
+    assert run("lint", tmp_path).out == ended.out  # from the cache
+    assert run("lint", tmp_path, "--set", "a=false").code == 0
 
 
 def test_lint_fails_on_errors_but_not_on_warnings(run: Run) -> None:

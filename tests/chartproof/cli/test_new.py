@@ -41,7 +41,7 @@ def run(*words: str | Path, cwd: Path | None = None) -> subprocess.CompletedProc
 
 def test_new_chart_passes_every_check_in_every_case(project: Path) -> None:
     chart = Chart.load(project / "chart")
-    found, waived, _ = lint_with_waivers(chart, [Case("defaults"), *chart.cases()])
+    found, waived, *_ = lint_with_waivers(chart, [Case("defaults"), *chart.cases()])
     assert found == []
     assert len(waived) >= 3
     assert len(chart.cases()) == 4

@@ -118,13 +118,13 @@ def test_baseline_hides_no_finding_that_spreads_from_a_case_to_the_defaults(run:
     assert run("lint", "other/alone").code == 1
 
 
-def test_update_without_deep_keeps_the_baseline_of_flips(run: Run) -> None:
+def test_baseline_of_a_generated_case_does_not_cover_the_defaults(run: Run) -> None:
     append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
     append("other/alone/values.yaml", "a: false")
-    run("lint", "other/alone", "--deep", "--update-baseline")
-    assert run("lint", "other/alone").err == ""
     run("lint", "other/alone", "--update-baseline")
-    assert run("lint", "other/alone", "--deep").code == 0
+    assert run("lint", "other/alone").code == 0
+    append("other/alone/values.yaml", "\na: true")
+    assert run("lint", "other/alone").code == 1
 
 
 @pytest.mark.parametrize(

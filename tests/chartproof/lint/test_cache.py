@@ -117,7 +117,7 @@ def test_other_options_or_chartproof_version_invalidate_the_cache(
     run: Run, linted: Mock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     run()
-    options = ("--deep", "--set=port=90", "--case=other", "--kube-version=1.30", "--release=demo")
+    options = ("--set=port=90", "--case=other", "--kube-version=1.30", "--release=demo")
     for count, option in enumerate(options, 2):
         assert run(option) == run(option)
         assert linted.call_count == count

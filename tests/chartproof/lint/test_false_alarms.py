@@ -8,7 +8,6 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.findings import Severity
-from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint
 from tests.support.helm import HELMS, Helm
 from tests.support.inline import CHART_YAML, found_in, found_with, write_chart
@@ -38,9 +37,9 @@ def severities(rule: str, template: str, values: str = "") -> list[str]:
 
 @pytest.mark.needs("helm3", "helm4")
 @pytest.mark.parametrize("version", HELMS)
-def test_helm_create_chart_passes_strict_and_deep(version: str, tmp_path: Path) -> None:
+def test_helm_create_chart_passes_strict(version: str, tmp_path: Path) -> None:
     Helm(HELMS[version], tmp_path / "helm")("create", tmp_path / "starter")
-    findings = lint(Chart.load(tmp_path / "starter"), [DEFAULTS], LintOptions(deep=True))
+    findings = lint(Chart.load(tmp_path / "starter"), [DEFAULTS])
     assert [finding for finding in findings if finding.severity is not Severity.NOTE] == []
 
 

@@ -13,6 +13,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.options import RenderOptions
 from chartproof.errors import InputError
+from chartproof.lint.options import LintOptions
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.run import Report, lint
 from chartproof.lint.waivers import Waived
@@ -49,7 +50,8 @@ def test_finding_shared_by_cases_is_reported_once() -> None:
         case_with("one", "fault=nil"),
         case_with("two", "fault=nil"),
     ]
-    (failed,) = by_rule(lint(chart("failing-templates"), cases), "templates-render")
+    findings = lint(chart("failing-templates"), cases, LintOptions(generates_cases=False))
+    (failed,) = by_rule(findings, "templates-render")
     assert failed.cases == ("one", "two")
     assert failed.message.startswith(f"{CHARTS}/failing-templates/templates/all.yaml:7:19: nil")
 
@@ -85,12 +87,6 @@ def test_case_that_does_not_fail_as_expected_is_an_error() -> None:
     assert renders.message == "case renders renders, but should fail with: never"
     assert other.message.startswith("case other should fail with: never\nbut fails with: ")
     assert {finding.severity for finding in findings} == {Severity.ERROR}
-
-
-def test_chart_wide_finding_from_one_case_names_that_case() -> None:
-    cases = [DEFAULTS, case_with("cluster", "cluster.enabled=true")]
-    nulls = by_rule(lint(chart("rules/null-is-handled/bad"), cases), "null-is-handled")
-    assert {finding.field: finding.cases for finding in nulls}["cluster.hosts"] == ("cluster",)
 
 
 @pytest.mark.parametrize("fault", ["nil", "yaml", "list"])

@@ -49,7 +49,6 @@ def test_sarif_default_level_is_the_rules_worst_severity() -> None:
     levels = {it["id"]: it["defaultConfiguration"] for it in run["tool"]["driver"]["rules"]}
     assert levels["reference-names-an-object"] == {"level": "error"}
     assert levels["value-is-read"] == {"level": "warning"}
-    assert levels["wrong-type-is-refused"] == {"level": "note"}
 
 
 def test_junit_fails_for_errors_and_passes_notes() -> None:

@@ -31,16 +31,6 @@ def is_refusal(report: str) -> bool:
     return report.startswith(_REFUSAL)
 
 
-def place(report: str, chart: Chart) -> tuple[str, int | None]:
-    """Return the file and line of an error, or ("", None) if it has no location."""
-    locations = list(_LOCATION.finditer(report))
-    if not locations:
-        return "", None
-
-    innermost = locations[-1]
-    return str(chart.locate(innermost["file"])), int(innermost["line"])
-
-
 def explain(report: str, chart: Chart) -> str:
     """Format an error with its location, message, source line and hints."""
     locations = list(_LOCATION.finditer(report))

@@ -10,16 +10,6 @@ from chartproof.paths import FieldPath, dig, fields, leaves, parse_pointer
 
 Schema = Mapping[str, Any]
 
-_TYPES: dict[type, tuple[str, ...]] = {
-    bool: ("boolean",),
-    int: ("integer", "number"),
-    float: ("integer", "number"),
-    str: ("string",),
-    list: ("array",),
-    dict: ("object",),
-}
-
-
 _BASE_ADDRESS = "file:///values.schema.json"
 _REFERENCES = ("$ref", "$dynamicRef", "$recursiveRef", "$schema")
 _LOCAL_REFERENCE = re.compile(
@@ -159,22 +149,3 @@ def node_at(schema: Schema, path: FieldPath) -> Schema:
             return {}
         node = resolve(schema, child)
     return node
-
-
-def refuses(schema: Schema, path: FieldPath, value: Any) -> bool:
-    """Return whether `type` or `required` rules out `value` at `path`."""
-    if value is None:  # Helm deletes the key
-        return path[-1] in _names(node_at(schema, path[:-1]).get("required"))
-
-    types = _names(node_at(schema, path).get("type"))
-    if not types:
-        return False
-
-    python_type = next(base for base in type(value).__mro__ if base in _TYPES)
-    return types.isdisjoint(_TYPES[python_type])
-
-
-def _names(value: Any) -> set[str]:
-    """Read one name or a list of names. Helm reports anything else."""
-    names = value if isinstance(value, list) else [value]
-    return {name for name in names if isinstance(name, str)}

@@ -35,10 +35,6 @@ def explain(rule: str | None) -> None:
     raise typer.Exit
 
 
-Deep = Annotated[
-    bool,
-    typer.Option("--deep", help="Also flip each switch and enum, and try every value. Slow."),
-]
 Crds = Annotated[
     list[Path] | None,
     typer.Option("--crds", metavar="DIR", help="Check custom resources against these CRDs too."),
@@ -80,7 +76,6 @@ def lint(
     charts: Charts = None,
     *,
     request: Request,
-    deep: Deep = False,
     crds: Crds = None,
     server: Server = None,
     output: Output = OutputFormat.TEXT,
@@ -92,7 +87,7 @@ def lint(
     no_cache: NoCache = False,
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
-    """Lint charts with the given values, or with their defaults and every case."""
+    """Lint charts with the given values, or with their defaults, every case and generated ones."""
     from chartproof.chart.findings import Severity
     from chartproof.cli.lint_run import LintRun
     from chartproof.cli.selection import require_rereadable, select
@@ -109,7 +104,7 @@ def lint(
     run = LintRun(
         selection,
         request,
-        LintOptions(deep, tuple(crds or ()), server),
+        LintOptions(not request.has_values, tuple(crds or ()), server),
         uses_cache=not no_cache,
         updates_baseline=update_baseline,
     )

@@ -64,9 +64,7 @@ class LintRun:
         roots = {
             chart: Workspace(chart).repository_root(Path.cwd()) for chart in self.selection.charts
         }
-        repositories = {
-            root: Repository(root, is_deep=self.options.deep) for root in set(roots.values())
-        }
+        repositories = {root: Repository(root) for root in set(roots.values())}
 
         work = partial(_lint, self.request, self.options, self.uses_cache)
         for chart, (cases, unfiltered, failures) in self.selection.run(work):

@@ -12,13 +12,13 @@ from typing import NamedTuple
 from chartproof import yamlio
 from chartproof.chart.config.node import Node
 from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.generated.changes import is_generated
 from chartproof.files import write
-from chartproof.lint.flips import names_a_flip
 from chartproof.workspace import Workspace
 
 BASELINE_FILE = "chartproof-baseline.yaml"
 _HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
-_DEFAULTS, _DEEP = "defaults", "deep"
+_DEFAULTS, _GENERATED = "defaults", "generated"
 _LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
 _VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
 """Line numbers, versions and checksums."""
@@ -33,14 +33,13 @@ class Entry(NamedTuple):
     field: str
     message: str
     scope: str
-    """`defaults` if those are affected, `deep` if only a flip is, and otherwise empty."""
+    """`defaults` if those are affected, `generated` if only such a case is, or else empty."""
 
 
 class Baseline:
     """The baseline in a repository's `root`. Raises InputError if the file is invalid."""
 
-    def __init__(self, root: Path, *, is_deep: bool) -> None:
-        self._is_deep = is_deep
+    def __init__(self, root: Path) -> None:
         self._root = root
         self.file = Path(os.path.relpath(root / BASELINE_FILE))
         charts = Node.read(self.file).entries() if Workspace(root).find(self.file) else {}
@@ -67,16 +66,13 @@ class Baseline:
         return new, known
 
     def count(self, chart: Path) -> int:
-        """Return the number of a chart's entries that this run can find."""
-        return len(self._entries.get(self._relative_path(chart), ())) - len(
-            self._deep_only_entries(chart)
-        )
+        """Return the number of a chart's entries."""
+        return len(self._entries.get(self._relative_path(chart), ()))
 
     def record(self, chart: Path, findings: Sequence[Finding]) -> None:
-        """Make a chart's errors and warnings its entries, in place of all that it could find."""
+        """Make a chart's errors and warnings its entries."""
         failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
-        entries = [*map(self._to_entry, failing), *self._deep_only_entries(chart)]
-        self._entries[self._relative_path(chart)] = sorted(entries)
+        self._entries[self._relative_path(chart)] = sorted(map(self._to_entry, failing))
 
     def save(self) -> None:
         """Write the file without the charts that are gone, or delete it if nothing is left."""
@@ -89,10 +85,6 @@ class Baseline:
             write(self.file, (_HEADER + yamlio.dump(body, wraps=False)).encode())
         else:
             self.file.unlink(missing_ok=True)
-
-    def _deep_only_entries(self, chart: Path) -> list[Entry]:
-        entries = self._entries.get(self._relative_path(chart), ())
-        return [entry for entry in entries if entry.scope == _DEEP and not self._is_deep]
 
     def _relative_path(self, path: Path) -> str:
         return Path(os.path.relpath(path.resolve(), self._root)).as_posix()
@@ -109,7 +101,7 @@ class Baseline:
 def _scope(finding: Finding) -> str:
     if _DEFAULTS in finding.cases:
         return _DEFAULTS
-    return _DEEP if any(map(names_a_flip, finding.cases)) else ""
+    return _GENERATED if any(map(is_generated, finding.cases)) else ""
 
 
 def _non_empty_fields(entry: Entry) -> dict[str, str]:

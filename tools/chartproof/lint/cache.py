@@ -15,6 +15,7 @@ from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.extra_crds import read_crds
+from chartproof.lint.generated import Reached
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.run import Report, lint_with_waivers
 from chartproof.lint.waivers import Waived
@@ -46,12 +47,13 @@ def cached_lint(
     inputs = _digest_inputs(chart, cases)
     key = _digest(inputs, options, is_whole, read_crds(options.crds), _program_identity())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
-        cached_key, kept, waived, unchecked = json.loads(file.read_bytes())
+        cached_key, kept, waived, unchecked, reached = json.loads(file.read_bytes())
         if cached_key == key:
             return Report(
                 [_load_finding(finding) for finding in kept],
                 [Waived(_load_finding(finding), reason) for finding, reason in waived],
                 tuple(unchecked),
+                reached and Reached(*reached),
             )
 
     report = lint_with_waivers(chart, cases, options, is_whole=is_whole)

@@ -14,14 +14,13 @@ from chartproof.paths import FieldPath, format_path
 
 @dataclass(frozen=True)
 class LintContext:
-    """A chart and its cases. `is_deep` removes the limit on probing values.
+    """A chart and its cases.
 
     `sizes` gives the length of each case's output in characters, if known.
     """
 
     chart: Chart
     cases: Sequence[Case]
-    is_deep: bool = False
     sizes: Mapping[str, int] = field(default_factory=dict)
 
     @cached_property

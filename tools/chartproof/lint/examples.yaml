@@ -654,33 +654,6 @@ value-is-read:
       port: 80
   was: ".Values.prot"
   is: ".Values.port"
-null-is-handled:
-  files:
-    templates/all.yaml: |
-      apiVersion: v1
-      kind: ConfigMap
-      metadata:
-        name: {{ .Release.Name }}-settings
-      data:
-        image: {{ .Values.image.repository }}
-    values.yaml: |
-      image:
-        repository: web
-  was: "{{ .Values.image.repository }}"
-  is: "{{ (.Values.image | default dict).repository | default \"web\" }}"
-wrong-type-is-refused:
-  files:
-    templates/all.yaml: |
-      apiVersion: v1
-      kind: ConfigMap
-      metadata:
-        name: {{ .Release.Name }}-settings
-      data:
-        short: {{ trunc 5 .Values.name }}
-    values.yaml: |
-      name: example
-  was: "{{ trunc 5 .Values.name }}"
-  is: "{{ trunc 5 (toString .Values.name) }}"
 policy-port-is-a-container-port:
   files:
     templates/all.yaml: |

@@ -8,11 +8,11 @@ from pathlib import Path
 class LintOptions:
     """How to lint a chart.
 
-    `deep` removes the limit on probing values. `crds` are folders or files with more CRDs.
+    `generates_cases` adds generated cases. `crds` are folders or files with more CRDs.
     `server` names a kubeconfig context that gets every case as a server-side dry run.
     """
 
-    deep: bool = False
+    generates_cases: bool = True
     crds: tuple[Path, ...] = ()
     server: str | None = None
 

@@ -12,6 +12,7 @@ from typing import Any
 
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.fake_keys import with_fake_keys
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
@@ -19,7 +20,6 @@ from chartproof.chart.render import TemplateError, ValuesError, render
 from chartproof.chart.template_selection import is_selected, with_selected_templates
 from chartproof.errors import ChartproofError
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
-from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
@@ -141,14 +141,14 @@ def _is_template_error(finding: Finding, release: Release, case: Case) -> bool:
     for manifest in release.manifests:
         is_named = finding.object == f"{manifest.kind}/{manifest.name}"
         if is_named and is_selected(release.chart, case, manifest.source):
-            path = _path_of(manifest, finding.field)
-            if finding.message.startswith("unknown field") and _is_key_in_template(manifest, path):
+            path = path_of(manifest, finding.field)
+            if finding.message.startswith("unknown field") and is_key_in_template(manifest, path):
                 return True
             return not _comes_from_values(manifest, path, case.values)
     return False
 
 
-def _is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
+def is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
     """Return whether the template spells out the last key of `path`."""
     source = manifest.chart.files.get(manifest.chart.stored(manifest.source), "")
     file, line = manifest.origin(path)
@@ -157,7 +157,7 @@ def _is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
     return source.split("\n")[line - 1].lstrip(" -").startswith(f"{path[-1]}:")
 
 
-def _path_of(manifest: Manifest, field: str) -> FieldPath:
+def path_of(manifest: Manifest, field: str) -> FieldPath:
     """Return the path of a finding's field, or that of its closest parent that exists."""
     names = ((manifest.field_name(path), path) for path, _ in _walk(manifest.body))
     prefixes = (path for name, path in names if f"{field}.".startswith((f"{name}.", f"{name}[")))

@@ -8,6 +8,7 @@ from rich.console import Console
 from rich.text import Text
 
 from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.generated import Reached
 from chartproof.lint.repository import IN_BASELINE
 from chartproof.lint.run import Report
 from chartproof.terminal import pluralize, sanitize
@@ -40,6 +41,7 @@ class TextReport:
         self._cases: list[str] = []
         self._charts = 0
         self._unchecked_kinds: set[str] = set()
+        self._reached: list[Reached] = []
 
     def add(self, chart: Path | None, cases: Sequence[str], report: Report) -> None:
         """Print the findings of a chart, or of none. `cases` names those that were checked."""
@@ -47,6 +49,8 @@ class TextReport:
         self._reasons.update(waived.reason for waived in report.waived)
         self._cases += cases
         self._unchecked_kinds.update(report.unchecked_kinds)
+        if report.reached:
+            self._reached.append(report.reached)
         if chart:
             self._charts += 1
 
@@ -78,6 +82,8 @@ class TextReport:
         if self._unchecked_kinds:
             kinds = ", ".join(sorted(self._unchecked_kinds))
             self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
+        if self._reached:
+            self._print_reach(Reached(*map(sum, zip(*self._reached, strict=True))))
 
         counts = [pluralize(self._severities[severity], severity) for severity in Severity]
         known = self._reasons[IN_BASELINE]
@@ -92,6 +98,18 @@ class TextReport:
         else:
             scope += f" of {pluralize(self._charts, 'chart')}"
         self._print(f"{', '.join(counts)} in {scope}")
+
+    def _print_reach(self, reached: Reached) -> None:
+        if not reached.branches:
+            return
+
+        cases = pluralize(reached.cases, "generated case")
+        if reached.taken == reached.branches:
+            self._print(f"Reached every template branch, with {cases}.")
+            return
+
+        count = f"at least {reached.taken:,} of {reached.branches:,} template branches"
+        self._print(f"Reached {count}, with {cases}. `chartproof coverage` lists the rest.")
 
     def _print(self, line: str, style: str = "") -> None:
         self._console.print(Text(sanitize(line), style))

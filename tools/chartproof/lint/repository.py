@@ -9,7 +9,6 @@ from chartproof.chart.findings import Finding
 from chartproof.chart.repository import find_charts, is_library
 from chartproof.lint.baseline import Baseline
 from chartproof.lint.explanations import EXPLAINED
-from chartproof.lint.flips import names_a_flip
 from chartproof.lint.run import Report
 from chartproof.lint.waivers import (
     Waived,
@@ -28,13 +27,12 @@ IN_BASELINE = "in the baseline"
 class Repository:
     """Filters the reports of the charts under `root`. Raises InputError for invalid files."""
 
-    def __init__(self, root: Path, *, is_deep: bool = False) -> None:
-        self._is_deep = is_deep
+    def __init__(self, root: Path) -> None:
         self._root = root
         self._file = Path(os.path.relpath(root / SETTINGS_FILE))
         self._waivers = shared_waivers_of(self._file.parent)
         check_rules(self._waivers, EXPLAINED, self._file)
-        self.baseline = Baseline(root, is_deep=is_deep)
+        self.baseline = Baseline(root)
         self.fixed = 0
         """How many baseline entries of the filtered charts matched no finding."""
         self._used: set[Waiver] = set()
@@ -58,7 +56,6 @@ class Repository:
     def unused_waivers(self) -> Iterator[Finding]:
         """Report the shared waivers that matched nothing, if every chart has been filtered."""
         unused = [waiver for waiver in self._waivers if waiver not in self._used]
-        unused = [waiver for waiver in unused if self._is_deep or not names_a_flip(waiver.case)]
         if not unused:
             return
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.fake_keys import with_fake_keys
 from chartproof.chart.findings import Finding, Severity, across_cases, sort_key
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.release import Release
@@ -23,8 +24,7 @@ from chartproof.lint.explanations import (
     VALUES_ARE_ACCEPTED,
 )
 from chartproof.lint.extra_crds import read_crds
-from chartproof.lint.fake_keys import with_fake_keys
-from chartproof.lint.flips import check_flips, names_a_flip
+from chartproof.lint.generated import Reached, check_generated
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
@@ -39,11 +39,15 @@ _HELM_SEVERITIES = {1: Severity.NOTE, 2: Severity.WARNING, 3: Severity.ERROR}
 
 
 class Report(NamedTuple):
-    """The findings to report, those that chartproof.yaml waives, and the kinds without a CRD."""
+    """The findings to report, those that chartproof.yaml waives, and the kinds without a CRD.
+
+    `reached` is None without generated cases.
+    """
 
     kept: list[Finding]
     waived: list[Waived]
     unchecked_kinds: tuple[str, ...] = ()
+    reached: Reached | None = None
 
 
 class _Outcome(NamedTuple):
@@ -67,12 +71,11 @@ def lint_with_waivers(
     file = chart.path / SETTINGS_FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
-    findings, _, unchecked = _lint(chart, cases, options)
-    kept, waived, unused = apply_waivers(findings, waivers)
+    report = _lint(chart, cases, options)
+    kept, waived, unused = apply_waivers(report.kept, waivers)
     if is_whole:
-        unused = [waiver for waiver in unused if options.deep or not names_a_flip(waiver.case)]
-        kept += report_unused(unused, findings, file)
-    return Report(sorted(kept, key=sort_key), waived, unchecked)
+        kept += report_unused(unused, report.kept, file)
+    return report._replace(kept=sorted(kept, key=sort_key), waived=waived)
 
 
 def lint(
@@ -98,10 +101,13 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     findings = [_downgrade_rejected_defaults(finding, outcomes) for finding in across_cases(found)]
 
     regular = [outcome for outcome in outcomes if outcome.case.expected_failure is None]
-    findings += _check_chart(chart, regular, is_deep=options.deep)
+    findings += _check_chart(chart, regular)
     findings = with_partial_cases(chart, partial, findings)
-    if options.deep:
-        findings += check_flips(chart, [outcome.case for outcome in regular], findings)
+
+    reached = None
+    if options.generates_cases and regular:
+        generated, reached = check_generated(chart, regular, findings)
+        findings += generated
 
     releases = [(case, result) for case, result in regular if isinstance(result, Release)]
     unchecked: set[str] = set()
@@ -112,10 +118,10 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
         from chartproof.lint.dry_run import dry_run  # httpx is slow to import
 
         findings += dry_run(options.server, releases)
-    return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)))
+    return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)), reached)
 
 
-def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], *, is_deep: bool) -> list[Finding]:
+def _check_chart(chart: Chart, outcomes: Sequence[_Outcome]) -> list[Finding]:
     """Run the checks that look at the whole chart. A finding without cases applies to all."""
     with chart.on_disk() as copy:
         by_helm = parallel_map(
@@ -126,7 +132,7 @@ def _check_chart(chart: Chart, outcomes: Sequence[_Outcome], *, is_deep: bool) -
     sizes = {
         case.name: len(str(result)) for case, result in outcomes if isinstance(result, Release)
     }
-    context = LintContext(with_fake_keys(chart), cases, is_deep, sizes)
+    context = LintContext(with_fake_keys(chart), cases, sizes=sizes)
     by_rules = parallel_map(lambda rule: list(rule.findings_of_chart(context)), [*RULES.values()])
 
     all_cases = tuple(case.name for case in cases)

@@ -6,7 +6,7 @@ A placeholder that replaces a default, or turns the faulty part off, explains no
 """
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
@@ -20,12 +20,12 @@ from chartproof.chart.render import TemplateError, render, render_files
 from chartproof.chart.values import merge, paths, with_value
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
-from chartproof.lint.switches import own_templates
 from chartproof.paths import FieldPath, leaves
 
 _PLACEHOLDER = "unsetvalue"
 _NEARBY_LINES = 4
 _GAP = re.compile(rf"{_PLACEHOLDER}|%!\w\(<nil>\)|<nil>|<no value>")
+_SHOWS_A_GAP = re.compile(rf"{_GAP.pattern}|''|'[-.:/]|\w[-.:/]'|is missing|is empty|null")
 _VALUE = re.compile(r"\.Values\.(\w+(?:\.\w+)*)")
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
 """What text/template says when a function gets nil."""
@@ -42,11 +42,15 @@ class _Gap(NamedTuple):
 
 @dataclass(frozen=True)
 class UnsetValues:
-    """The values that are null, empty or left out in one render of a chart."""
+    """The values that are null, empty or left out in one render of a chart.
+
+    `nearby` are the values that the lines around an error read.
+    """
 
     chart: Chart
     values: Mapping[str, Any]
     options: RenderOptions
+    nearby: Collection[FieldPath]
 
     def cause_of(self, finding: Finding) -> FieldPath | None:
         """Return the unset value that causes a rule's error or a failed render, or None."""
@@ -63,7 +67,9 @@ class UnsetValues:
     def _unset(self) -> dict[FieldPath, Any]:
         """The unset values that templates mention, each with a placeholder of its type."""
         declared = dict(paths(merge(self.chart.own_values, self.values)))
-        source = "\n".join(own_templates(self.chart))
+        folder = f"{self.chart.name}/templates/"
+        own = (text for name, text in self.chart.templates.items() if name.startswith(folder))
+        source = "\n".join(own)
         for name in _VALUE.findall(source):
             path: FieldPath = tuple(name.split("."))
             # values.yaml often shows an optional key only in a comment.
@@ -119,7 +125,7 @@ class UnsetValues:
         return next((path for path in self._unset if gap and _mentions(source, path)), None)
 
     def _cause_of_field(self, finding: Finding) -> FieldPath | None:
-        for gap in self._gaps:
+        for gap in self._gaps(finding):
             if gap.object != finding.object or not _is_at(gap.field, finding.field):
                 continue
             # A file may have gaps that are far from the error.
@@ -157,11 +163,15 @@ class UnsetValues:
                 return text
         return ""
 
-    @cached_property
-    def _gaps(self) -> list[_Gap]:
-        """The fields in which an unset value leaves a gap."""
-        gaps = []
-        for path in self._unset:
+    def _gaps(self, finding: Finding) -> Iterator[_Gap]:
+        """Yield the fields in which an unset value leaves a gap. Each value costs a render."""
+        paths = [path for path in self._unset if path in self.nearby]
+        if _SHOWS_A_GAP.search(finding.message):  # A helper may have left it.
+            source = self._source(finding)
+            others = (path for path in self._unset if path not in self.nearby)
+            paths += sorted(others, key=lambda path: not _mentions(source, path))
+
+        for path in paths:
             with suppress(ChartproofError):
                 filled = render(self.chart, self._with_placeholder(path), self.options).manifests
                 if len(filled) != len(self._manifests):
@@ -170,8 +180,7 @@ class UnsetValues:
                     for at in _filled_fields(before, after):
                         name = f"{before.kind}/{before.name}"
                         is_in_file = "\n" in text_at(before, at).strip()
-                        gaps.append(_Gap(name, before.field_name(at), path, is_in_file))
-        return gaps
+                        yield _Gap(name, before.field_name(at), path, is_in_file)
 
 
 def _filled_fields(before: Manifest, after: Manifest) -> Iterator[FieldPath]:

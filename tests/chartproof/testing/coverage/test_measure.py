@@ -1,7 +1,6 @@
 """A branch counts as taken when a render of Helm takes it, and only then."""
 
 from collections.abc import Mapping
-from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -11,6 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from chartproof.chart.cases import Case
+from chartproof.chart.render import render_files
 from chartproof.errors import InputError
 from chartproof.testing.coverage import Coverage, measure
 from tests.support.inline import write_chart
@@ -107,15 +107,12 @@ def test_many_branches_of_a_case_take_few_renders(
     template: str, renders: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     calls = []
-    # The package has a function of that name.
-    measuring = import_module("chartproof.testing.coverage.measure")
-    render_files = measuring.render_files
 
     def counting(*args: Any) -> Any:
         calls.append(args)
         return render_files(*args)
 
-    monkeypatch.setattr(measuring, "render_files", counting)
+    monkeypatch.setattr("chartproof.chart.reach.render_files", counting)
     coverage = covered({"templates/a.yaml": template + 9 * "{{ if .Values.a }}{{ end }}\n"}, {})
     assert len([it for it in coverage.taken if it.condition == "if .Values.a"]) == 9
     assert len(calls) == renders

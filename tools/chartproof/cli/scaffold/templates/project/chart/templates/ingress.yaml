@@ -1,4 +1,5 @@
 {{- if .Values.ingress.enabled -}}
+{{- $_ := required "ingress.hosts is empty: add a host name" (first .Values.ingress.hosts) -}}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

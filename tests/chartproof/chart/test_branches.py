@@ -2,8 +2,8 @@
 
 import pytest
 
+from chartproof.chart.branches import branches
 from chartproof.chart.template import actions
-from chartproof.testing.coverage.branches import branches
 
 
 def describe(text: str) -> list[str]:

@@ -6,8 +6,8 @@ import pytest
 
 from chartproof.chart import helm_sdk
 from chartproof.chart.cases import Case
+from chartproof.chart.fake_keys import with_fake_keys
 from chartproof.chart.options import RenderOptions
-from chartproof.lint.fake_keys import with_fake_keys
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 

@@ -5,28 +5,28 @@ where a template can reach it. An inserted `fail` works anywhere, but detects on
 render. We use marks first, then failures for the remaining branches.
 """
 
-import json
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 
-from chartproof.chart.archive import repack, unpack_files
-from chartproof.testing.coverage.branches import Branch
+from chartproof.chart.archive import pack_files, unpack_files
+from chartproof.chart.branches import Branch
 
 Branches = Mapping[int, Branch]
 """Branches by number."""
 
 _FAILURE = re.compile(r"chartproof: branch (\d+)\b")
-_MARKS = re.compile(r"chartproof: marks (\{[^\n]*?\})")
-_MARKS_LINE = re.compile(rf"\n?{_MARKS.pattern}\n?")
+_MARKS_FILE = "!chartproof-marks.txt"
+"""Helm renders templates in reverse order of their names, so this one comes last."""
 _MARK_HELPER = """\
 {{- define "chartproof.mark" -}}
 {{- $scope := index . 0 -}}
 {{- $top := dict -}}
-{{- if and (kindIs "map" $scope) (hasKey $scope "Release") -}}
+{{- $maps := list (typeOf $top) "common.Values" -}}
+{{- if and (has (typeOf $scope) $maps) (hasKey $scope "Release") -}}
 {{- $top = $scope -}}
 {{- else if or (kindIs "map" $scope) (kindIs "slice" $scope) -}}
 {{- range $_, $held := $scope -}}
-{{- if kindIs "map" $held -}}
+{{- if has (typeOf $held) $maps -}}
 {{- if hasKey $held "Release" -}}{{- $top = $held -}}{{- end -}}
 {{- end -}}
 {{- end -}}
@@ -36,14 +36,12 @@ _MARK_HELPER = """\
 {{- $_ := set $top "chartproofMarks" $marks -}}
 {{- end -}}
 """
-_PRINT_MARKS = (
-    '\n{{ printf "chartproof: marks %s" (get . "chartproofMarks" | default dict | toJson) }}\n'
-)
+_PRINT_MARKS = '{{ get . "chartproofMarks" | default dict | toJson }}'
 
 
 def with_failures(archive: bytes, branches: Branches) -> bytes:
     """Return an archive that fails when a render takes one of the branches."""
-    return _instrument(archive, branches, _failure_probe, {})
+    return pack_files(_instrument(archive, branches, _failure_probe).items())
 
 
 def failed_branch(message: str) -> int | None:
@@ -54,28 +52,17 @@ def failed_branch(message: str) -> int | None:
 
 def with_marks(archive: bytes, branches: Branches) -> bytes:
     """Return an archive whose output lists the branches taken."""
-    probed = {branch.file for branch in branches.values()}
-    # A template without branches may be the last to include a partial that has some.
-    templates = {name for name in unpack_files(archive) if name.split("/")[1:2] == ["templates"]}
-
-    endings = dict.fromkeys(probed | templates, _PRINT_MARKS)
-    if probed:
-        endings[min(probed)] += _MARK_HELPER
-    return _instrument(archive, branches, _mark_probe, endings)
+    files = _instrument(archive, branches, _mark_probe)
+    chart = next(iter(files)).partition("/")[0]
+    files[f"{chart}/templates/{_MARKS_FILE}"] = (_MARK_HELPER + _PRINT_MARKS).encode()
+    return pack_files(files.items())
 
 
-def without_marks(text: str) -> str:
-    """Remove the line of marks from a template's output."""
-    return _MARKS_LINE.sub("", text)
-
-
-def read_marks(output: Iterable[str]) -> set[int]:
-    """Read the marks in the output of templates."""
-    numbers: set[int] = set()
-    for text in output:
-        for match in _MARKS.finditer(text):
-            numbers.update(map(int, json.loads(match[1])))
-    return numbers
+def split_marks(output: Mapping[str, str]) -> tuple[set[int], dict[str, str]]:
+    """Return the numbers of the branches taken, and the output of the chart's own templates."""
+    marks = "".join(text for name, text in output.items() if name.endswith(_MARKS_FILE))
+    rest = {name: text for name, text in output.items() if not name.endswith(_MARKS_FILE)}
+    return {int(number) for number in re.findall(r'"([0-9]{1,9})"', marks)}, rest
 
 
 def _failure_probe(number: int, _branch: Branch) -> str:
@@ -88,12 +75,9 @@ def _mark_probe(number: int, branch: Branch) -> str:
 
 
 def _instrument(
-    archive: bytes,
-    branches: Branches,
-    probe: Callable[[int, Branch], str],
-    endings: Mapping[str, str],
-) -> bytes:
-    """Insert a probe in each branch, and append `endings` to their files."""
+    archive: bytes, branches: Branches, probe: Callable[[int, Branch], str]
+) -> dict[str, bytes]:
+    """Return the files of an archive, with a probe in each branch."""
     probes: dict[str, dict[int, str]] = {}
     for number, branch in branches.items():
         by_offset = probes.setdefault(branch.file, {})
@@ -101,13 +85,10 @@ def _instrument(
         earlier = by_offset.get(branch.start, "")
         by_offset[branch.start] = earlier + branch.opened_by + probe(number, branch)
 
-    def change(name: str, content: bytes) -> bytes:
-        if name not in probes and name not in endings:
-            return content
-
-        text = content.decode(errors="replace")
-        for offset, inserted in sorted(probes.get(name, {}).items(), reverse=True):
+    files = dict(unpack_files(archive))
+    for name, by_offset in probes.items():
+        text = files[name].decode("utf-8-sig", "replace")
+        for offset, inserted in sorted(by_offset.items(), reverse=True):
             text = text[:offset] + inserted + text[offset:]
-        return (text + endings.get(name, "")).encode()
-
-    return repack(unpack_files(archive), change)
+        files[name] = text.encode()
+    return files

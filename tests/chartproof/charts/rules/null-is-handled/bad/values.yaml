@@ -1,8 +1,0 @@
-image:
-  repository: web
-  tag: "1"
-name: web
-labels: {}
-cluster:
-  enabled: false
-  hosts: [a]

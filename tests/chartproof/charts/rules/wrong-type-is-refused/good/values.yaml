@@ -1,4 +1,0 @@
-image:
-  repository: web
-  tag: "1"
-name: web

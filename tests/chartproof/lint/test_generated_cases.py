@@ -1,0 +1,277 @@
+"""`lint` generates cases, and reports the errors that no written case shows."""
+
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+
+from chartproof import yamlio
+from chartproof.chart.cases import Case
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.generated.changes import Change, Kind, apply, format_options, is_generated
+from chartproof.chart.generated.samples import marker_of
+from chartproof.lint.run import lint, lint_with_waivers
+from tests.support.helm import HELMS, Helm
+from tests.support.inline import write_chart
+
+DEFAULTS = Case("defaults")
+CRASH = '{{ include "missing" . }}'
+
+
+def when(condition: str, body: str) -> str:
+    return f"{{{{ if {condition} }}}}\n{body}\n{{{{ end }}}}\n"
+
+
+def pod(container: str) -> str:
+    spec = f"spec:\n  containers:\n  - name: a\n    image: a:1\n    {container}"
+    return f"apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\n{spec}"
+
+
+def config_map(value: str) -> str:
+    return f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata:\n  a: {value}"
+
+
+BAD_MOUNT = pod("volumeMounts: [{name: data, mountPath: /data}]")
+
+
+def generated(folder: Path, values: str, template: str, schema: object = None) -> list[Finding]:
+    files = {"values.yaml": values, "templates/a.yaml": template}
+    if schema:
+        files["values.schema.json"] = json.dumps(schema)
+    return of_generated(lint(write_chart(folder, files), [DEFAULTS]))
+
+
+def of_generated(findings: list[Finding]) -> list[Finding]:
+    return [finding for finding in findings if any(map(is_generated, finding.cases))]
+
+
+@pytest.mark.parametrize(
+    ("values", "condition", "options"),
+    [
+        ("a: false", ".Values.a", "--set a=true"),
+        ("a: true", "not .Values.a", "--set a=false"),
+        ("a: one", 'eq .Values.a "two"', "--set a=two"),
+        ("a: one", 'eq "two" $.Values.a', "--set a=two"),
+        ("a: one", 'eq (.Values.a | lower) "two" "three"', "--set a=two"),
+        ("a: one", 'not (ne .Values.a "2")', "--set-string a=2"),
+        ("a: {enabled: false, b: false}", ".Values.a.b", "--set a.b=true"),
+        (
+            "a: {enabled: false, b: {create: false, c: true}}",
+            "and .Values.a.enabled (not .Values.a.b.c)",
+            "--set a.enabled=true,a.b.c=false",
+        ),
+    ],
+)
+def test_error_behind_a_switch_is_reported_once_with_the_fewest_options(
+    tmp_path: Path, values: str, condition: str, options: str
+) -> None:
+    (finding,) = generated(tmp_path, values, when(condition, BAD_MOUNT))
+    assert (finding.rule, finding.severity) == ("mount-names-a-volume", Severity.ERROR)
+    assert finding.cases == (options,)
+
+
+@pytest.mark.parametrize(
+    ("node", "options"), [({"enum": ["", "b"]}, "--set a=b"), ({"type": "boolean"}, "--set a=true")]
+)
+def test_choices_in_the_schema_are_tried(tmp_path: Path, node: object, options: str) -> None:
+    (finding,) = generated(tmp_path, "", when(".Values.a", CRASH), {"properties": {"a": node}})
+    assert (finding.rule, finding.cases) == ("templates-render", (options,))
+
+
+@pytest.mark.parametrize(
+    ("body", "schema"),
+    [
+        ('{{ fail "no" }}', None),
+        ('{{ required "give b" .Values.b }}', None),
+        (CRASH, {"properties": {"a": {"const": False}}}),
+    ],
+)
+def test_refused_switch_is_no_finding(tmp_path: Path, body: str, schema: object) -> None:
+    assert generated(tmp_path, "a: false", when(".Values.a", body), schema) == []
+
+
+@pytest.mark.parametrize("values", ["{a: false, b: null}", "{a: false}"])
+@pytest.mark.parametrize(
+    "body",
+    [
+        config_map("{{ .Values.b | b64enc }}"),
+        "{{ $value := .Values.b }}\n" + config_map("{{ $value | b64enc }}"),
+        config_map('{{ printf "http://%s/" .Values.b }}'),
+        config_map("{{ .Values.b }}@example.com"),
+        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Values.b }}-settings",
+    ],
+)
+def test_switch_that_needs_another_value_is_a_note(tmp_path: Path, values: str, body: str) -> None:
+    (finding,) = generated(tmp_path, values, when(".Values.a", body))
+    assert finding.severity is Severity.NOTE
+    assert finding.message.startswith("b needs a value")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        pod('envFrom: [{secretRef: {name: {{ .Values.b | default "release-name-typo" }} }}]'),
+        config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'),
+        when("not .Values.b", CRASH),
+        when("not .Values.b", "{{ .Values.no.such }}"),
+    ],
+)
+def test_error_that_another_value_only_avoids_stays_an_error(tmp_path: Path, body: str) -> None:
+    (finding,) = generated(tmp_path, '{a: false, b: ""}', when(".Values.a", body))
+    assert finding.severity is Severity.ERROR
+
+
+def test_switch_that_needs_items_in_a_nested_list_is_a_note(tmp_path: Path) -> None:
+    ingress = """\
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: a}
+spec:
+  rules:
+  - http:
+      paths:
+      {{- range (first .Values.hosts).paths }}
+      - path: {{ . }}
+      {{- end }}"""
+    (finding,) = generated(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress))
+    assert finding.severity is Severity.NOTE
+    assert finding.message.startswith("hosts[0].paths needs a value")
+
+
+def test_nil_argument_of_a_certificate_is_no_missing_value(tmp_path: Path) -> None:
+    certificate = config_map("{{ (genSelfSignedCert `a` nil nil 9).Cert | quote }}")
+    assert generated(tmp_path, "a: false", when(".Values.a", certificate)) == []
+
+
+@pytest.mark.parametrize("key", ["create", "enabled"])
+def test_missing_object_that_was_turned_off_is_no_finding(tmp_path: Path, key: str) -> None:
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: release-name}\n---"
+    user = pod("envFrom: [{secretRef: {name: release-name}}]")
+    assert generated(tmp_path, f"{key}: true", when(f".Values.{key}", secret) + user) == []
+
+
+def test_value_that_a_switch_requires_gets_a_sample(tmp_path: Path) -> None:
+    template = when(".Values.a", '{{ $_ := required "give b" .Values.b }}' + CRASH)
+    (finding,) = generated(tmp_path, "a: false", template)
+    assert finding.cases == (f"--set a=true,b={marker_of(('b',))}",)
+
+
+def test_chart_that_refuses_its_defaults_gets_the_values_that_it_asks_for(tmp_path: Path) -> None:
+    schema = {"properties": {"mode": {"enum": ["one", "two"]}}}
+    (finding,) = generated(tmp_path, '{a: false, mode: ""}', when(".Values.a", CRASH), schema)
+    assert finding.cases == ("--set mode=one,a=true",)
+
+
+def test_cases_start_from_the_first_written_one_that_renders(tmp_path: Path) -> None:
+    template = '{{ $_ := required "give b" .Values.b }}' + when(".Values.a", CRASH)
+    chart = write_chart(tmp_path, {"values.yaml": "a: false", "templates/a.yaml": template})
+    (finding,) = of_generated(lint(chart, [DEFAULTS, Case("full", sets=("b=1",))]))
+    assert finding.cases == ("full --set a=true",)
+
+
+def test_switches_that_exclude_each_other_are_both_tried(tmp_path: Path) -> None:
+    template = when("and .Values.a .Values.b", '{{ fail "choose one" }}') + when(".Values.b", CRASH)
+    (finding,) = generated(tmp_path, "{a: false, b: false}", template)
+    assert finding.cases == ("--set b=true",)
+
+
+def test_branch_that_other_switches_hide_is_reached(tmp_path: Path) -> None:
+    inner = when('and .b (not .a) (eq .mode "x") (not $.Values.c)', CRASH)
+    template = "{{ with .Values.part }}" + inner + "{{ end }}"
+    (finding,) = generated(tmp_path, "{part: {a: false, b: false, mode: w}, c: true}", template)
+    assert finding.cases == ("--set c=false,part.b=true,part.mode=x",)
+
+
+def test_every_crash_among_many_switches_is_reported(tmp_path: Path) -> None:
+    values = json.dumps({f"s{number}": False for number in range(60)})
+    template = "".join(when(f".Values.s{number}", CRASH) for number in range(0, 60, 7))
+    cases = {finding.cases for finding in generated(tmp_path, values, template)}
+    assert cases == {(f"--set s{number}=true",) for number in range(0, 60, 7)}
+
+
+@pytest.mark.parametrize(
+    ("values", "body", "rule"),
+    [
+        ("tolerations: []", "tolerations: {{ toYaml .Values.tolerations }}", "templates-render"),
+        (
+            "resources: {}",
+            "{{ with .Values.resources }}{{ toYaml . | nindent 4 }}{{ end }}",
+            "object-fits-its-schema",
+        ),
+        (
+            "things: []",
+            "{{ range .Values.things }}{{ .Release.Name }}{{ end }}",
+            "templates-render",
+        ),
+        (
+            "thing: ''",
+            "{{ with .Values.thing }}\n    workdir: {{ . }}\n{{ end }}",
+            "object-fits-its-schema",
+        ),
+    ],
+)
+def test_mistake_behind_an_empty_value_is_an_error(
+    tmp_path: Path, values: str, body: str, rule: str
+) -> None:
+    template = pod(body).replace("    tolerations", "  tolerations")
+    finding, *_ = generated(tmp_path, values, template)
+    assert (finding.rule, finding.severity) == (rule, Severity.ERROR)
+    assert values.partition(":")[0] in finding.cases[0]
+
+
+@pytest.mark.parametrize(
+    ("values", "body"),
+    [
+        ("a: {}", "{{ with .Values.a }}livenessProbe: {{ toJson . }}{{ end }}"),
+        ("a: []", "{{ with .Values.a }}ports: {{ toJson . }}{{ end }}"),
+        ("a: ''", "{{ with .Values.a }}{{ . | nindent 4 }}{{ end }}"),
+        ("a: null", "{{ with .Values.a }}{{ $_ := keys (first .) }}{{ end }}"),
+        ("volumeMounts: []", "volumeMounts: {{ toJson .Values.volumeMounts }}"),
+        (
+            "existingSecret: ''",
+            "{{ with .Values.existingSecret }}envFrom: [{secretRef: {name: {{ . }} }}]{{ end }}",
+        ),
+    ],
+)
+def test_sample_of_the_wrong_shape_is_no_finding(tmp_path: Path, values: str, body: str) -> None:
+    assert generated(tmp_path, values, pod(body)) == []
+
+
+def test_sample_fits_the_schema(tmp_path: Path) -> None:
+    item = {"type": "object", "required": ["n"], "properties": {"n": {"enum": ["x"]}}}
+    schema = {"properties": {"a": {"type": "array", "items": item}}}
+    (finding,) = generated(tmp_path, "a: []", when(".Values.a", CRASH), schema)
+    assert finding.cases == ("""--set-json 'a=[{"n":"x"}]'""",)
+
+
+def test_error_that_a_case_reports_is_not_repeated(tmp_path: Path) -> None:
+    files = {"values.yaml": "a: false", "templates/a.yaml": when(".Values.a", BAD_MOUNT)}
+    cases = [DEFAULTS, Case("on", sets=("a=true",))]
+    findings = lint(write_chart(tmp_path, files), cases)
+    assert [finding.cases for finding in findings if finding.severity is Severity.ERROR] == [
+        ("on",)
+    ]
+
+
+def test_waiver_names_a_generated_case_by_its_options(tmp_path: Path) -> None:
+    files = {
+        "values.yaml": "a: false",
+        "templates/a.yaml": when(".Values.a", BAD_MOUNT),
+        "chartproof.yaml": "waivers: [{rule: mount-names-a-volume, case: --set a=*, reason: old}]",
+    }
+    kept, waived, *_ = lint_with_waivers(write_chart(tmp_path, files), [DEFAULTS])
+    assert {finding.severity for finding in kept} == {Severity.NOTE}
+    assert len(waived) == 1
+
+
+@pytest.mark.needs("helm3", "helm4")
+@pytest.mark.parametrize("version", HELMS)
+def test_printed_options_give_plain_helm_the_same_values(tmp_path: Path, version: str) -> None:
+    values = [True, 3, "3", "true", "a,b", "{a}", "a b", "$(id)", "a\nb", [{"a": "b,c"}], {"a": 1}]
+    changes = [Change.to(("a.b", f"c{n}"), value, Kind.GUESS) for n, value in enumerate(values)]
+    write_chart(tmp_path / "chart", {"templates/a.yaml": config_map("{{ toJson .Values }}")})
+
+    helm = Helm(HELMS[version], tmp_path / "helm")
+    output = helm("template", tmp_path / "chart", *shlex.split(format_options(changes)))
+    assert yamlio.load(output)["data"]["a"] == apply({}, changes)

@@ -1,0 +1,112 @@
+"""Changes to a chart's values: applying them, printing them, and finding those that matter."""
+
+import json
+import re
+import shlex
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum
+from typing import Any, TypeVar
+
+from chartproof.chart.values import with_value
+
+Item = TypeVar("Item")
+
+_TYPED_BY_HELM = re.compile(r"true|false|null|0|-?[1-9]\d*", re.IGNORECASE)
+
+
+class Kind(IntEnum):
+    """Where a new value comes from. The later the kind, the likelier it is our own mistake."""
+
+    SWITCH = 1
+    CHOICE = 2
+    SAMPLE = 3
+    """Its shape is that of the Kubernetes field that it is named after."""
+    GUESS = 4
+
+
+@dataclass(frozen=True)
+class Change:
+    """A value at a path. `text` is the value in JSON."""
+
+    path: tuple[str, ...]
+    text: str
+    kind: Kind = field(compare=False)
+
+    @classmethod
+    def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> "Change":
+        """Create a change from a value."""
+        return cls(path, json.dumps(value, separators=(",", ":")), kind)
+
+    @property
+    def value(self) -> Any:
+        """A copy of the value."""
+        return json.loads(self.text)
+
+
+Changes = tuple[Change, ...]
+
+
+def apply(values: Mapping[str, Any], changes: Iterable[Change]) -> dict[str, Any]:
+    """Return a copy of `values` with the changes merged in, parents first."""
+    for change in sorted(changes, key=lambda change: len(change.path)):
+        values = with_value(values, change.path, change.value)
+    return dict(values)
+
+
+def format_options(changes: Iterable[Change]) -> str:
+    """Return the options that make Helm apply the changes.
+
+    Example:
+        >>> format_options([Change.to(("tls", "enabled"), True, Kind.SWITCH)])
+        '--set tls.enabled=true'
+    """
+    options: dict[str, list[str]] = {"--set": [], "--set-string": [], "--set-json": []}
+    for change in sorted(changes, key=lambda change: len(change.path)):
+        key = ".".join(re.sub(r"[.,=\[\\]", r"\\\g<0>", step) for step in change.path)
+        value = change.value
+        if isinstance(value, bool | None):
+            options["--set"].append(f"{key}={change.text}")
+        elif not isinstance(value, str) or "\n" in value:  # numbers are floats, as in a file
+            options["--set-json"].append(f"{key}={change.text}")
+        elif _TYPED_BY_HELM.fullmatch(value):
+            options["--set-string"].append(f"{key}={value}")
+        else:
+            options["--set"].append(f"{key}=" + re.sub(r"[,{\\]", r"\\\g<0>", value))
+
+    return " ".join(
+        f"{option} {shlex.quote(','.join(items))}" for option, items in options.items() if items
+    )
+
+
+def is_generated(case: str) -> bool:
+    """Return whether a case's name, or a pattern for one, is that of a generated case."""
+    return "--set" in case
+
+
+def shrink(
+    items: Sequence[Item],
+    still_fails: Callable[[tuple[Item, ...]], bool],
+    suspects: Iterable[Sequence[Item]] = (),
+) -> tuple[Item, ...]:
+    """Halve failing `items` until none can be left out. `suspects` are subsets to try first.
+
+    Example:
+        >>> shrink(range(100), lambda numbers: 7 in numbers and 70 in numbers)
+        (7, 70)
+    """
+    kept = tuple(items)
+    for subset in map(tuple, suspects):
+        if 0 < len(subset) < len(kept) and still_fails(subset):
+            kept = subset
+            break
+
+    size = len(kept)
+    while size > 1:
+        size = (min(size, len(kept)) + 1) // 2
+        # From the end, because the switches come first and the rest depends on them.
+        for start in reversed(range(0, len(kept), size)):
+            rest = kept[:start] + kept[start + size :]
+            if rest and still_fails(rest):
+                kept = rest
+    return kept

@@ -1,0 +1,155 @@
+"""What else each value of a chart could be."""
+
+import json
+from collections.abc import Iterator, Mapping
+from functools import cached_property
+from typing import Any
+
+import jsonschema_rs
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.generated.changes import Change, Changes, Kind, apply
+from chartproof.chart.generated.expressions import ITEM
+from chartproof.chart.generated.samples import samples
+from chartproof.chart.generated.usage import Path, Usage
+from chartproof.chart.values import merge, paths
+from chartproof.chart.values_schema import node_at
+from chartproof.paths import dig
+
+FEATURE_SWITCHES = ("enabled", "enable", "create")
+"""The keys that, by convention, turn on the map that they are in."""
+
+_SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
+_REPLICAS = ("replicas", "replicaCount")
+
+
+class Choices:
+    """The switches, choices and samples of a chart, starting from a case's `values`."""
+
+    def __init__(self, chart: Chart, values: Mapping[str, Any]) -> None:
+        self._chart = chart
+        self.usage = Usage.of(chart)
+        plain_values = json.loads(json.dumps(values))  # The validator refuses subclasses of int.
+        self.values = merge(merge(chart.values, chart.own_values), plain_values)
+        """The defaults, merged with the case's values."""
+
+    @cached_property
+    def switches(self) -> Changes:
+        """The opposite of each boolean, parents first. An unset one counts as false."""
+        found = [
+            Change.to(path, not self.current(path), Kind.SWITCH)
+            for path in self._paths
+            if self._is_boolean(path)
+        ]
+        return tuple(sorted(found, key=_parents_first))
+
+    @cached_property
+    def alternatives(self) -> dict[Path, Changes]:
+        """The other choices of each enum, and of each string that templates compare."""
+        found = {}
+        for path in self._paths:
+            others = [choice for choice in self._choices(path) if choice != self.current(path)]
+            if others:
+                changes = (Change.to(path, choice, Kind.CHOICE) for choice in others)
+                found[path] = tuple(dict.fromkeys(changes))
+        return found
+
+    @cached_property
+    def samples(self) -> dict[Path, Change]:
+        """A sample that the schema accepts for each other empty value, in the order of use."""
+        found = {}
+        for path in self._paths:
+            current = self.current(path)
+            is_empty = current in (None, "", [], {})
+            if not is_empty or self._is_boolean(path) or path in self.alternatives:
+                continue
+
+            for sample in samples(path, current, self.usage, self._chart.schema or {}):
+                if not self.schema_errors((sample,)):
+                    found[path] = sample
+                    break
+        return found
+
+    def current(self, path: Path) -> Any:
+        """Return the value at `path` before any change, or None."""
+        return dig(self.values, *path)
+
+    def schema_errors(self, changes: Changes) -> list[str]:
+        """Return where the changes break the chart's own schema. Helm takes far longer to tell."""
+        return [error for error in self._errors(changes) if error not in self._known_errors]
+
+    @cached_property
+    def _paths(self) -> list[Path]:
+        """The values that templates read or may read, and those that turn subcharts on."""
+        used = [path[: path.index(ITEM)] if ITEM in path else path for path in self.usage.uses]
+        declared = [
+            tuple(map(str, path))
+            for path, _ in paths(self._chart.own_values)
+            if path[0] not in self._chart.subcharts or path[1:] == ("enabled",)
+        ]
+        return [path for path in dict.fromkeys([*used, *declared]) if path and self._fits(path)]
+
+    def _fits(self, path: Path) -> bool:
+        """Return whether setting a value keeps the types of its parents."""
+        parents = (self.current(path[:depth]) for depth in range(1, len(path)))
+        return all(isinstance(parent, dict | None) for parent in parents)
+
+    def _is_boolean(self, path: Path) -> bool:
+        current = self.current(path)
+        if current is not None:
+            return isinstance(current, bool)
+        return self._node(path).get("type") in ("boolean", ["boolean", "null"])
+
+    def _choices(self, path: Path) -> Iterator[Any]:
+        current, enum = self.current(path), self._node(path).get("enum")
+        if isinstance(enum, list) and not isinstance(current, bool | list | dict):
+            yield from (choice for choice in enum if choice and isinstance(choice, str | int))
+            return
+
+        # Only a value that users can discover: `eq` also guards against obsolete keys.
+        is_declared = path[-1] in (self.current(path[:-1]) or {})
+        if is_declared and isinstance(current, str | None):
+            yield from self.usage.literals.get(path, ())
+        if current in _SERVICE_TYPES:
+            yield from _SERVICE_TYPES
+        if path[-1] in _REPLICAS and current == 1:
+            yield 3
+
+    def _node(self, path: Path) -> Mapping[str, Any]:
+        return node_at(self._chart.schema or {}, path)
+
+    @cached_property
+    def _known_errors(self) -> set[str]:
+        return set(self._errors(()))
+
+    def _errors(self, changes: Changes) -> Iterator[str]:
+        if self._validator is None:
+            return
+        for error in self._validator.iter_errors(_without_nulls(apply(self.values, changes))):
+            yield f"{'.'.join(map(str, error.instance_path))} {error.schema_path}"
+
+    @cached_property
+    def _validator(self) -> "jsonschema_rs.Validator | None":
+        if not self._chart.schema:
+            return None
+        try:
+            return jsonschema_rs.validator_for(self._chart.schema, retriever=_refuse_address)
+        except (ValueError, jsonschema_rs.ReferencingError):
+            return None  # helm-accepts-the-schema reports it
+
+
+def _parents_first(switch: Change) -> tuple[int, bool]:
+    return len(switch.path), switch.path[-1] not in FEATURE_SWITCHES
+
+
+def _without_nulls(values: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        key: _without_nulls(value) if type(value) is dict else value
+        for key, value in values.items()
+        if value is not None
+    }
+
+
+def _refuse_address(address: str) -> Any:
+    """Keep a chart's schema from reading the network or the disk."""
+    raise LookupError(address)

@@ -1,0 +1,219 @@
+"""Samples for empty values, shaped by their names, the schema, or what templates read from them."""
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+from zlib import crc32
+
+from chartproof import yamlio
+from chartproof.chart.generated.changes import Change, Kind
+from chartproof.chart.generated.expressions import ITEM
+from chartproof.chart.generated.usage import RANGED, RANGED_BY_KEY, TESTED, Path, Usage
+from chartproof.chart.values_schema import Schema, node_at, resolve
+from chartproof.paths import fields
+
+MARKER = re.compile(r"sample[-_]([0-9a-f]{5})", re.IGNORECASE)
+"""What the strings in samples contain. The digits tell which value they were made for."""
+
+_MAX_DEPTH = 5
+_MAP_FUNCTIONS = re.compile(r"to(Yaml|Json|PrettyJson|RawJson|Toml)|merge\w*|hasKey|keys|omit|pick")
+_LIST_FUNCTIONS = {"join", "first", "last", "concat", "append", "has", "uniq", "compact"}
+_NUMBER_FUNCTIONS = {"int", "int64", "float64", "add", "sub", "mul", "div", "gt", "ge", "lt", "le"}
+
+
+def _number(word: str, start: int, count: int) -> int:
+    return start + crc32(word.encode()) % count
+
+
+def _labels(word: str) -> dict[str, str]:
+    return {f"{word}-a": "one", f"{word}-b": "two"}  # Two reveal a missing line break.
+
+
+def _variables(word: str) -> list[dict[str, str]]:
+    name = word.upper().replace("-", "_")
+    return [{"name": f"{name}_A", "value": "one"}, {"name": f"{name}_B", "value": "two"}]
+
+
+def _affinity(word: str) -> dict[str, Any]:
+    term = {"matchExpressions": [{"key": word, "operator": "Exists"}]}
+    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+    return {"nodeAffinity": required}
+
+
+def _spread(word: str) -> list[dict[str, Any]]:
+    return [{"maxSkew": 1, "topologyKey": word, "whenUnsatisfiable": "ScheduleAnyway"}]
+
+
+def _objects(word: str) -> list[dict[str, Any]]:
+    names = (f"{word}-a", f"{word}-b")
+    return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}} for name in names]
+
+
+_Table = Mapping[str, Callable[[str], Any]]
+_STANDARD: _Table = {
+    "annotations|labels|node_selector": _labels,
+    "tolerations": lambda word: [{"key": word, "operator": "Exists"}],
+    "(?<!node_)(?<!pod_)(?<!anti_)(?<!session_)affinity": _affinity,
+    "topology_spread_constraints": _spread,
+    "resources": lambda _: {"limits": {"memory": "64Gi"}, "requests": {"cpu": "1m"}},
+    "security_context": lambda _: {"runAsUser": 1000},
+    "env|envs|env_vars": _variables,
+    "env_from": lambda word: [{"configMapRef": {"name": word}}],
+    "volumes": lambda word: [{"name": word, "emptyDir": {}}],
+    "volume_mounts": lambda word: [{"name": word, "mountPath": f"/{word}"}],
+    "containers|sidecars": lambda word: [{"name": word, "image": "example.com/sample:1"}],
+    "host_aliases": lambda word: [{"ip": "192.0.2.1", "hostnames": [f"{word}.example.com"]}],
+    "dns_config": lambda word: {"searches": [f"{word}.example.com"]},
+    "lifecycle|lifecycle_hooks": lambda word: {"preStop": {"exec": {"command": [word]}}},
+    "args|command": lambda word: [f"--{word}-a", f"--{word}-b"],
+    "relabelings": lambda word: [{"action": "labeldrop", "regex": word}],
+    "source_ranges": lambda _: ["192.0.2.0/24", "198.51.100.0/24"],
+    "external_ips": lambda _: ["192.0.2.1", "192.0.2.2"],
+    "name_override|fullname_override|class_name|storage_class": lambda word: word,
+    "load_balancer_ip": lambda _: "192.0.2.1",
+}
+"""Samples by the end of a value's name, for the fields of Kubernetes."""
+_LIKELY: _Table = {
+    "pull_secrets": lambda word: [{"name": word}],
+    "(extra|additional)_(objects|manifests|deploy|resources)": _objects,
+    "(liveness|readiness|startup)_probe": lambda word: {"exec": {"command": [word]}},
+    "tls": lambda word: [{"secretName": word, "hosts": [f"{word}.example.com"]}],
+    "node_port": lambda word: _number(word, 30000, 2700),
+    "port|port_number": lambda word: _number(word, 20000, 9000),
+    "replicas|replica_count|seconds|limit|available|unavailable|weight|percentage": lambda _: 2,
+    "host|hostname|host_name|domain": lambda word: f"{word}.example.com",
+    "url|endpoint": lambda word: f"https://{word}.example.com",
+    "path|dir|prefix": lambda word: f"/{word}",
+    "ip": lambda _: "192.0.2.1",
+    "interval|timeout|duration|period": lambda _: "30s",
+    "size|size_limit|storage|memory": lambda _: "1Gi",
+    "schedule": lambda _: "0 0 * * *",
+    "digest": lambda _: "sha256:" + "0" * 64,
+    "version|version_override": lambda _: "1.33.0",
+    "path_type": lambda _: "Prefix",
+    "protocol": lambda _: "TCP",
+    "pull_policy": lambda _: "Always",
+    "dns_policy": lambda _: "ClusterFirst",
+    "traffic_policy": lambda _: "Local",
+    "session_affinity": lambda _: "ClientIP",
+    "ip_family_policy": lambda _: "SingleStack",
+    "ip_families": lambda _: ["IPv4"],
+    "access_modes": lambda _: ["ReadWriteOnce"],
+    "enabled|create|read_only": lambda _: True,
+}
+"""Samples for names that charts use in several ways."""
+
+
+def marker_of(path: Path) -> str:
+    """Return the word in the samples of a value. It differs by value, so that none collide."""
+    return f"sample-{crc32('.'.join(path).encode()) % 16**5:05x}"
+
+
+def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[Change]:
+    """Yield samples for an empty value, the best first. The schema may still refuse them."""
+    word = marker_of(path)
+    uses, keys = usage.uses.get(path, set()), usage.keys_of(path)
+    reads_items = bool(usage.keys_of((*path, ITEM)))
+
+    standard = _by_name(_STANDARD, path, word)
+    fits_default = default is None or type(standard) is type(default)
+    is_iterated = bool(uses & {RANGED, RANGED_BY_KEY})
+    is_whole = not keys or (keys == [ITEM] and not reads_items)
+    if standard and fits_default and is_whole and not (is_iterated and isinstance(standard, list)):
+        is_certain = default is not None or isinstance(standard, str) or "toYaml" in uses
+        yield Change.to(path, standard, Kind.SAMPLE if is_certain else Kind.GUESS)
+
+    node = node_at(schema, path)
+    guesses = _by_usage(path, default, usage, word), _by_schema(schema, node, path, word)
+    yield from (Change.to(path, guess, Kind.GUESS) for guess in guesses if guess)
+
+
+def _by_name(table: _Table, path: Path, word: str) -> Any:
+    name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|-", "_", path[-1]).lower()
+    for ending, make in table.items():
+        if re.search(rf"(?:^|_)(?:{ending})$", name):
+            return make(word)
+    return None
+
+
+def _by_usage(path: Path, default: Any, usage: Usage, word: str, depth: int = 0) -> Any:
+    uses = usage.uses.get(path, set())
+    keys = [key for key in usage.keys_of(path) if key != ITEM]
+    if depth > _MAX_DEPTH:
+        return None
+    if uses & {RANGED, RANGED_BY_KEY}:
+        return _items(path, default, usage, word, depth)
+    if keys and ITEM in path:
+        found = {key: _by_usage((*path, key), None, usage, word, depth + 1) for key in keys}
+        return {key: value for key, value in found.items() if value}
+    if keys and isinstance(default, dict | None):
+        return None  # Each key gets a sample of its own.
+
+    if literals := usage.literals.get(path):
+        return literals[0]
+    named = _by_name(_LIKELY, path, word) or _by_name(_STANDARD, path, word)
+    is_number = default == "" and isinstance(named, int)
+    if named and (default is None or type(named) is type(default) or is_number):
+        return named
+    if default == "" and isinstance(named, dict | list):  # some charts take YAML as a string
+        return yamlio.dump(named).strip()
+    return _plain(default, uses, word)
+
+
+def _items(path: Path, default: Any, usage: Usage, word: str, depth: int) -> Any:
+    """Return a map or a list of two items, which reveal a missing separator."""
+    words = (f"{word}-a", f"{word}-b")
+    items = [_by_usage((*path, ITEM), None, usage, each, depth + 1) or each for each in words]
+
+    is_by_key = RANGED_BY_KEY in usage.uses[path] and not isinstance(default, list)
+    if is_by_key or isinstance(default, dict):
+        return dict(zip(words, items, strict=True))
+    if "toYaml" in usage.uses.get((*path, ITEM), ()) or path[-1].startswith("extra"):
+        named = _by_name(_LIKELY, path, word) or _by_name(_STANDARD, path, word)
+        if isinstance(named, list) and not usage.keys_of((*path, ITEM)):
+            return named
+    return items
+
+
+def _plain(default: Any, uses: set[str], word: str) -> Any:
+    if default == "":
+        return word
+    if default == [] or (default is None and uses & _LIST_FUNCTIONS):
+        return [word]
+    if default == {} or any(map(_MAP_FUNCTIONS.fullmatch, uses)):
+        return {word: "one"}
+    if uses & _NUMBER_FUNCTIONS:
+        return 2
+    return True if uses == {TESTED} else word
+
+
+def _by_schema(schema: Schema, node: Schema, path: Path, word: str, depth: int = 0) -> Any:
+    node = resolve(schema, node)
+    if depth > _MAX_DEPTH:
+        return None
+    for keyword in ("examples", "enum"):
+        if isinstance(node.get(keyword), list) and any(node[keyword]):
+            return next(filter(None, node[keyword]))
+
+    def inner(child: Any, key: str) -> Any:
+        return _by_schema(schema, fields(child), (*path, key), word, depth + 1)
+
+    options = node.get("anyOf") or node.get("oneOf")
+    if isinstance(options, list) and "type" not in node:
+        return next(filter(None, (inner(option, path[-1]) for option in options)), None)
+
+    types = node["type"] if isinstance(node.get("type"), list) else [node.get("type")]
+    if "array" in types:
+        return [inner(node.get("items"), ITEM) or word]
+    if "object" in types:
+        properties, required = fields(node, "properties"), node.get("required")
+        keys = [*map(str, required)] if isinstance(required, list) else [*properties][:1]
+        others = {word: inner(node.get("additionalProperties"), ITEM) or "one"}
+        return {key: inner(properties.get(key), key) or word for key in keys} or others
+
+    named = _by_name(_LIKELY, path, word)
+    if "integer" in types or "number" in types:
+        return named if type(named) is int else node.get("minimum") or 2
+    if "string" in types:
+        return named if isinstance(named, str) else word
+    return "boolean" in types

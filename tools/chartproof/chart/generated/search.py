@@ -1,0 +1,296 @@
+"""Combining changes into a few cases that a chart accepts.
+
+The first cases change many values at once. If the chart refuses one or crashes, the case goes on
+without the change at fault. Later cases aim at the branches that are still unreached.
+"""
+
+import re
+from bisect import bisect_left
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from chartproof.chart.branches import Branch
+from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
+from chartproof.chart.fake_keys import with_fake_keys
+from chartproof.chart.generated.changes import Change, Changes, Kind, apply, format_options
+from chartproof.chart.generated.choices import FEATURE_SWITCHES, Choices
+from chartproof.chart.generated.goals import changes_for, combine, goal_for
+from chartproof.chart.generated.usage import Conditions
+from chartproof.chart.manifest import Manifest, ManifestError
+from chartproof.chart.options import RenderOptions
+from chartproof.chart.reach import Reach
+from chartproof.chart.release import Release
+from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.errors import ChartproofError
+
+_PLACE = re.compile(r"^(?:  called from )?(?P<file>[^\n:]+)(?::(?P<line>\d+))?", re.MULTILINE)
+_MAX_SUSPECTS = 2
+"""How many changes to try leaving out, before halving is faster."""
+_REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versionOverride$", re.I)
+"""Values that hide the chart's own objects. Only the branches that need them get them."""
+
+
+class Crash(NamedTuple):
+    """Changes with which a template fails or renders invalid YAML, and one that it takes."""
+
+    changes: Changes
+    culprit: Change
+    error: ChartproofError
+
+
+@dataclass
+class Search:
+    """The generated cases of a chart. They change the values of `base`, and keep its options."""
+
+    chart: Chart
+    base: Case
+    documents: dict[Manifest, Manifest] = field(default_factory=dict)
+    """Parsed documents to reuse: see `Release.sharing`."""
+    accepted: dict[Changes, Release] = field(default_factory=dict)
+    crashes: list[Crash] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.choices = Choices(self.chart, self.base.values)
+        self._checked_chart = with_fake_keys(self.chart)
+        self._fast_chart = self._checked_chart.without_schema
+        self._results: dict[frozenset[Change], Release | ChartproofError] = {}
+        self._files = {str(self.chart.locate(name)): name for name in self.chart.templates}
+        self._culprits = set(self._refused_guesses())
+        self._needed = self._needed_changes()
+
+    @property
+    def cases(self) -> list[Case]:
+        """The cases that the chart accepts."""
+        return [self.case(changes) for changes in self.accepted]
+
+    def case(self, changes: Changes) -> Case:
+        """Return the case for some changes. Its name is the options that reproduce it."""
+        changes = self._with_needed(changes)
+        options = format_options(changes)
+        name = f"{self.base.name} {options}" if self.base.values else options
+        return Case(name, options=self.base.options, inline=apply(self.base.values, changes))
+
+    def run(self, reach: Reach) -> None:
+        """Generate the cases, and record in `reach` which branches they take."""
+        if isinstance(self.result(()), ChartproofError):
+            return
+        if self._needed:
+            self._accept((), reach)
+
+        everything = self._add(self._without_culprits(self._everything()), reach)
+        for changes in self._variations(everything):
+            self._add(self._without_culprits(changes), reach)
+
+        # A helper's conditions don't say what makes templates include it, but `everything` may.
+        for start in ((), everything):
+            conditions = map(self._conditions, reach.missing)
+            goals = (goal_for(each, self.choices) for each in conditions)
+            possible = (goal for goal in goals if goal and not self._is_hopeless(changes_for(goal)))
+            for goal in combine(possible):
+                self._add(changes_for(goal, start), reach)
+
+    def result(self, changes: Changes) -> Release | ChartproofError:
+        """Render with some changes. A ValuesError means that the chart refuses them."""
+        key = frozenset(changes)
+        if key not in self._results:
+            self._results[key] = self._render(changes)
+        return self._results[key]
+
+    def suspects(self, changes: Changes, message: str) -> list[Change]:
+        """Return the changes that a message names, or that the lines that it names depend on."""
+        found = [change for change in reversed(changes) if _names(message, change)]
+        for place in _PLACE.finditer(message):
+            for path in self.paths_at(place["file"], int(place["line"] or 0)):
+                found += (change for change in changes if _overlap(change.path, path))
+        return [*dict.fromkeys(found)]
+
+    def paths_at(self, file: str, line: int) -> Iterator[tuple[str, ...]]:
+        """Yield the values that a line of a template on disk depends on."""
+        return filter(None, self.choices.usage.paths_at(self._files.get(file, ""), line))
+
+    def _refused_guesses(self) -> Iterator[Change]:
+        """Yield the guesses that lead straight to a `fail`, as those for obsolete values do."""
+        for conditions in self.choices.usage.refusals:
+            changes = changes_for(goal_for(conditions, self.choices) or {})
+            if len(changes) == 1 and changes[0].kind is Kind.GUESS:
+                yield changes[0]
+
+    def _needed_changes(self) -> Changes:
+        """Return the samples and choices that the chart asks for before it accepts the base."""
+        firsts = (others[0] for others in self.choices.alternatives.values())
+        unused = [*self.choices.samples.values(), *firsts]
+        needed: Changes = ()
+        while True:
+            error = render_error(
+                self._checked_chart, apply(self.base.values, needed), self.base.options
+            )
+            message = str(error) if isinstance(error, ValuesError) else ""
+            change = next((change for change in unused if _names(message, change)), None)
+            if change is None:
+                return needed
+            unused.remove(change)
+            needed = (*needed, change)
+
+    def _with_needed(self, changes: Changes) -> Changes:
+        paths = {change.path for change in changes}
+        return (*(change for change in self._needed if change.path not in paths), *changes)
+
+    def _without_culprits(self, changes: Changes) -> Changes:
+        return tuple(change for change in changes if change not in self._culprits)
+
+    def _everything(self) -> Changes:
+        switches = (switch for switch in self.choices.switches if switch.value)
+        samples = (
+            sample
+            for sample in self.choices.samples.values()
+            if not any(map(_REPLACES_AN_OBJECT.search, sample.path))
+        )
+        return (*switches, *samples)
+
+    def _variations(self, everything: Changes) -> Iterator[Changes]:
+        on = tuple(change for change in everything if change.kind is Kind.SWITCH)
+        samples = everything[len(on) :]
+        features = tuple(switch for switch in on if switch.path[-1] in FEATURE_SWITCHES)
+
+        # Neighbors in a template often share a key, which one of them may forget to write.
+        yield on
+        yield (*features, *samples[0::2])
+        yield (*features, *samples[1::2])
+
+        off = [switch for switch in self.choices.switches if not switch.value]
+        features_off = [switch for switch in off if switch.path[-1] in FEATURE_SWITCHES]
+        options_off = [switch for switch in off if switch not in features_off]
+        for group in filter(None, (options_off, features_off[0::2], features_off[1::2])):
+            yield (*features, *group)
+
+        alternatives = self.choices.alternatives.values()
+        for index in range(max(map(len, alternatives), default=0)):
+            yield (*features, *(others[index] for others in alternatives if index < len(others)))
+
+    def _conditions(self, branch: Branch) -> Conditions:
+        return self.choices.usage.conditions.get((branch.file, branch.start), ())
+
+    def _is_hopeless(self, changes: Changes) -> bool:
+        if any(change.kind is Kind.GUESS and change in self._culprits for change in changes):
+            return True
+        return not changes or self._breaks_schema(changes)
+
+    def _add(self, changes: Changes, reach: Reach) -> Changes:
+        """Add a case with as many of the changes as the chart accepts, and return those."""
+        tried = {*changes, *self._culprits}
+        while changes and isinstance(error := self.result(changes), ChartproofError):
+            needed = self._required(error, tried)
+            if needed:
+                tried.add(needed)
+                changes = (*changes, needed)
+                continue
+
+            culprit, failing = self._culprit(changes, error)
+            if isinstance(crash := self.result(failing), TemplateError | ManifestError):
+                self.crashes.append(Crash(failing, culprit, crash))
+            self._culprits.add(culprit)
+            changes = _without(changes, culprit)
+
+        if changes and all(set(changes) != set(other) for other in self.accepted):
+            self._accept(changes, reach)
+        return changes
+
+    def _accept(self, changes: Changes, reach: Reach) -> None:
+        release = self.result(changes)
+        if isinstance(release, Release):
+            self.accepted[changes] = release
+            reach.record_marks(self.case(changes), release.files)
+
+    def _required(self, error: ChartproofError, tried: set[Change]) -> Change | None:
+        """Return a sample for an empty value that a refusal asks for."""
+        if not isinstance(error, ValuesError):
+            return None
+        unused = (sample for sample in self.choices.samples.values() if sample not in tried)
+        return next((sample for sample in unused if _names(str(error), sample)), None)
+
+    def _culprit(self, changes: Changes, error: ChartproofError) -> tuple[Change, Changes]:
+        """Return a change at fault, a guess rather than a switch, and changes that fail with it."""
+        if self._breaks_schema(changes):
+            return _first_failing(changes, self._breaks_schema)
+
+        key = failure_key(error)
+        suspects = self.suspects(changes, str(error))
+        for suspect in sorted(suspects, key=lambda change: -change.kind)[:_MAX_SUSPECTS]:
+            if failure_key(self.result(_without(changes, suspect))) != key:
+                return suspect, changes
+
+        return _first_failing(changes, lambda some: isinstance(self.result(some), ChartproofError))
+
+    def _breaks_schema(self, changes: Changes) -> bool:
+        return bool(self.choices.schema_errors(self._with_needed(changes)))
+
+    def _render(self, changes: Changes) -> Release | ChartproofError:
+        changes = self._with_needed(changes)
+        if errors := self.choices.schema_errors(changes):
+            return ValuesError(f"schema: {errors[0]}")
+
+        values = apply(self.base.values, changes)
+        try:
+            release = render(self._fast_chart, values, self.base.options).sharing(self.documents)
+            release.parse()
+        except ChartproofError as error:
+            return error.with_traceback(None)
+        return release
+
+
+def generate(chart: Chart, cases: Sequence[Case], reach: Reach) -> Search:
+    """Generate cases from the first of `cases` that renders, or else from the first.
+
+    `reach` has the branches to aim at, and gets those that the new cases take.
+    """
+    whole = [case for case in cases if not case.is_partial and case.expected_failure is None]
+    fast = with_fake_keys(chart)
+    base = next((case for case in whole if not render_error(fast, case.values, case.options)), None)
+    search = Search(chart, base or next(iter(whole), Case("defaults")))
+    search.run(reach)
+    return search
+
+
+def failure_key(result: Release | ChartproofError) -> str:
+    """Identify a failure by its place, because other values change its message."""
+    if isinstance(result, Release):
+        return ""
+
+    place = _PLACE.match(str(result))
+    if isinstance(result, ValuesError) or not place:
+        return str(result)
+    return place["file"] if isinstance(result, ManifestError) else place[0]
+
+
+def render_error(
+    chart: Chart, values: Mapping[str, Any], options: RenderOptions
+) -> ChartproofError | None:
+    """Return why a chart doesn't render valid YAML with these values, or None."""
+    try:
+        render(chart, values, options).parse()
+    except ChartproofError as error:
+        return error
+    return None
+
+
+def _first_failing(changes: Changes, fails: Callable[[Changes], bool]) -> tuple[Change, Changes]:
+    """Halve failing changes to one that fails after those before it. Return it, and all those."""
+    last = bisect_left(range(len(changes) - 1), 1, key=lambda index: fails(changes[: index + 1]))
+    return changes[last], changes[: last + 1]
+
+
+def _names(text: str, change: Change) -> bool:
+    path = ".".join(change.path)
+    pattern = rf"(?:Values\.|(?<![\w./-])){re.escape(path)}(?!\.?\w)"
+    return path in text and re.search(pattern, text) is not None
+
+
+def _overlap(path: tuple[str, ...], other: tuple[str, ...]) -> bool:
+    """Return whether one value contains the other."""
+    return all(step == other_step for step, other_step in zip(path, other, strict=False))
+
+
+def _without(changes: Changes, change: Change) -> Changes:
+    return tuple(other for other in changes if other != change)

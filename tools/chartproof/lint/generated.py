@@ -1,0 +1,227 @@
+"""Linting the generated cases: the errors that only other values than the written ones cause."""
+
+import re
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain
+from typing import NamedTuple
+
+from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
+from chartproof.chart.fake_keys import with_fake_keys
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.generated.changes import Change, Changes, Kind, shrink
+from chartproof.chart.generated.choices import FEATURE_SWITCHES
+from chartproof.chart.generated.samples import MARKER
+from chartproof.chart.generated.search import Crash, Search, failure_key, generate, render_error
+from chartproof.chart.reach import Reach, branches_of
+from chartproof.chart.release import Release
+from chartproof.errors import InputError
+from chartproof.lint.explanations import TEMPLATES_RENDER
+from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES, is_key_in_template, path_of
+from chartproof.lint.rules import RULES, Rule
+from chartproof.lint.unset_values import UnsetValues
+from chartproof.paths import format_path
+
+_Key = tuple[str, str, int | None, str]
+_SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
+"""These render or compress a release again, so they only get those with a new template."""
+_CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
+_NEARBY_LINES = range(-2, 4)
+_RULES_OF_PAIRS = ("mount-names-a-volume", "path-names-a-mounted-file")
+"""Rules that a sample breaks, because users set it together with another value."""
+_FAILS_WITH_ANY_VALUE = re.compile(
+    r"no template '[^']*' is defined|wrong number of args"
+    r"|(?:evaluate field |evaluating interface \{\}\.)(?:Values|Release|Chart|Capabilities|Files)\b"
+)
+
+
+class Reached(NamedTuple):
+    """How many cases were generated, and how many of the template branches any case took."""
+
+    cases: int
+    taken: int
+    branches: int
+
+
+def check_generated(
+    chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]], known: Collection[Finding]
+) -> tuple[list[Finding], Reached]:
+    """Return the errors that only generated cases show, each once, and what all cases reached.
+
+    `outcomes` are the written cases, and `known` their findings. A new finding's case is the
+    fewest options that reproduce it.
+    """
+    reach = Reach(chart, branches_of(chart))
+    templates: set[str] = set()
+    for case, result in outcomes:
+        if isinstance(result, Release):
+            reach.record_marks(case, result.files)
+            templates |= _templates(result)
+
+    search = generate(chart, [case for case, _ in outcomes], reach)
+    errors = (finding for finding in known if finding.severity is Severity.ERROR)
+    reported = {key for error in errors for key in _keys(error)}
+    findings = [*_crashes(search, reported), *_broken_rules(search, reported, templates)]
+    return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
+
+
+def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
+    seen: set[str] = set()
+    for crash in search.crashes:
+        key = failure_key(crash.error)
+        if key in seen or _is_our_mistake(crash, [crash.culprit]):
+            continue
+
+        changes = _fewest_for_crash(search, crash)
+        case = search.case(changes)
+        error = render_error(search.chart, case.values, case.options)
+        if error is None or isinstance(error, InputError) or _is_our_mistake(crash, changes):
+            continue  # A subchart's schema may refuse it, which the search doesn't check.
+
+        seen.add(key)
+        finding = Finding(str(error), rule=TEMPLATES_RENDER.id)
+        if reported.isdisjoint(_keys(finding)):
+            yield _describe(search, changes, finding)
+
+
+def _is_our_mistake(crash: Crash, changes: Sequence[Change]) -> bool:
+    message = str(crash.error).partition("\n")[0]
+    if _FAILS_WITH_ANY_VALUE.search(message) and not MARKER.search(message):
+        return False
+    return any(change.kind is Kind.GUESS for change in changes)
+
+
+def _fewest_for_crash(search: Search, crash: Crash) -> Changes:
+    key = failure_key(crash.error)
+    suspects = [crash.culprit, *search.suspects(crash.changes, str(crash.error))]
+    return _fewest(
+        crash.changes, suspects, lambda changes: failure_key(search.result(changes)) == key
+    )
+
+
+def _templates(release: Release) -> set[str]:
+    return {manifest.source for manifest in release.manifests}
+
+
+def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
+    rules = [rule for rule in RULES.values() if Severity.ERROR in rule.severities]
+    for changes, release in search.accepted.items():
+        skipped = _SLOW_RULES if _templates(release) <= templates else ()
+        templates |= _templates(release)
+
+        found = (_errors(rule, release) for rule in rules if rule.id not in skipped)
+        for error in chain.from_iterable(found):
+            if reported & _keys(error) or _is_in_subchart(search.chart, error):
+                continue
+
+            if finding := _reproduce(search, _without_doubts(changes, error, release), error):
+                reported |= _keys(error) | _keys(finding)
+                yield finding
+
+
+def _errors(rule: Rule, release: Release) -> Iterator[Finding]:
+    for finding in rule.findings(release):
+        is_half_a_pair = rule.id in _RULES_OF_PAIRS and MARKER.search(finding.message)
+        if finding.severity is Severity.ERROR and not is_half_a_pair:
+            yield finding
+
+
+def _without_doubts(changes: Changes, error: Finding, release: Release) -> Changes:
+    """Leave out the changes that would make an error our own mistake."""
+    if error.rule in RULES_OF_WHOLE_RELEASES:  # Who turns an object off brings their own.
+        changes = tuple(change for change in changes if not _turns_off(change))
+
+    if _is_misspelled(error, release) and not MARKER.search(error.message + error.field):
+        return changes
+    return tuple(change for change in changes if change.kind is not Kind.GUESS)
+
+
+def _turns_off(change: Change) -> bool:
+    return change.value is False and _CREATES.search(change.path[-1]) is not None
+
+
+def _is_misspelled(error: Finding, release: Release) -> bool:
+    """Return whether an error is about a key that the template itself writes."""
+    if not error.message.startswith("unknown field") and error.rule != "yaml-key-is-unique":
+        return False
+    return any(
+        is_key_in_template(manifest, path_of(manifest, error.field))
+        for manifest in release.manifests
+        if f"{manifest.kind}/{manifest.name}" == error.object
+    )
+
+
+def _reproduce(search: Search, changes: Changes, error: Finding) -> Finding | None:
+    """Return an error as the fewest of the changes cause it, or None if they don't."""
+
+    def same_error(subset: Changes) -> Finding | None:
+        release = search.result(subset)
+        errors = _errors(RULES[error.rule], release) if isinstance(release, Release) else ()
+        return next((finding for finding in errors if _keys(finding) & _keys(error)), None)
+
+    if same_error(changes) is None:
+        return None
+
+    suspects = search.suspects(changes, f"{error.template}:{error.line or 0}")
+    fewest = _fewest(changes, suspects, lambda subset: same_error(subset) is not None)
+    case = search.case(fewest)
+    if render_error(with_fake_keys(search.chart), case.values, case.options):
+        return None
+    return _describe(search, fewest, same_error(fewest) or error)
+
+
+def _fewest(
+    changes: Changes, suspects: Collection[Change], fails: Callable[[Changes], bool]
+) -> Changes:
+    """Shrink failing changes. Try the `suspects` first, and prefer to do without guesses."""
+    if fails(()):
+        return ()
+
+    parents = {change.path[:depth] for change in suspects for depth in range(len(change.path))}
+    likely = [
+        change
+        for change in changes
+        if change in suspects
+        or (change.path[-1] in FEATURE_SWITCHES and change.path[:-1] in parents)
+    ]
+    subsets = (
+        [change for change in likely if change.kind is not Kind.GUESS],
+        [change for change in changes if change.kind is not Kind.GUESS],
+        likely,
+    )
+    return shrink(changes, fails, subsets)
+
+
+def _is_in_subchart(chart: Chart, error: Finding) -> bool:
+    return error.template.startswith(f"{chart.path / 'charts'}/")
+
+
+def _describe(search: Search, changes: Changes, error: Finding) -> Finding:
+    """Name the changes in an error. Make it a note if the user only has to supply something."""
+    case = search.case(changes)
+    error = replace(error, cases=(case.name,))
+
+    if error.rule in RULES_OF_WHOLE_RELEASES:
+        if any(change.value is False for change in changes):
+            return _as_note(error, "you must replace what you turn off")
+        if error.object.startswith("Ingress/") and error.field.endswith(".secretName"):
+            return _as_note(error, "you must supply the certificate")
+
+    lines = ((error.line or 0) + offset for offset in _NEARBY_LINES)
+    nearby = {path for line in lines for path in search.paths_at(error.template, line)}
+    chart = with_fake_keys(search.chart).without_schema
+    if path := UnsetValues(chart, case.values, case.options, nearby).cause_of(error):
+        return _as_note(error, f"{format_path(path)} needs a value")
+    return error
+
+
+def _as_note(error: Finding, reason: str) -> Finding:
+    return replace(error, severity=Severity.NOTE, message=f"{reason}, or else: {error.message}")
+
+
+def _keys(finding: Finding) -> set[_Key]:
+    """Identify a problem by its line or by its field, because other values change either."""
+    place = finding.template or finding.message.partition(": ")[0]
+    by_line = finding.rule, place, finding.line, re.sub(r"\[[^\]]*\]", "", finding.field)
+    return {by_line, (finding.rule, place, None, finding.field)} if finding.field else {by_line}
