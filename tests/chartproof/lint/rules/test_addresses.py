@@ -110,6 +110,21 @@ def test_missing_service_of_the_release_is_reported(host: str) -> None:
     assert message.endswith("but the release renders no such Service")
 
 
+@pytest.mark.parametrize(
+    ("variable", "severity"),
+    [
+        ("{name: JWT_ISSUER, value: 'http://release-name-id/'}", Severity.NOTE),
+        ("{name: A, value: 'issuer_url: http://release-name-id/'}", Severity.NOTE),
+        ("{name: A, value: '--audience=https://release-name-web'}", Severity.NOTE),
+        ("{name: ISSUER, value: 'http://release-name-id/ http://release-name-id'}", Severity.ERROR),
+    ],
+)
+def test_address_that_only_identifies_a_token_is_a_note(variable: str, severity: Severity) -> None:
+    findings = found_in(RULE, pod(f"env: [{variable}]") + RELEASE_SERVICE)
+
+    assert {finding.severity for finding in findings} == {severity}
+
+
 @pytest.mark.timeout(5)
 @pytest.mark.parametrize(("between", "after"), [(0, 0), (2, 0), (0, 100_000)])
 def test_host_setting_is_found_among_many_blank_lines(between: int, after: int) -> None:

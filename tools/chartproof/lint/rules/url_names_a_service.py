@@ -16,8 +16,10 @@ note for:
 - the bare release name, with a port that no rendered Service has
 - a name that starts with that of a custom resource, whose operator may create the Service
 - an address in a branch or function of a shell script, which may never run
+- a token's issuer or audience, which may only be compared
 """
 
+import re
 from collections.abc import Iterator
 
 from chartproof.chart.findings import Finding, Severity
@@ -29,10 +31,12 @@ from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.scope import exists_in_every_cluster
 from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
-from chartproof.kubernetes.texts import text_at
+from chartproof.kubernetes.texts import name_of, text_at
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
+
+_IDENTIFIER = r"""(?:issuer|audience)(?:[_-]?ur[il])?["']?[ =:]+["']?https?://"""
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -107,7 +111,18 @@ def _any_service_exposes(release: Release, port: int | None) -> bool:
 
 
 def _may_be_unused(address: Address, *words: str) -> bool:
-    return is_conditional(text_at(address.manifest, address.path), *words)
+    text = text_at(address.manifest, address.path)
+    return _is_identifier(address) or is_conditional(text, *words)
+
+
+def _is_identifier(address: Address) -> bool:
+    """Return whether only settings such as `issuer_url` mention the host."""
+    place = address.manifest, address.path
+    setting = f"{name_of(*place)}={text_at(*place)}"
+
+    host = re.escape(address.host)
+    identifiers = re.findall(rf"{_IDENTIFIER}{host}\b", setting, re.IGNORECASE)
+    return 0 < len(identifiers) == setting.count(address.host)
 
 
 def _note(address: Address, message: str) -> Finding:
