@@ -26,6 +26,12 @@ from chartproof.paths import format_path
 _Key = tuple[str, str, int | None, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
 """These render or compress a release again, so they only get those with a new template."""
+_RULES_THAT_WARN = (
+    "autoscaled-workload-sets-no-replicas",
+    "namespace-is-set-everywhere",
+    "secret-data-is-base64",
+)
+"""Their warnings count as errors do, because they are about a template, and not about a sample."""
 _CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
 _NEARBY_LINES = range(-2, 4)
 _RULES_OF_PAIRS = ("mount-names-a-volume", "path-names-a-mounted-file")
@@ -60,7 +66,7 @@ def check_generated(
             templates |= _templates(result)
 
     search = generate(chart, [case for case, _ in outcomes], reach)
-    errors = (finding for finding in known if finding.severity is Severity.ERROR)
+    errors = filter(_counts, known)
     reported = {key for error in errors for key in _keys(error)}
     findings = [*_crashes(search, reported), *_broken_rules(search, reported, templates)]
     return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
@@ -105,7 +111,11 @@ def _templates(release: Release) -> set[str]:
 
 
 def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
-    rules = [rule for rule in RULES.values() if Severity.ERROR in rule.severities]
+    rules = [
+        rule
+        for rule in RULES.values()
+        if Severity.ERROR in rule.severities or rule.id in _RULES_THAT_WARN
+    ]
     for changes, release in search.accepted.items():
         skipped = _SLOW_RULES if _templates(release) <= templates else ()
         templates |= _templates(release)
@@ -120,10 +130,14 @@ def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> I
                 yield finding
 
 
+def _counts(finding: Finding) -> bool:
+    return finding.severity is Severity.ERROR or finding.rule in _RULES_THAT_WARN
+
+
 def _errors(rule: Rule, release: Release) -> Iterator[Finding]:
     for finding in rule.findings(release):
         is_half_a_pair = rule.id in _RULES_OF_PAIRS and MARKER.search(finding.message)
-        if finding.severity is Severity.ERROR and not is_half_a_pair:
+        if _counts(finding) and not is_half_a_pair:
             yield finding
 
 
