@@ -7,13 +7,13 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.cases import Case
+from chartproof.chart.generated.choices import FEATURE_SWITCHES
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.context import LintContext
 from chartproof.lint.effects import Trial
 from chartproof.lint.mentions import Mentions
 from chartproof.paths import FieldPath, dig, fields
 
-_SWITCHES = ("enabled", "enable", "create")
 _SERIALIZER = r'\b(?:to[A-Z]\w+|include "[^"]+")\s+'
 _ANCHOR = re.compile(r"[^#]*:\s+&([\w.-]+)")
 
@@ -102,7 +102,7 @@ def _read_behind_flags(
     for path in suspects:
         nearby = tuple(_flags_off(trial.all_values, path))
         # Alone too, because an unrelated flag may make the chart refuse the values.
-        switches = tuple(flag for flag in nearby if flag[-1] in _SWITCHES)
+        switches = tuple(flag for flag in nearby if flag[-1] in FEATURE_SWITCHES)
         for flags in filter(None, dict.fromkeys([switches, nearby])):
             by_flags.setdefault(flags, []).append(path)
 
@@ -113,7 +113,7 @@ def _read_behind_flags(
             values = with_value(values, flag, True)
 
         switched = replace(trial, values=values)
-        if switched.lines is None and all(flag[-1] in _SWITCHES for flag in flags):
+        if switched.lines is None and all(flag[-1] in FEATURE_SWITCHES for flag in flags):
             read.update(filter(mentions.has_parent, group))  # the feature needs other values
 
         read |= switched.effective(switched.markers(path for path in group if path not in read))
