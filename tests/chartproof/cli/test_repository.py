@@ -264,7 +264,7 @@ def test_diff_of_a_changed_library_shows_each_user_and_moved_new_or_removed_char
     assert "Service/cart spec.ports: no longer exposes 443/TCP" in out
     assert out.endswith(
         "new: charts/new\nremoved: other/alone\nversion too low: charts/basket, charts/mail\n"
-        "4 charts: 1 major, 1 patch, 1 new, 1 removed\n"
+        "4 charts: 2 major, 1 new, 1 removed\n"
     )
 
 

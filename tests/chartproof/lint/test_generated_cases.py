@@ -111,7 +111,7 @@ def test_switch_that_needs_another_value_is_a_note(tmp_path: Path, values: str, 
 @pytest.mark.parametrize(
     "body",
     [
-        pod('envFrom: [{secretRef: {name: {{ .Values.b | default "release-name-typo" }} }}]'),
+        pod('envFrom: [{configMapRef: {name: {{ .Values.b | default "release-name-typo" }} }}]'),
         config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'),
         when("not .Values.b", CRASH),
         when("not .Values.b", "{{ .Values.no.such }}"),
@@ -275,3 +275,27 @@ def test_printed_options_give_plain_helm_the_same_values(tmp_path: Path, version
     helm = Helm(HELMS[version], tmp_path / "helm")
     output = helm("template", tmp_path / "chart", *shlex.split(format_options(changes)))
     assert yamlio.load(output)["data"]["a"] == apply({}, changes)
+
+
+def test_prefix_that_a_template_tests_is_no_choice(tmp_path: Path) -> None:
+    template = when('hasPrefix "sha256:" .Values.a', config_map("{{ .Values.a }}"))
+    assert generated(tmp_path, "a: ''", template) == []
+
+
+def test_duplicate_key_behind_a_switch_is_a_warning(tmp_path: Path) -> None:
+    (finding,) = generated(tmp_path, "a: false", config_map("b\n") + when(".Values.a", "  a: b"))
+    assert (finding.rule, finding.severity) == ("yaml-key-is-unique", Severity.WARNING)
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "apiVersion: policy/v1beta1\nkind: PodSecurityPolicy\nmetadata: {name: a}",
+        pod("envFrom: [{secretRef: {name: release-name}}]"),
+        "{{ tpl .Values.text . }}",
+    ],
+)
+def test_switch_that_may_be_for_other_setups_is_only_a_warning(tmp_path: Path, body: str) -> None:
+    values = json.dumps({"a": False, "text": CRASH})
+    (finding,) = generated(tmp_path, values, when(".Values.a", body))
+    assert finding.severity is Severity.WARNING

@@ -19,6 +19,11 @@ class CaseSelection:
     files: Sequence[Path] = ()
     sets: Sequence[str] = ()
 
+    @property
+    def is_whole(self) -> bool:
+        """Whether it asks for the charts' own cases, unchanged."""
+        return not (self.names or self.files or self.sets)
+
 
 def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
     """Return the defaults and both charts' cases, except those expected to fail.

@@ -88,6 +88,10 @@ def format_json(verdict: Verdict) -> str:
         "isBumpEnough": verdict.is_bump_enough,
         "cases": list(verdict.cases),
         "skipped": [asdict(skipped) for skipped in verdict.skipped],
+        "unreached": [
+            {"file": file, "firstLine": first, "lastLine": last, "isRemoved": is_removed}
+            for file, first, last, is_removed in verdict.unreached
+        ],
         "changes": [
             {
                 "rule": change.rule,

@@ -10,7 +10,9 @@ from chartproof.chart.chart import Chart
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.cases import CaseSelection, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
+from chartproof.diff.changed_lines import Unreached
 from chartproof.diff.credentials import find_replaced_secrets
+from chartproof.diff.extra_cases import ExtraCase, ExtraCases
 from chartproof.diff.failures import find_reuse_values_failure, format_error, render_failure
 from chartproof.diff.invalid import find_invalid_objects
 from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
@@ -63,13 +65,17 @@ class Skipped:
 
 @dataclass(frozen=True)
 class Verdict:
-    """What an upgrade does. `skipped` lists the cases that the old chart rejects."""
+    """What an upgrade does. `skipped` lists the cases that the old chart rejects.
+
+    `unreached` are the changed template lines that no case reaches, if all cases were selected.
+    """
 
     old: Chart
     new: Chart
     changes: Sequence[Change]
     cases: Sequence[str]
     skipped: Sequence[Skipped] = ()
+    unreached: Sequence[Unreached] = ()
 
     @property
     def level(self) -> Level:
@@ -119,7 +125,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     upgrades: list[Upgrade] = []
     skipped: list[Skipped] = []
     by_case: list[tuple[str, Sequence[Change]]] = []
-    cases = select_cases(old, new, selection or CaseSelection())
+    selection = selection or CaseSelection()
+    cases = select_cases(old, new, selection)
     outcomes = parallel_map(partial(_compare_case, old, new), cases)
     for case, outcome in zip(cases, outcomes, strict=True):
         if isinstance(outcome, Skipped):
@@ -130,14 +137,52 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         if upgrade is not None:
             upgrades.append(upgrade)
 
-    compared = [name for name, _ in by_case]
     chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, upgrades)]
+
+    unreached: list[Unreached] = []
+    if selection.is_whole and _may_render_differently(old, new):
+        extra_cases = ExtraCases(old, new, cases)
+        for extra in extra_cases.find():
+            upgrade, changes = _compare_extra_case(old, new, extra)
+            if changes:
+                by_case.append((extra.case.name, changes))
+            if upgrade is not None:
+                upgrades.append(upgrade)
+        unreached = extra_cases.unreached()
+
+    compared = [name for name, _ in by_case]
     merged = merge_cases([*by_case, ("", chart_changes)])
     secrets = collect_secrets(
         release for upgrade in upgrades for release in (upgrade.old, upgrade.new)
     )
     hidden = [without_secrets(change, secrets) for change in merged]
-    return Verdict(old, new, hidden, compared, skipped)
+    return Verdict(old, new, hidden, compared, skipped, unreached)
+
+
+def _may_render_differently(old: Chart, new: Chart) -> bool:
+    """Return whether more changed than Chart.yaml and the documentation."""
+
+    def sources(chart: Chart) -> dict[str, bytes]:
+        files = {name.partition("/")[2]: content for name, content in chart.contents.items()}
+        return {name: files[name] for name in files.keys() - {"Chart.yaml", "README.md"}}
+
+    return sources(old) != sources(new)
+
+
+def _compare_extra_case(
+    old: Chart, new: Chart, extra: ExtraCase
+) -> tuple[Upgrade | None, list[Change]]:
+    """Compare a case like a written one. If its values may be ours alone, it only needs a patch."""
+    outcome = _compare_case(old, new, extra.case)
+    if isinstance(outcome, Skipped):
+        return None, []
+
+    upgrade, changes = outcome
+    changes = [change for change in changes if not change.is_routine]
+    if not extra.is_realistic:
+        accepted = (change for change in changes if not change.is_refused)
+        changes = [replace(change, level=min(change.level, Level.PATCH)) for change in accepted]
+    return upgrade, changes
 
 
 def _compare_values(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> list[Change]:

@@ -14,6 +14,7 @@ from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, PATH, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
+_MAX_UNREACHED = 8
 
 
 def one_line(text: str) -> str:
@@ -34,10 +35,18 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.level is Level.PATCH:
-        summary = "files change, but a running release does not"
+        summary = "files change, but a running release does not in the cases tried"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
+        if verdict.unreached:
+            summary = "templates change in lines that no case reached"
     yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
+
+    if verdict.unreached:
+        listed = ", ".join(map(str, verdict.unreached[:_MAX_UNREACHED]))
+        hidden = len(verdict.unreached) - _MAX_UNREACHED
+        more = f" and {hidden} more, which --output json lists" if hidden > 0 else ""
+        yield f"not compared, because no case reached them: {listed}{more}"
 
     if not verdict.cases:
         yield "no release was compared: the old chart rejects every case; pass --values"

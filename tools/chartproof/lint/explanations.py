@@ -40,6 +40,16 @@ The message gives the template's file, line and column, or the invalid line of o
 rules can't check a case that doesn't render.""",
     (Severity.ERROR,),
 )
+VALUE_IS_HONORED = Documented(
+    "value-is-honored",
+    """A value takes effect everywhere that it clearly should.
+
+This finds an object that ignores `namespaceOverride` while others follow it, an image that follows
+`repository` but not the `registry` beside it, and a setting such as `tolerations` that templates
+test but never use. A reference that doesn't follow a changed name or port is an error of the rule
+for that reference. These checks need the generated cases.""",
+    (Severity.WARNING,),
+)
 CASE_FAILS_AS_EXPECTED = Documented(
     "case-fails-as-expected",
     """A case with `expectFailure` in chartproof.yaml fails with that message.
@@ -82,6 +92,7 @@ EXPLAINED: Mapping[str, Documented] = {
         TEMPLATES_RENDER,
         CASE_FAILS_AS_EXPECTED,
         *RULES.values(),
+        VALUE_IS_HONORED,
         HELM_LINT,
         SERVER_ACCEPTS_THE_OBJECT,
         WAIVER_IS_USED,

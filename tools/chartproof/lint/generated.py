@@ -1,7 +1,7 @@
 """Linting the generated cases: the errors that only other values than the written ones cause."""
 
 import re
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
@@ -10,15 +10,16 @@ from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.fake_keys import with_fake_keys
 from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.generated.changes import Change, Changes, Kind, shrink
-from chartproof.chart.generated.choices import FEATURE_SWITCHES
+from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.generated.samples import MARKER
-from chartproof.chart.generated.search import Crash, Search, failure_key, generate, render_error
+from chartproof.chart.generated.search import Failure, Search, failure_key, generate, render_error
 from chartproof.chart.reach import Reach, branches_of
 from chartproof.chart.release import Release
-from chartproof.errors import InputError
+from chartproof.errors import ChartproofError, InputError
+from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES, is_key_in_template, path_of
+from chartproof.lint.partly_honored import find_partly_honored
 from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.unset_values import UnsetValues
 from chartproof.paths import format_path
@@ -30,9 +31,15 @@ _RULES_THAT_WARN = (
     "autoscaled-workload-sets-no-replicas",
     "namespace-is-set-everywhere",
     "secret-data-is-base64",
+    "yaml-key-is-unique",
 )
 """Their warnings count as errors do, because they are about a template, and not about a sample."""
 _CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
+_RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
+    "backend-port-is-a-service-port",
+    "probe-port-is-a-container-port",
+    "target-port-is-a-container-port",
+}
 _NEARBY_LINES = range(-2, 4)
 _RULES_OF_PAIRS = ("mount-names-a-volume", "path-names-a-mounted-file")
 """Rules that a sample breaks, because users set it together with another value."""
@@ -69,14 +76,19 @@ def check_generated(
     errors = filter(_counts, known)
     reported = {key for error in errors for key in _keys(error)}
     findings = [*_crashes(search, reported), *_broken_rules(search, reported, templates)]
+    findings += find_partly_honored(search)
     return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
 
 
 def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
-    for crash in search.crashes:
+    for crash in search.failures:
         key = failure_key(crash.error)
-        if key in seen or _is_our_mistake(crash, [crash.culprit]):
+        if (
+            isinstance(crash.error, InputError)
+            or key in seen
+            or _is_our_mistake(crash, [crash.culprit])
+        ):
             continue
 
         changes = _fewest_for_crash(search, crash)
@@ -91,17 +103,17 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
             yield _describe(search, changes, finding)
 
 
-def _is_our_mistake(crash: Crash, changes: Sequence[Change]) -> bool:
+def _is_our_mistake(crash: Failure, changes: Sequence[Change]) -> bool:
     message = str(crash.error).partition("\n")[0]
     if _FAILS_WITH_ANY_VALUE.search(message) and not MARKER.search(message):
         return False
-    return any(change.kind is Kind.GUESS for change in changes)
+    return any(change.kind in (Kind.RENAME, Kind.GUESS) for change in changes)
 
 
-def _fewest_for_crash(search: Search, crash: Crash) -> Changes:
+def _fewest_for_crash(search: Search, crash: Failure) -> Changes:
     key = failure_key(crash.error)
     suspects = [crash.culprit, *search.suspects(crash.changes, str(crash.error))]
-    return _fewest(
+    return fewest(
         crash.changes, suspects, lambda changes: failure_key(search.result(changes)) == key
     )
 
@@ -148,7 +160,7 @@ def _without_doubts(changes: Changes, error: Finding, release: Release) -> Chang
 
     if _is_misspelled(error, release) and not MARKER.search(error.message + error.field):
         return changes
-    return tuple(change for change in changes if change.kind is not Kind.GUESS)
+    return without_guesses(changes)
 
 
 def _turns_off(change: Change) -> bool:
@@ -178,33 +190,29 @@ def _reproduce(search: Search, changes: Changes, error: Finding) -> Finding | No
         return None
 
     suspects = search.suspects(changes, f"{error.template}:{error.line or 0}")
-    fewest = _fewest(changes, suspects, lambda subset: same_error(subset) is not None)
-    case = search.case(fewest)
+    smallest = fewest(changes, suspects, lambda subset: same_error(subset) is not None)
+    case = search.case(smallest)
     if render_error(with_fake_keys(search.chart), case.values, case.options):
         return None
-    return _describe(search, fewest, same_error(fewest) or error)
+
+    finding = same_error(smallest) or error
+    if not all(_is_left_behind(finding, search.result(smallest), one) for one in smallest):
+        return None
+    return _describe(search, smallest, finding)
 
 
-def _fewest(
-    changes: Changes, suspects: Collection[Change], fails: Callable[[Changes], bool]
-) -> Changes:
-    """Shrink failing changes. Try the `suspects` first, and prefer to do without guesses."""
-    if fails(()):
-        return ()
+def _is_left_behind(error: Finding, release: Release | ChartproofError, change: Change) -> bool:
+    """Return False if a change renames the reference itself, instead of what it refers to."""
+    if change.kind is not Kind.RENAME:
+        return True
+    if error.rule not in _RULES_OF_REFERENCES or not isinstance(release, Release):
+        return False
 
-    parents = {change.path[:depth] for change in suspects for depth in range(len(change.path))}
-    likely = [
-        change
-        for change in changes
-        if change in suspects
-        or (change.path[-1] in FEATURE_SWITCHES and change.path[:-1] in parents)
-    ]
-    subsets = (
-        [change for change in likely if change.kind is not Kind.GUESS],
-        [change for change in changes if change.kind is not Kind.GUESS],
-        likely,
+    return not any(
+        str(change.value) in text_at(manifest, path_of(manifest, error.field))
+        for manifest in release.manifests
+        if f"{manifest.kind}/{manifest.name}" == error.object
     )
-    return shrink(changes, fails, subsets)
 
 
 def _is_in_subchart(chart: Chart, error: Finding) -> bool:
@@ -227,7 +235,16 @@ def _describe(search: Search, changes: Changes, error: Finding) -> Finding:
     chart = with_fake_keys(search.chart).without_schema
     if path := UnsetValues(chart, case.values, case.options, nearby).cause_of(error):
         return _as_note(error, f"{format_path(path)} needs a value")
-    return error
+    if error.rule == "object-is-valid" and " is empty" in error.message:
+        return _as_note(error, "a list needs items")
+    return replace(error, severity=Severity.WARNING) if _may_be_meant(search, error) else error
+
+
+def _may_be_meant(search: Search, error: Finding) -> bool:
+    """Return whether a switch may be for old clusters, or for users who bring a Secret or text."""
+    if undefined := re.search(r"no template '([^']+)' is defined", error.message):
+        return undefined[1] in str(search.choices.values)
+    return error.rule == "api-is-served" or "renders no Secret" in error.message
 
 
 def _as_note(error: Finding, reason: str) -> Finding:

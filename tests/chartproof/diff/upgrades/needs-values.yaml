@@ -1,4 +1,4 @@
-# Without the values that a chart needs no release is compared, and that is said.
+# A chart that refuses its defaults is compared with samples of the values that it needs.
 version: 1.1.0
 old:
   values.yaml: |
@@ -16,11 +16,12 @@ new:
     color: blue
 level: minor
 says: |
-  shop 1.0.0 -> 1.1.0, 0 cases
+  shop 1.0.0 -> 1.1.0, 1 case: --set host=sample-713fd.example.com
   minor  values color: has a new default
          color: "red" -> "blue"
+  patch  ConfigMap/settings: changes in place
+         data.color: "red" -> "blue"
   skip   case defaults: the old chart rejects it
          templates/all.yaml:7:11: host is needed, and 1 more
-  verdict: minor (1 minor)
-  no release was compared: the old chart rejects every case; pass --values
+  verdict: minor (1 minor, 1 patch)
   version 1.1.0 is high enough: the changes need 1.1.0 or newer

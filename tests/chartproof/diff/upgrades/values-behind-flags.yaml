@@ -35,12 +35,16 @@ new:
       {{- end }}
 level: major
 says: |
-  shop 1.0.0 -> 2.0.0, 1 case: defaults
+  shop 1.0.0 -> 2.0.0, 2 cases: defaults, --set extra=true
   major  values shade: is now ignored
          shade: "dark" -> nothing
   minor  values tint: no longer has a default
          tint: "light" -> nothing
+  patch  ConfigMap/settings: changes in place
+         data.shade: "dark" -> nothing
+         data.tint: "light" -> null
+         in --set extra=true
   patch  values tone: is removed, and was unused
          tone: 1 -> nothing
-  verdict: major (1 major, 1 minor, 1 patch)
+  verdict: major (1 major, 1 minor, 2 patch)
   version 2.0.0 is high enough: the changes need 2.0.0 or newer

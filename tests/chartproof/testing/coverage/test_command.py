@@ -74,3 +74,10 @@ def test_invalid_coverage_arguments_exit_with_2(
     ended = run(*words)
     assert ended.code == 2
     assert fault in ended.err
+
+
+def test_branches_of_generated_cases_are_counted_apart(run: Run) -> None:
+    Path("shop/ci/on-values.yaml").unlink()
+    report = json.loads(run("shop", "-o", "json").out)
+    assert (report["taken"], report["onlyGenerated"], report["percent"]) == (2, 2, 50)
+    assert run("shop", "--fail-under", "51").code == 1

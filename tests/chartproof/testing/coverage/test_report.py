@@ -69,10 +69,17 @@ def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
         "chart": "shop",
         "branches": 2,
         "taken": 1,
+        "onlyGenerated": 0,
         "percent": 50.0,
         "files": {
             "shop/templates/a.yaml": [
-                {"line": 1, "condition": "with .Values.a", "missed": missed, "takenBy": by}
+                {
+                    "line": 1,
+                    "condition": "with .Values.a",
+                    "missed": missed,
+                    "takenBy": by,
+                    "isOnlyGenerated": False,
+                }
                 for missed, by in (("always empty", "it"), ("never empty", None))
             ]
         },

@@ -3,7 +3,7 @@
 import json
 import re
 import shlex
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import Any, TypeVar
@@ -11,6 +11,9 @@ from typing import Any, TypeVar
 from chartproof.chart.values import with_value
 
 Item = TypeVar("Item")
+
+FEATURE_SWITCHES = ("enabled", "enable", "create")
+"""The keys that, by convention, turn on the map that they are in."""
 
 _TYPED_BY_HELM = re.compile(r"true|false|null|0|-?[1-9]\d*", re.IGNORECASE)
 
@@ -20,9 +23,10 @@ class Kind(IntEnum):
 
     SWITCH = 1
     CHOICE = 2
-    SAMPLE = 3
+    RENAME = 3
+    SAMPLE = 4
     """Its shape is that of the Kubernetes field that it is named after."""
-    GUESS = 4
+    GUESS = 5
 
 
 @dataclass(frozen=True)
@@ -82,6 +86,29 @@ def format_options(changes: Iterable[Change]) -> str:
 def is_generated(case: str) -> bool:
     """Return whether a case's name, or a pattern for one, is that of a generated case."""
     return "--set" in case
+
+
+def without_guesses(changes: Iterable[Change]) -> Changes:
+    """Return the changes whose shape is certain."""
+    return tuple(change for change in changes if change.kind is not Kind.GUESS)
+
+
+def fewest(
+    changes: Changes, suspects: Collection[Change], fails: Callable[[Changes], bool]
+) -> Changes:
+    """Shrink failing changes. Try the `suspects` first, and prefer to do without guesses."""
+    if fails(()):
+        return ()
+
+    parents = {change.path[:depth] for change in suspects for depth in range(len(change.path))}
+    likely = [
+        change
+        for change in changes
+        if change in suspects
+        or (change.path[-1] in FEATURE_SWITCHES and change.path[:-1] in parents)
+    ]
+    subsets = (without_guesses(likely), without_guesses(changes), likely)
+    return shrink(changes, fails, subsets)
 
 
 def shrink(

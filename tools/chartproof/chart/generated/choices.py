@@ -1,6 +1,8 @@
 """What else each value of a chart could be."""
 
 import json
+import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import Any
@@ -8,18 +10,18 @@ from typing import Any
 import jsonschema_rs
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.generated.changes import Change, Changes, Kind, apply
+from chartproof.chart.generated.changes import FEATURE_SWITCHES, Change, Changes, Kind, apply
 from chartproof.chart.generated.expressions import ITEM
 from chartproof.chart.generated.samples import samples
 from chartproof.chart.generated.usage import Path, Usage
 from chartproof.chart.values import merge, paths
 from chartproof.chart.values_schema import node_at
-from chartproof.paths import dig
-
-FEATURE_SWITCHES = ("enabled", "enable", "create")
-"""The keys that, by convention, turn on the map that they are in."""
+from chartproof.paths import dig, leaves
 
 _SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
+_PORT = re.compile(r"(?:\bport|(?<!node)Port)$|[pP]orts\.\w+$")
+_NAME = re.compile(r"\b(?:name|portName|serviceName)$")
+_PORT_OFFSET, _MAX_PORT = 10000, 65535
 _REPLICAS = ("replicas", "replicaCount")
 
 
@@ -38,7 +40,7 @@ class Choices:
         """The opposite of each boolean, parents first. An unset one counts as false."""
         found = [
             Change.to(path, not self.current(path), Kind.SWITCH)
-            for path in self._paths
+            for path in self.paths
             if self._is_boolean(path)
         ]
         return tuple(sorted(found, key=_parents_first))
@@ -47,7 +49,7 @@ class Choices:
     def alternatives(self) -> dict[Path, Changes]:
         """The other choices of each enum, and of each string that templates compare."""
         found = {}
-        for path in self._paths:
+        for path in self.paths:
             others = [choice for choice in self._choices(path) if choice != self.current(path)]
             if others:
                 changes = (Change.to(path, choice, Kind.CHOICE) for choice in others)
@@ -58,7 +60,7 @@ class Choices:
     def samples(self) -> dict[Path, Change]:
         """A sample that the schema accepts for each other empty value, in the order of use."""
         found = {}
-        for path in self._paths:
+        for path in self.paths:
             current = self.current(path)
             is_empty = current in (None, "", [], {})
             if not is_empty or self._is_boolean(path) or path in self.alternatives:
@@ -70,6 +72,26 @@ class Choices:
                     break
         return found
 
+    @cached_property
+    def renames(self) -> Changes:
+        """Another number for each port, and another name for each name.
+
+        Values that are equal stay equal. A value is left alone if one that we can't change has it.
+        """
+        groups: dict[str, list[Path]] = {}
+        for path in self.paths:
+            if path not in self.alternatives and _renamed(path, self.current(path)):
+                groups.setdefault(str(self.current(path)), []).append(path)
+
+        texts = (str(value) for _, value in leaves(self.values))
+        counts = Counter(word for text in texts for word in re.findall(r"[\w-]+", text))
+        return tuple(
+            Change.to(path, _renamed(path, self.current(path)), Kind.RENAME)
+            for word, group in groups.items()
+            if counts[word] == len(group)
+            for path in group
+        )
+
     def current(self, path: Path) -> Any:
         """Return the value at `path` before any change, or None."""
         return dig(self.values, *path)
@@ -79,7 +101,7 @@ class Choices:
         return [error for error in self._errors(changes) if error not in self._known_errors]
 
     @cached_property
-    def _paths(self) -> list[Path]:
+    def paths(self) -> list[Path]:
         """The values that templates read or may read, and those that turn subcharts on."""
         used = [path[: path.index(ITEM)] if ITEM in path else path for path in self.usage.uses]
         declared = [
@@ -136,6 +158,16 @@ class Choices:
             return jsonschema_rs.validator_for(self._chart.schema, retriever=_refuse_address)
         except (ValueError, jsonschema_rs.ReferencingError):
             return None  # helm-accepts-the-schema reports it
+
+
+def _renamed(path: Path, value: Any) -> int | str | None:
+    """Return another value for a port or a name, or None for anything else."""
+    key = ".".join(path)
+    if type(value) is int and 0 < value < _MAX_PORT - _PORT_OFFSET and _PORT.search(key):
+        return value + _PORT_OFFSET
+    if isinstance(value, str) and _NAME.search(key) and re.fullmatch(r"[a-z][a-z0-9-]+", value):
+        return value[:-1] + ("z" if value.endswith("x") else "x")  # no longer than before
+    return None
 
 
 def _parents_first(switch: Change) -> tuple[int, bool]:

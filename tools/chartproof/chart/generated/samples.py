@@ -16,6 +16,7 @@ MARKER = re.compile(r"sample[-_]([0-9a-f]{5})", re.IGNORECASE)
 """What the strings in samples contain. The digits tell which value they were made for."""
 
 _MAX_DEPTH = 5
+_ACCOUNT = re.compile(r"[sS]erviceAccount\.name$")
 _MAP_FUNCTIONS = re.compile(r"to(Yaml|Json|PrettyJson|RawJson|Toml)|merge\w*|hasKey|keys|omit|pick")
 _LIST_FUNCTIONS = {"join", "first", "last", "concat", "append", "has", "uniq", "compact"}
 _NUMBER_FUNCTIONS = {"int", "int64", "float64", "add", "sub", "mul", "div", "gt", "ge", "lt", "le"}
@@ -109,13 +110,18 @@ def marker_of(path: Path) -> str:
     return f"sample-{crc32('.'.join(path).encode()) % 16**5:05x}"
 
 
+def is_kubernetes_field(path: Path) -> bool:
+    """Return whether a value is named after a field of Kubernetes, such as `tolerations`."""
+    return _by_name(_STANDARD, path, "") is not None
+
+
 def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[Change]:
     """Yield samples for an empty value, the best first. The schema may still refuse them."""
     word = marker_of(path)
     uses, keys = usage.uses.get(path, set()), usage.keys_of(path)
     reads_items = bool(usage.keys_of((*path, ITEM)))
 
-    standard = _by_name(_STANDARD, path, word)
+    standard = word if _ACCOUNT.search(".".join(path)) else _by_name(_STANDARD, path, word)
     fits_default = default is None or type(standard) is type(default)
     is_iterated = bool(uses & {RANGED, RANGED_BY_KEY})
     is_whole = not keys or (keys == [ITEM] and not reads_items)
@@ -176,6 +182,8 @@ def _items(path: Path, default: Any, usage: Usage, word: str, depth: int) -> Any
 
 
 def _plain(default: Any, uses: set[str], word: str) -> Any:
+    if "tpl" in uses and default in ("", None):
+        return word + "-{{ 1 }}"  # shows whether a template still evaluates it
     if default == "":
         return word
     if default == [] or (default is None and uses & _LIST_FUNCTIONS):

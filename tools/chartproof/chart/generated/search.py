@@ -6,7 +6,7 @@ without the change at fault. Later cases aim at the branches that are still unre
 
 import re
 from bisect import bisect_left
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -14,15 +14,21 @@ from chartproof.chart.branches import Branch
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
 from chartproof.chart.fake_keys import with_fake_keys
-from chartproof.chart.generated.changes import Change, Changes, Kind, apply, format_options
-from chartproof.chart.generated.choices import FEATURE_SWITCHES, Choices
-from chartproof.chart.generated.goals import changes_for, combine, goal_for
-from chartproof.chart.generated.usage import Conditions
+from chartproof.chart.generated.changes import (
+    FEATURE_SWITCHES,
+    Change,
+    Changes,
+    Kind,
+    apply,
+    format_options,
+)
+from chartproof.chart.generated.choices import Choices
+from chartproof.chart.generated.goals import Goal, changes_for, combine, goal_for
 from chartproof.chart.manifest import Manifest, ManifestError
 from chartproof.chart.options import RenderOptions
 from chartproof.chart.reach import Reach
 from chartproof.chart.release import Release
-from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.chart.render import ValuesError, render
 from chartproof.errors import ChartproofError
 
 _PLACE = re.compile(r"^(?:  called from )?(?P<file>[^\n:]+)(?::(?P<line>\d+))?", re.MULTILINE)
@@ -32,8 +38,8 @@ _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versio
 """Values that hide the chart's own objects. Only the branches that need them get them."""
 
 
-class Crash(NamedTuple):
-    """Changes with which a template fails or renders invalid YAML, and one that it takes."""
+class Failure(NamedTuple):
+    """Changes that the chart refuses or crashes with, and one that is at fault."""
 
     changes: Changes
     culprit: Change
@@ -49,7 +55,7 @@ class Search:
     documents: dict[Manifest, Manifest] = field(default_factory=dict)
     """Parsed documents to reuse: see `Release.sharing`."""
     accepted: dict[Changes, Release] = field(default_factory=dict)
-    crashes: list[Crash] = field(default_factory=list)
+    failures: list[Failure] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.choices = Choices(self.chart, self.base.values)
@@ -59,6 +65,8 @@ class Search:
         self._files = {str(self.chart.locate(name)): name for name in self.chart.templates}
         self._culprits = set(self._refused_guesses())
         self._needed = self._needed_changes()
+        self.switches_on: Changes = ()
+        """The switches that the chart accepts being turned on together."""
 
     @property
     def cases(self) -> list[Case]:
@@ -69,7 +77,7 @@ class Search:
         """Return the case for some changes. Its name is the options that reproduce it."""
         changes = self._with_needed(changes)
         options = format_options(changes)
-        name = f"{self.base.name} {options}" if self.base.values else options
+        name = f"{self.base.name} {options}".strip() if self.base.values else options
         return Case(name, options=self.base.options, inline=apply(self.base.values, changes))
 
     def run(self, reach: Reach) -> None:
@@ -80,16 +88,38 @@ class Search:
             self._accept((), reach)
 
         everything = self._add(self._without_culprits(self._everything()), reach)
+        self.switches_on = self._add(_switches(everything), reach)
         for changes in self._variations(everything):
             self._add(self._without_culprits(changes), reach)
 
         # A helper's conditions don't say what makes templates include it, but `everything` may.
         for start in ((), everything):
-            conditions = map(self._conditions, reach.missing)
-            goals = (goal_for(each, self.choices) for each in conditions)
-            possible = (goal for goal in goals if goal and not self._is_hopeless(changes_for(goal)))
-            for goal in combine(possible):
+            for goal in combine(self.goals(reach.missing)):
                 self._add(changes_for(goal, start), reach)
+
+    def goals(self, branches: Iterable[Branch]) -> Iterator[Goal]:
+        """Yield the values that lead to each branch, where that takes changes that may work."""
+        for branch in branches:
+            conditions = self.choices.usage.conditions.get((branch.file, branch.start), ())
+            goal = goal_for(conditions, self.choices)
+            if goal and not self._is_hopeless(changes_for(goal)):
+                yield goal
+
+    def fit(self, changes: Changes, *, adds_samples: bool = False) -> Changes:
+        """Return as many of the changes as the chart accepts. It must accept the base."""
+        tried = {*changes, *self._culprits}
+        while changes and isinstance(error := self.result(changes), ChartproofError):
+            if adds_samples and (needed := self._required(error, tried)):
+                tried.add(needed)
+                changes = (*changes, needed)
+                continue
+
+            culprit, failing = self._culprit(changes, error)
+            if isinstance(failure := self.result(failing), ChartproofError):
+                self.failures.append(Failure(failing, culprit, failure))
+            self._culprits.add(culprit)
+            changes = _without(changes, culprit)
+        return changes
 
     def result(self, changes: Changes) -> Release | ChartproofError:
         """Render with some changes. A ValuesError means that the chart refuses them."""
@@ -150,14 +180,17 @@ class Search:
         return (*switches, *samples)
 
     def _variations(self, everything: Changes) -> Iterator[Changes]:
-        on = tuple(change for change in everything if change.kind is Kind.SWITCH)
-        samples = everything[len(on) :]
+        on = _switches(everything)
+        samples = [change for change in everything if change not in on]
         features = tuple(switch for switch in on if switch.path[-1] in FEATURE_SWITCHES)
 
         # Neighbors in a template often share a key, which one of them may forget to write.
-        yield on
         yield (*features, *samples[0::2])
         yield (*features, *samples[1::2])
+        if namespace := self.choices.samples.get(("namespaceOverride",)):
+            yield (*features, namespace)
+        if self.choices.renames:
+            yield (*features, *self.choices.renames)
 
         off = [switch for switch in self.choices.switches if not switch.value]
         features_off = [switch for switch in off if switch.path[-1] in FEATURE_SWITCHES]
@@ -169,9 +202,6 @@ class Search:
         for index in range(max(map(len, alternatives), default=0)):
             yield (*features, *(others[index] for others in alternatives if index < len(others)))
 
-    def _conditions(self, branch: Branch) -> Conditions:
-        return self.choices.usage.conditions.get((branch.file, branch.start), ())
-
     def _is_hopeless(self, changes: Changes) -> bool:
         if any(change.kind is Kind.GUESS and change in self._culprits for change in changes):
             return True
@@ -179,20 +209,7 @@ class Search:
 
     def _add(self, changes: Changes, reach: Reach) -> Changes:
         """Add a case with as many of the changes as the chart accepts, and return those."""
-        tried = {*changes, *self._culprits}
-        while changes and isinstance(error := self.result(changes), ChartproofError):
-            needed = self._required(error, tried)
-            if needed:
-                tried.add(needed)
-                changes = (*changes, needed)
-                continue
-
-            culprit, failing = self._culprit(changes, error)
-            if isinstance(crash := self.result(failing), TemplateError | ManifestError):
-                self.crashes.append(Crash(failing, culprit, crash))
-            self._culprits.add(culprit)
-            changes = _without(changes, culprit)
-
+        changes = self.fit(changes, adds_samples=True)
         if changes and all(set(changes) != set(other) for other in self.accepted):
             self._accept(changes, reach)
         return changes
@@ -290,6 +307,10 @@ def _names(text: str, change: Change) -> bool:
 def _overlap(path: tuple[str, ...], other: tuple[str, ...]) -> bool:
     """Return whether one value contains the other."""
     return all(step == other_step for step, other_step in zip(path, other, strict=False))
+
+
+def _switches(changes: Changes) -> Changes:
+    return tuple(change for change in changes if change.kind is Kind.SWITCH)
 
 
 def _without(changes: Changes, change: Change) -> Changes:

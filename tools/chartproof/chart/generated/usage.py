@@ -23,11 +23,12 @@ from chartproof.paths import dig
 Path = tuple[str, ...]
 
 TESTED, PRINTED, RANGED, RANGED_BY_KEY = "if", "print", "range", "range by key"
+ASSIGNED = "="
 """Uses other than by a function."""
 
 _DECLARATION = re.compile(r"(?P<names>\$\w*(?:\s*,\s*\$\w+)?)\s*(?P<sign>:?=)(?P<rest>.*)", re.S)
 _INDEX = re.compile(r"\$(?:_|i|j|n|id?x|\w*[iI]ndex)")
-_COMPARISONS = ("eq", "ne", "contains", "has", "hasPrefix")
+_COMPARISONS = ("eq", "ne", "has")
 _LOGIC = ("and", "or", "not", "empty")
 _MAX_TERMS = 200
 """Variables that hold each other can make an expression of any size."""
@@ -149,7 +150,7 @@ class Usage:
         declaration = _DECLARATION.fullmatch(pipeline)
         expression = _bounded(parse(declaration["rest"] if declaration else pipeline, block.scope))
 
-        self._record(expression, "=" if declaration else PRINTED)
+        self._record(expression, ASSIGNED if declaration else PRINTED)
         if declaration:
             block.scope[declaration["names"]] = expression
         return expression

@@ -12,18 +12,25 @@ from chartproof.chart.branches import Branch
 class Coverage:
     """A chart's branches, and the name of a case that takes each covered one.
 
-    Files are named by their paths. `sources` has the text of each.
+    Files are named by their paths. `sources` has the text of each. `generated` are the branches
+    that generated cases take. They don't count as covered, because no snapshot shows them.
     """
 
     chart: str
     branches: Sequence[Branch]
     taken: Mapping[Branch, str]
     sources: Mapping[str, str]
+    generated: frozenset[Branch] = frozenset()
 
     @property
     def missing(self) -> list[Branch]:
         """The branches that no case takes."""
         return [branch for branch in self.branches if branch not in self.taken]
+
+    @property
+    def only_generated(self) -> list[Branch]:
+        """The missing branches that a generated case takes."""
+        return [branch for branch in self.missing if branch in self.generated]
 
     @property
     def percent(self) -> float:
@@ -43,4 +50,5 @@ class Coverage:
 
     def merged(self, other: Coverage) -> Coverage:
         """Add the branches that another measurement of the same chart has taken."""
-        return replace(self, taken={**other.taken, **self.taken})
+        generated = self.generated | other.generated
+        return replace(self, taken={**other.taken, **self.taken}, generated=generated)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.generated.search import generate
 from chartproof.chart.reach import Reach, branches_of
 from chartproof.chart.render import ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage
@@ -15,7 +16,11 @@ from chartproof.threads import parallel_map
 
 
 def measure(
-    chart: Chart, cases: Sequence[Case], libraries: Sequence[Path] = ()
+    chart: Chart,
+    cases: Sequence[Case],
+    libraries: Sequence[Path] = (),
+    *,
+    generates_cases: bool = False,
 ) -> dict[Path, Coverage]:
     """Measure the coverage of a chart's own templates, and of those `libraries` that it uses.
 
@@ -29,14 +34,19 @@ def measure(
             folders[name] = library
 
     reach = Reach(chart, branches_of(chart, folders))
+    written = cases
     if len(cases) > 1:
-        cases = [case for case in cases if _is_deliberate(case) or _accepts(chart, case)]
-    parallel_map(reach.record_marks, cases)
-    parallel_map(reach.record_failures, cases)
+        written = [case for case in cases if _is_deliberate(case) or _accepts(chart, case)]
+    parallel_map(reach.record_marks, written)
+    parallel_map(reach.record_failures, written)
+
+    generated = Reach(chart, reach.missing)
+    if generates_cases and reach.missing:
+        parallel_map(generated.record_failures, generate(chart, cases, generated).cases)
 
     coverages: dict[Path, Coverage] = {}
     for name, folder in folders.items():
-        coverage = _coverage(chart, reach, name, folder)
+        coverage = _coverage(chart, reach, generated, name, folder)
         # A library is loaded once for each subchart that uses it.
         coverages[folder] = coverage.merged(coverages.get(folder, coverage))
     return coverages
@@ -56,7 +66,7 @@ def _accepts(chart: Chart, case: Case) -> bool:
     return True
 
 
-def _coverage(chart: Chart, reach: Reach, name: str, folder: Path) -> Coverage:
+def _coverage(chart: Chart, reach: Reach, generated: Reach, name: str, folder: Path) -> Coverage:
     """Return the result for the chart that Helm calls `name`, with its files in `folder`."""
     located, sources = {}, {}
     for branch in reach.branches:
@@ -66,4 +76,5 @@ def _coverage(chart: Chart, reach: Reach, name: str, folder: Path) -> Coverage:
             sources[file] = chart.files[branch.file]
 
     taken = {located[branch]: case for branch, case in reach.taken.items() if branch in located}
-    return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources)
+    by_generated = frozenset(located[branch] for branch in generated.taken if branch in located)
+    return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources, by_generated)

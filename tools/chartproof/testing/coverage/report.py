@@ -23,6 +23,7 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
         "chart": coverage.chart,
         "branches": len(coverage.branches),
         "taken": len(coverage.taken),
+        "onlyGenerated": len(coverage.only_generated),
         "percent": round(coverage.percent, 2),
         "files": {
             file: [
@@ -31,6 +32,8 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
                     "condition": branch.condition,
                     "missed": branch.missed,
                     "takenBy": coverage.taken.get(branch),
+                    "isOnlyGenerated": branch in coverage.generated
+                    and branch not in coverage.taken,
                 }
                 for branch in coverage.for_file(file).branches
             ]
@@ -50,8 +53,11 @@ def lcov(coverage: Coverage) -> str:
 
 def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
     missing = [branch for coverage in coverages for branch in coverage.missing]
+    generated = {branch for coverage in coverages for branch in coverage.only_generated}
     lines = [
-        f"{branch.file}:{branch.line}: {branch.missed}: {branch.condition}" for branch in missing
+        f"{branch.file}:{branch.line}: {branch.missed}: {branch.condition}"
+        + (" (generated)" if branch in generated else "")
+        for branch in missing
     ]
     if lines:
         lines.append("")
@@ -59,6 +65,11 @@ def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> 
     width = max(map(len, rows), default=0)
     for name, row in rows.items():
         lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
+
+    if generated:
+        lines.append(
+            f"Generated cases take {len(generated)} of the {len(missing)} missing branches."
+        )
 
     total = sum(len(coverage.branches) for coverage in coverages)
     if total:

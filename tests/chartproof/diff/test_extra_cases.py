@@ -1,0 +1,102 @@
+"""`diff` sees changes behind other values, and names the changed lines that nothing reaches."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
+from chartproof.diff.reports import format_json
+from tests.chartproof.diff.planted import text_of
+from tests.support.inline import write_chart
+
+TEMPLATE = """\
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: a}
+data:
+  a: b
+{{- if %s }}
+  %s
+{{- end }}
+"""
+VALUES = "{tls: {enabled: false}, other: false, size: 1, text: ''}"
+HARD_TO_REACH = "gt (mod .Values.size 10) 6"
+
+
+def compare(
+    folder: Path, old: str, new: str, *, suite: str = "", selection: CaseSelection | None = None
+) -> Verdict:
+    files = {"values.yaml": VALUES, **({"tests/a_test.yaml": suite} if suite else {})}
+    before = write_chart(folder / "old", {**files, "templates/a.yaml": old})
+    after = write_chart(folder / "new", {**files, "templates/a.yaml": new})
+    return compare_charts(before, after, selection)
+
+
+def behind(condition: str, old: str, new: str) -> tuple[str, str]:
+    return TEMPLATE % (condition, old), TEMPLATE % (condition, new)
+
+
+def test_new_crash_behind_a_switch_fails_the_upgrade(tmp_path: Path) -> None:
+    verdict = compare(tmp_path, *behind(".Values.tls.enabled", "c: d", "c: {{ .Values.no.such }}"))
+    (change,) = verdict.changes
+    assert (change.rule, change.cases) == ("render-fails", ("--set tls.enabled=true",))
+    assert verdict.level is Level.MAJOR
+
+
+def test_change_behind_a_switch_is_shown_with_the_fewest_options(tmp_path: Path) -> None:
+    verdict = compare(tmp_path, *behind(".Values.tls.enabled", "c: d", "c: e"))
+    assert verdict.cases == ["defaults", "--set tls.enabled=true"]
+    assert 'data.c: "d" -> "e"' in text_of(verdict)
+    assert verdict.unreached == []
+
+
+def test_change_that_the_defaults_show_adds_no_case(tmp_path: Path) -> None:
+    old = TEMPLATE % (".Values.tls.enabled", "c: d")
+    assert compare(tmp_path, old, old.replace("a: b", "a: c")).cases == ["defaults"]
+
+
+def test_change_that_only_a_suite_reaches_is_shown(tmp_path: Path) -> None:
+    suite = "suite: a\ntests: [{it: is large, set: {size: 7}, asserts: []}]"
+    verdict = compare(tmp_path, *behind(HARD_TO_REACH, "c: d", "c: e"), suite=suite)
+    assert [change.cases for change in verdict.changes] == [("test/large",)]
+    assert verdict.unreached == []
+
+
+@pytest.mark.parametrize(
+    ("new", "place"), [("c: e", "templates/a.yaml:7"), ("", "templates/a.yaml:7 (removed)")]
+)
+def test_changed_line_that_no_case_reaches_is_named(tmp_path: Path, new: str, place: str) -> None:
+    old, changed = behind(HARD_TO_REACH, "c: d", new)
+    verdict = compare(tmp_path, old, changed)
+    assert f"because no case reached them: {place}\n" in text_of(verdict)
+    assert "release does not" not in text_of(verdict)
+    assert json.loads(format_json(verdict))["unreached"][0]["firstLine"] == 7
+
+
+def test_changed_condition_that_is_never_true_is_named(tmp_path: Path) -> None:
+    old = TEMPLATE % (HARD_TO_REACH, "c: d")
+    verdict = compare(tmp_path, old, old.replace(") 6", ") 7"))
+    assert [*map(str, verdict.unreached)] == ["templates/a.yaml:6"]
+
+
+@pytest.mark.parametrize("comment", ["# %s", "{{/* %s */}}"])
+def test_changed_comment_is_not_named(tmp_path: Path, comment: str) -> None:
+    assert compare(tmp_path, *behind(HARD_TO_REACH, comment % "a", comment % "b")).unreached == []
+
+
+def test_guess_that_the_new_chart_refuses_is_no_major_change(tmp_path: Path) -> None:
+    check = '{{ if not (hasPrefix "/" .Values.text) }}{{ fail "expected a path" }}{{ end }}'
+    verdict = compare(tmp_path, *behind(".Values.text", "c: d", f"c: d{check}"))
+    assert verdict.level is Level.PATCH
+    assert [*map(str, verdict.unreached)] == ["templates/a.yaml:7"]
+
+
+def test_chart_that_refuses_all_values_is_said_to_be_not_compared(tmp_path: Path) -> None:
+    verdict = compare(tmp_path, '{{ fail "no" }}', '{{ fail "never" }}')
+    assert "no release was compared: the old chart rejects every case" in text_of(verdict)
+
+
+def test_named_case_is_compared_alone(tmp_path: Path) -> None:
+    templates = behind(".Values.tls.enabled", "c: d", "c: e")
+    assert compare(tmp_path, *templates, selection=CaseSelection(["defaults"])).changes == []

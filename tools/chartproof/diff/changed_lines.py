@@ -1,0 +1,118 @@
+"""The template lines that changed, and which of them no case reaches."""
+
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from difflib import SequenceMatcher
+from itertools import groupby
+from typing import NamedTuple
+
+from chartproof.chart.branches import Branch, branches
+from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
+from chartproof.chart.reach import Reach
+from chartproof.chart.template import with_actions
+from chartproof.errors import InputError
+
+_COMMENT = re.compile(r"\{\{-?\s*/\*")
+
+
+class Unreached(NamedTuple):
+    """Changed lines that no case renders. Those that were only removed are in the old chart."""
+
+    file: str
+    first: int
+    last: int
+    is_removed: bool
+
+    def __str__(self) -> str:
+        lines = f"{self.first}" if self.first == self.last else f"{self.first}-{self.last}"
+        return f"{self.file}:{lines}" + (" (removed)" if self.is_removed else "")
+
+
+class _Line(NamedTuple):
+    file: str
+    number: int
+    is_replaced: bool
+    branches: Sequence[Branch]
+    """The innermost branch around it, and those that it opens."""
+
+
+class ChangedLines:
+    """The lines of a chart's templates that `other` lacks, except for comments and blank ones."""
+
+    def __init__(self, chart: Chart, other: Chart) -> None:
+        self._chart = chart
+        folders = tuple(f"{name}/templates/" for name in chart.local_charts)
+        self._lines = [
+            line
+            for file, text in sorted(chart.templates.items())
+            if file.startswith(folders) and not file.endswith("/NOTES.txt")
+            for line in _changed(file, text, other.files.get(_renamed(file, other), ""))
+        ]
+        self.branches = [*dict.fromkeys(branch for line in self._lines for branch in line.branches)]
+
+    @property
+    def places(self) -> list[str]:
+        """Each line as `file:line`."""
+        return [f"{self._chart.locate(line.file)}:{line.number}" for line in self._lines]
+
+    def unreached(self, cases: Sequence[Case], *, is_old: bool) -> Iterator[Unreached]:
+        """Yield the runs of lines that no case reaches. A condition must be both true and false."""
+        lines = [line for line in self._lines if not (is_old and line.is_replaced)]
+        reach = Reach(self._chart, [*dict.fromkeys(one for line in lines for one in line.branches)])
+        for record in (reach.record_marks, reach.record_failures):
+            for case in cases:
+                if reach.missing:
+                    with suppress(InputError):
+                        record(case)
+
+        def key(line: _Line) -> tuple[str, bool]:
+            return line.file, all(branch in reach.taken for branch in line.branches)
+
+        for (file, is_reached), group in groupby(lines, key):
+            if not is_reached:
+                for first, last in _runs([line.number for line in group]):
+                    yield Unreached(file.partition("/")[2], first, last, is_old)
+
+
+def _renamed(file: str, chart: Chart) -> str:
+    return f"{chart.name}/{file.partition('/')[2]}"
+
+
+def _changed(file: str, text: str, other: str) -> Iterator[_Line]:
+    if text == other:
+        return
+
+    lines, others = _without_comments(text), _without_comments(other)
+    all_branches = branches(file, text)
+    offsets = [0, *(match.end() for match in re.finditer("\n", text))]
+
+    for tag, first, end, other_first, other_end in SequenceMatcher(
+        None, lines, others
+    ).get_opcodes():
+        is_replaced = any(others[other_first:other_end])
+        for index in range(first, end) if tag != "equal" else ():
+            if not lines[index]:
+                continue
+
+            start = offsets[index] + len(lines[index]) - len(lines[index].lstrip())
+            around = [branch for branch in all_branches if branch.start <= start < branch.end]
+            opened = [branch for branch in all_branches if branch.line == index + 1]
+            yield _Line(file, index + 1, is_replaced, [*around[-1:], *opened])
+
+
+def _without_comments(text: str) -> list[str]:
+    """Return a template's lines, with comments blanked out."""
+
+    def blank(action: str) -> str:
+        return re.sub(r"[^\n]", " ", action) if _COMMENT.match(action) else action
+
+    lines = with_actions(text, blank).split("\n")
+    return ["" if re.fullmatch(r"\s*#[^{]*", line) else line.rstrip() for line in lines]
+
+
+def _runs(numbers: Sequence[int]) -> Iterator[tuple[int, int]]:
+    for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0]):
+        pairs = [*run]
+        yield pairs[0][1], pairs[-1][1]

@@ -1,0 +1,214 @@
+"""Generated cases and those of helm-unittest suites, which show changes behind other values.
+
+There can be hundreds, so only those that show something new are compared in full.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, NamedTuple
+
+from chartproof.chart.cases import Case
+from chartproof.chart.chart import Chart
+from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
+from chartproof.chart.generated.goals import changes_for, combine
+from chartproof.chart.generated.search import Search, failure_key, generate
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.reach import Reach
+from chartproof.chart.template_selection import is_selected
+from chartproof.chart.unittest_suites import suite_cases
+from chartproof.diff.change import is_digest
+from chartproof.diff.changed_lines import ChangedLines, Unreached
+from chartproof.diff.upgrade import render_parsed
+from chartproof.errors import ChartproofError, InputError
+from chartproof.paths import name_of
+
+_FAILURE = ""
+"""In the place of a kind, it means that the new chart fails."""
+_MAX_SHRUNK = 5
+"""How many generated cases to reduce to their fewest values. Later ones are compared whole."""
+_MAX_NAME = 300
+
+
+class ExtraCase(NamedTuple):
+    """A case to compare. Unless it `is_realistic`, no running release may have its values."""
+
+    case: Case
+    is_realistic: bool
+
+
+class _Difference(NamedTuple):
+    """A value that only one of the charts renders."""
+
+    place: tuple[str, ...]
+    value: str
+
+
+@dataclass
+class ExtraCases:
+    """Finds the cases that show more than the `written` ones."""
+
+    old: Chart
+    new: Chart
+    written: Sequence[Case]
+    _tried: list[Case] = field(default_factory=list)
+    _known: set[object] = field(default_factory=set)
+    _shrunk: int = 0
+
+    def __post_init__(self) -> None:
+        self._old_lines = ChangedLines(self.old, self.new)
+        self._new_lines = ChangedLines(self.new, self.old)
+
+    def unreached(self) -> list[Unreached]:
+        """Return the changed lines that none of the cases tried so far reaches."""
+        upgrades = [
+            replace(case, options=replace(case.options, is_upgrade=True)) for case in self._tried
+        ]
+        return [
+            *self._new_lines.unreached(upgrades, is_old=False),
+            *self._old_lines.unreached(self._tried, is_old=True),
+        ]
+
+    def find(self) -> Iterator[ExtraCase]:
+        """Yield the cases. Raises InputError if a suite of the new chart is invalid."""
+        for case in self.written:
+            self._learn(case)
+
+        yield from self._from_suites()
+        yield from self._generated()
+
+    def _from_suites(self) -> Iterator[ExtraCase]:
+        try:
+            old_cases = suite_cases(self.old.path)
+        except InputError:  # The new chart may be the repair.
+            old_cases = []
+
+        old_values = [case.values for case in old_cases]
+        added = [case for case in suite_cases(self.new.path) if case.values not in old_values]
+        templates = self._affected_templates()
+        for case in (*old_cases, *added):
+            is_affected = any(is_selected(self.new, case, template) for template in templates)
+            if is_affected and case.expected_failure is None and self._learn(case):
+                yield ExtraCase(case, is_realistic=case.values in old_values)
+
+    def _affected_templates(self) -> list[str]:
+        """Return the templates that changed, or that include one. New defaults affect all."""
+        old, new = self.old.templates, self.new.templates
+        changed = {name for name in {*old, *new} if old.get(name) != new.get(name)}
+        if not changed or self.old.values != self.new.values:
+            return [*new]
+        return [*changed, *(name for name in new if changed & self.new.includes.partials(name))]
+
+    def _generated(self) -> Iterator[ExtraCase]:
+        """Generate values for the old chart, because those are what running releases have."""
+        before = generate(self.old, self.written, Reach(self.old, self._old_lines.branches))
+        after = Search(self.new, before.case(()))
+        if isinstance(after.result(()), ChartproofError):
+            return
+
+        candidates = [*before.accepted, *self._aimed_at_new_lines(before, after)]
+        accepted = [after.fit(changes) for changes in candidates]
+
+        failures = {failure_key(failure.error): failure.changes for failure in after.failures}
+        for changes in failures.values():
+            if not after.choices.schema_errors(changes):  # Comparing the schemas shows those.
+                yield from self._smallest_cases(after, without_guesses(changes))
+        for changes in accepted:
+            yield from self._smallest_cases(after, without_guesses(changes))
+            yield from self._smallest_cases(after, changes)
+
+    def _aimed_at_new_lines(self, before: Search, after: Search) -> Iterator[Changes]:
+        known = set(before.choices.paths)
+        goals = after.goals(self._new_lines.branches)
+        for goal in combine(goal for goal in goals if goal.keys() <= known):
+            yield before.fit(changes_for(goal))
+
+    def _smallest_cases(self, search: Search, changes: Changes) -> Iterator[ExtraCase]:
+        """Yield a case with the fewest changes for each new difference that `changes` show."""
+        whole = search.case(changes)
+        differences = self._differences(whole)
+        if differences is None:
+            return
+
+        self._record_tried(whole, differences)
+        while new := self._unknown(differences):
+            smallest = self._fewest(search, changes, min(new).place)
+            case = search.case(smallest)
+            if len(case.name) > _MAX_NAME:
+                case = replace(case, name=f"generated-{self._shrunk}")
+            self._learn(case)
+            self._known.add(min(new).place)
+            yield ExtraCase(case, all(change.kind is not Kind.GUESS for change in smallest))
+
+    def _fewest(self, search: Search, changes: Changes, place: tuple[str, ...]) -> Changes:
+        self._shrunk += 1
+        if self._shrunk > _MAX_SHRUNK:
+            return changes
+
+        def differs(subset: Changes) -> bool:
+            return any(
+                found.place == place for found in self._differences(search.case(subset)) or ()
+            )
+
+        return fewest(changes, self._suspects(search, changes), differs)
+
+    def _suspects(self, search: Search, changes: Changes) -> list[Change]:
+        return search.suspects(changes, "\n".join(self._new_lines.places))
+
+    def _learn(self, case: Case) -> bool:
+        """Remember what a case shows, and return whether any of it is new."""
+        differences = self._differences(case)
+        if differences is None:
+            return False
+
+        self._record_tried(case, differences)
+        is_new = bool(self._unknown(differences))
+        for place, value in differences:
+            self._known |= {place, (place[-1], value)}
+        return is_new
+
+    def _record_tried(self, case: Case, differences: set[_Difference]) -> None:
+        if all(place[0] != _FAILURE for place, _ in differences):
+            self._tried.append(case)
+
+    def _unknown(self, differences: set[_Difference]) -> list[_Difference]:
+        """Leave out known fields, and known values in other objects, such as an image."""
+        return [
+            found
+            for found in differences
+            if self._known.isdisjoint({found.place, (found.place[-1], found.value)})
+        ]
+
+    def _differences(self, case: Case) -> set[_Difference] | None:
+        """Return how the charts differ in a case, or None if the old one rejects it."""
+        try:
+            old = render_parsed(self.old, case.values, case.options).manifests
+        except ChartproofError:
+            return None
+        try:
+            new = render_parsed(self.new, case.values, case.options).manifests
+        except ChartproofError as error:
+            return {_Difference((_FAILURE, failure_key(error)), "")}
+
+        same = set(old) & set(new)
+        before = Counter(_values([each for each in old if each not in same], self.old))
+        after = Counter(_values([each for each in new if each not in same], self.new))
+        return {*(before - after), *(after - before)}
+
+
+def _values(manifests: Sequence[Manifest], chart: Chart) -> Iterator[_Difference]:
+    """Yield every field. Leave out the chart's version, which any object may have in a label."""
+    for manifest in manifests:
+        for place, value in _leaves(manifest.body, (manifest.kind or "object", manifest.template)):
+            yield _Difference(place, value.replace(chart.version, ""))
+
+
+def _leaves(body: Any, place: tuple[str, ...]) -> Iterator[_Difference]:
+    if body and isinstance(body, Mapping):
+        for key, child in body.items():
+            yield from _leaves(child, (*place, str(key)))
+    elif body and isinstance(body, list):
+        for index, item in enumerate(body):
+            yield from _leaves(item, (*place, name_of(item) or str(index)))
+    elif not is_digest(body):  # What a checksum covers differs too.
+        yield _Difference(place, repr(body))

@@ -1,0 +1,136 @@
+"""Values that a chart honors in only some places, where that is clearly a mistake."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.generated.changes import Change, Changes, Kind, fewest
+from chartproof.chart.generated.samples import is_kubernetes_field, marker_of
+from chartproof.chart.generated.search import Search
+from chartproof.chart.generated.usage import ASSIGNED, TESTED, Path, Usage
+from chartproof.chart.manifest import Manifest
+from chartproof.chart.release import Release
+from chartproof.chart.values import paths
+from chartproof.lint.context import LintContext
+from chartproof.lint.explanations import VALUE_IS_HONORED
+from chartproof.paths import FieldPath, dig, format_path, leaves
+
+_Field = tuple[Manifest, FieldPath]
+
+
+def find_partly_honored(search: Search) -> Iterator[Finding]:
+    """Yield a warning for each place that ignores a value."""
+    findings = [*_only_tested(search), *_stale_namespaces(search), *_stale_registries(search)]
+    for finding in {(found.template, found.line): found for found in findings}.values():
+        yield replace(finding, rule=VALUE_IS_HONORED.id, cases=finding.cases or (search.base.name,))
+
+
+def _only_tested(search: Search) -> Iterator[Finding]:
+    """Find settings that a template tests but never renders, as after copying another's block."""
+    usage = search.choices.usage
+    for keys, default in paths(search.chart.own_values):
+        path = tuple(map(str, keys))
+        is_setting = isinstance(default, dict | list) and is_kubernetes_field(path)
+        if not is_setting or path[0] in ("global", *search.chart.subcharts):
+            continue
+
+        if usage.uses.get(path) == {TESTED} and not _may_be_rendered(usage, path):
+            sample = search.choices.samples.get(path)
+            if sample and _was_tried_in_vain(search, sample):
+                message = f"{format_path(path)} has no effect: templates test it, but never use it"
+                yield LintContext(search.chart, ()).finding(path, message, Severity.WARNING)
+
+
+def _may_be_rendered(usage: Usage, path: Path) -> bool:
+    parents = (usage.uses.get(path[:depth], set()) for depth in range(len(path)))
+    return bool(usage.keys_of(path)) or any(uses - {TESTED, ASSIGNED} for uses in parents)
+
+
+def _was_tried_in_vain(search: Search, sample: Change) -> bool:
+    releases = [release for changes, release in search.accepted.items() if sample in changes]
+    marker = marker_of(sample.path)
+    return bool(releases) and not any(marker in str(release).lower() for release in releases)
+
+
+def _stale_namespaces(search: Search) -> Iterator[Finding]:
+    for path in (("namespaceOverride",), ("global", "namespaceOverride")):
+        if path not in search.choices.paths:
+            continue
+
+        change = Change.to(path, marker_of(path), Kind.SAMPLE)
+        old = search.base.options.namespace
+        fields = _fields(search, (change,), "namespace")
+        moved = [found for found, value in fields if value == change.value]
+        stale = [found for found, value in fields if value == old and _is_own_namespace(*found)]
+        if len(moved) > len(stale):
+            message = f"this stays {old!r}, although other objects follow {format_path(path)}"
+            yield from (_describe(search, (change,), found, message) for found in stale)
+
+
+def _is_own_namespace(manifest: Manifest, path: FieldPath) -> bool:
+    """Return whether a field places an object or an account, and no other value can set it."""
+    if path[:2] != ("metadata", "namespace") and path[0] != "subjects":
+        return False
+
+    file, line = manifest.origin(path)
+    source = manifest.chart.files.get(manifest.chart.stored(manifest.source), "").split("\n")
+    if not line or file != manifest.chart.locate(manifest.source):
+        return False
+    return ".Release.Namespace" in source[line - 1] and "default" not in source[line - 1]
+
+
+def _stale_registries(search: Search) -> Iterator[Finding]:
+    known = set(search.choices.paths)
+    pairs = [
+        tuple(
+            Change.to(at, marker_of(at), Kind.SAMPLE) for at in (path, (*path[:-1], "repository"))
+        )
+        for path in search.choices.paths
+        if path[-1] == "registry" and (*path[:-1], "repository") in known
+    ]
+    if not pairs:
+        return
+
+    fields = _fields(search, tuple(change for pair in pairs for change in pair), "image")
+    for registry, repository in pairs:
+        images = [(found, image) for found, image in fields if repository.value in image]
+        stale = [found for found, image in images if image.startswith(repository.value)]
+        if any(registry.value in image for _, image in images):
+            message = f"this image ignores {format_path(registry.path)}, which others follow"
+            yield from (_describe(search, (registry,), found, message) for found in stale)
+
+
+def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, str]]:
+    """Return the strings at a key, with the changes made and every feature turned on."""
+    release = search.result((*search.switches_on, *changes))
+    if not isinstance(release, Release):
+        return []
+
+    own = f"{search.chart.name}/templates/"
+    return [
+        ((manifest, path), value)
+        for manifest in release.manifests
+        if manifest.source.startswith(own) and manifest.kind != "CustomResourceDefinition"
+        for path, value in leaves(manifest.body)
+        if path[-1:] == (key,) and isinstance(value, str)
+    ]
+
+
+def _describe(search: Search, changes: Changes, found: _Field, message: str) -> Finding:
+    """Create a warning, with the fewest switches that render its object."""
+    manifest, path = found
+
+    def same_object(switches: Changes) -> Manifest | None:
+        release = search.result((*switches, *changes))
+        manifests = release.manifests if isinstance(release, Release) else ()
+        same = (other for other in manifests if other.source == manifest.source)
+        return next((other for other in same if dig(other.body, *path) is not None), None)
+
+    template, line = manifest.origin(path)
+    suspects = search.suspects(search.switches_on, f"{template}:{line or 0}")
+    switches = fewest(search.switches_on, suspects, lambda some: same_object(some) is not None)
+
+    finding = Finding.at(
+        same_object(switches) or manifest, path, message, severity=Severity.WARNING
+    )
+    return replace(finding, cases=(search.case((*switches, *changes)).name,))
