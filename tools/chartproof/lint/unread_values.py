@@ -7,7 +7,7 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.cases import Case
-from chartproof.chart.generated.choices import FEATURE_SWITCHES
+from chartproof.chart.generated.changes import FEATURE_SWITCHES
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.context import LintContext
 from chartproof.lint.effects import Trial

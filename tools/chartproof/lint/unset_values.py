@@ -25,7 +25,7 @@ from chartproof.paths import FieldPath, leaves
 _PLACEHOLDER = "unsetvalue"
 _NEARBY_LINES = 4
 _GAP = re.compile(rf"{_PLACEHOLDER}|%!\w\(<nil>\)|<nil>|<no value>")
-_SHOWS_A_GAP = re.compile(rf"{_GAP.pattern}|''|'[-.:/]|\w[-.:/]'|is missing|is empty|null")
+_SHOWS_A_GAP = re.compile(rf"{_GAP.pattern}|''|'[-.:/]|\w[-.:/]'|is missing|null")
 _VALUE = re.compile(r"\.Values\.(\w+(?:\.\w+)*)")
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
 """What text/template says when a function gets nil."""
@@ -125,13 +125,16 @@ class UnsetValues:
         return next((path for path in self._unset if gap and _mentions(source, path)), None)
 
     def _cause_of_field(self, finding: Finding) -> FieldPath | None:
+        if empty_list := self._empty_list_at(finding):
+            return empty_list
+
         for gap in self._gaps(finding):
             if gap.object != finding.object or not _is_at(gap.field, finding.field):
                 continue
             # A file may have gaps that are far from the error.
             if not gap.is_in_file or _GAP.search(finding.message):
                 return gap.value
-        return self._empty_list_at(finding)
+        return None
 
     def _empty_list_at(self, finding: Finding) -> FieldPath | None:
         """Return the empty list that leaves the faulty field empty.
