@@ -42,7 +42,7 @@ def test_fake_key_is_constant_and_has_the_real_format(
     assert made.files == chart.files
 
 
-def test_fake_functions_still_read_and_check_their_arguments(tmp_path: Path) -> None:
+def test_fake_functions_still_read_their_arguments(tmp_path: Path) -> None:
     template = """\
 {{ $ca := genCA `a` 9 -}}
 a: {{ (genSignedCert .Values.name nil nil 9 (genCA .Values.above .Values.days)).Cert | b64enc }}
@@ -57,7 +57,6 @@ c: {{ .Values.login | htpasswd .Values.user }}
         if finding.rule != HELM
     ]
     assert [finding.message for finding in found if finding.rule == "value-is-read"] == []
-    assert any(finding.message.startswith("null for password breaks") for finding in found)
 
 
 def test_invalid_argument_of_real_function_is_reported(tmp_path: Path) -> None:

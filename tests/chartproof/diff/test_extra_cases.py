@@ -97,6 +97,13 @@ def test_chart_that_refuses_all_values_is_said_to_be_not_compared(tmp_path: Path
     assert "no release was compared: the old chart rejects every case" in text_of(verdict)
 
 
+def test_object_that_stops_following_the_namespace_override_is_shown(tmp_path: Path) -> None:
+    new = TEMPLATE % (".Values.other", "c: d")
+    namespace = "{{ .Values.namespaceOverride | default .Release.Namespace }}"
+    verdict = compare(tmp_path, new.replace("name: a", f"name: a, namespace: {namespace} "), new)
+    assert verdict.changes[0].cases[0].startswith("--set namespaceOverride=")
+
+
 def test_named_case_is_compared_alone(tmp_path: Path) -> None:
     templates = behind(".Values.tls.enabled", "c: d", "c: e")
     assert compare(tmp_path, *templates, selection=CaseSelection(["defaults"])).changes == []

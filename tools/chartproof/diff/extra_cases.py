@@ -199,7 +199,8 @@ class ExtraCases:
 def _values(manifests: Sequence[Manifest], chart: Chart) -> Iterator[_Difference]:
     """Yield every field. Leave out the chart's version, which any object may have in a label."""
     for manifest in manifests:
-        for place, value in _leaves(manifest.body, (manifest.kind or "object", manifest.template)):
+        body = {**manifest.body, "metadata": {**manifest.metadata, "namespace": manifest.namespace}}
+        for place, value in _leaves(body, (manifest.kind or "object", manifest.template)):
             yield _Difference(place, value.replace(chart.version, ""))
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.generated.changes import Change, Changes, Kind, fewest
 from chartproof.chart.generated.samples import is_kubernetes_field, marker_of
-from chartproof.chart.generated.search import Search
+from chartproof.chart.generated.search import NAMESPACES, Search
 from chartproof.chart.generated.usage import ASSIGNED, TESTED, Path, Usage
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
@@ -53,7 +53,7 @@ def _was_tried_in_vain(search: Search, sample: Change) -> bool:
 
 
 def _stale_namespaces(search: Search) -> Iterator[Finding]:
-    for path in (("namespaceOverride",), ("global", "namespaceOverride")):
+    for path in NAMESPACES:
         if path not in search.choices.paths:
             continue
 

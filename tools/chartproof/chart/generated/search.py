@@ -32,6 +32,9 @@ from chartproof.chart.render import ValuesError, render
 from chartproof.errors import ChartproofError
 
 _PLACE = re.compile(r"^(?:  called from )?(?P<file>[^\n:]+)(?::(?P<line>\d+))?", re.MULTILINE)
+NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global", "namespace"))
+"""The values that, by convention, move a release to another namespace."""
+
 _MAX_SUSPECTS = 2
 """How many changes to try leaving out, before halving is faster."""
 _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versionOverride$", re.I)
@@ -187,8 +190,11 @@ class Search:
         # Neighbors in a template often share a key, which one of them may forget to write.
         yield (*features, *samples[0::2])
         yield (*features, *samples[1::2])
-        if namespace := self.choices.samples.get(("namespaceOverride",)):
-            yield (*features, namespace)
+        namespaces = [
+            self.choices.samples[path] for path in NAMESPACES if path in self.choices.samples
+        ]
+        if namespaces:
+            yield (*features, *namespaces)
         if self.choices.renames:
             yield (*features, *self.choices.renames)
 
