@@ -21,6 +21,9 @@ def _parses(node: Node) -> Iterator[Violation]:
 
 
 def _names_and_signs(node: Node) -> Iterator[Violation]:
+    if node.path[-2:] == ("spec", "resources") and node.has("requests.storage"):
+        return  # Before Kubernetes 1.29, a claim's resources have the same type as a container's.
+
     for section in ("requests", "limits"):
         for key, value in fields(node.value, section).items():
             name, path = str(key), (*node.path, section, key)
