@@ -85,6 +85,29 @@ def test_changed_comment_is_not_named(tmp_path: Path, comment: str) -> None:
     assert compare(tmp_path, *behind(HARD_TO_REACH, comment % "a", comment % "b")).unreached == []
 
 
+@pytest.mark.parametrize("header", ["run: |", "run: >-", "run: |2 # a script"])
+def test_changed_hash_line_in_a_block_scalar_is_named(tmp_path: Path, header: str) -> None:
+    text = header + "\n\n{{- if true }}\n    #!/bin/%s\n{{- end }}\n  # about %s"
+    verdict = compare(tmp_path, *behind(HARD_TO_REACH, text % ("sh", "a"), text % ("bash", "b")))
+    assert [*map(str, verdict.unreached)] == ["templates/a.yaml:10"]
+
+
+def test_changed_hash_line_in_a_helper_is_named(tmp_path: Path) -> None:
+    helper = '{{ define "script" }}\n#!/bin/%s\n{{ end }}'
+    old, new = (
+        write_chart(tmp_path / shell, {"templates/_a.tpl": helper % shell})
+        for shell in ("sh", "bash")
+    )
+    assert [*map(str, compare_charts(old, new).unreached)] == ["templates/_a.tpl:2"]
+
+
+def test_unreached_line_that_reads_a_changed_file_is_named(tmp_path: Path) -> None:
+    template = TEMPLATE % (HARD_TO_REACH, 'c: {{ .Files.Get "files/a.conf" }}')
+    files = {"values.yaml": VALUES, "templates/a.yaml": template}
+    old, new = (write_chart(tmp_path / it, {**files, "files/a.conf": it}) for it in ("old", "new"))
+    assert [*map(str, compare_charts(old, new).unreached)] == ["templates/a.yaml:7"]
+
+
 def test_guess_that_the_new_chart_refuses_is_no_major_change(tmp_path: Path) -> None:
     check = '{{ if not (hasPrefix "/" .Values.text) }}{{ fail "expected a path" }}{{ end }}'
     verdict = compare(tmp_path, *behind(".Values.text", "c: d", f"c: d{check}"))

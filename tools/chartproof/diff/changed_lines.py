@@ -15,6 +15,8 @@ from chartproof.chart.template import with_actions
 from chartproof.errors import InputError
 
 _COMMENT = re.compile(r"\{\{-?\s*/\*")
+_HASH_LINE = re.compile(r"\s*#[^{]*")
+_OPENS_BLOCK_SCALAR = re.compile(r"[:-]\s+[|>][-+\d]*(\s+#.*|\s*\{\{.*)?$")
 
 
 class Unreached(NamedTuple):
@@ -39,16 +41,24 @@ class _Line(NamedTuple):
 
 
 class ChangedLines:
-    """The lines of a chart's templates that `other` lacks, except for comments and blank ones."""
+    """The lines of a chart's templates that `other` lacks, except for comments and blank ones.
+
+    A line that names a changed file, as for `.Files.Get`, has changed too.
+    """
 
     def __init__(self, chart: Chart, other: Chart) -> None:
         self._chart = chart
         folders = tuple(f"{name}/templates/" for name in chart.local_charts)
+        edited = [
+            f'"{file.partition("/")[2]}"'
+            for file, content in chart.contents.items()
+            if content != other.contents.get(_renamed(file, other)) and file not in chart.templates
+        ]
         self._lines = [
             line
             for file, text in sorted(chart.templates.items())
             if file.startswith(folders) and not file.endswith("/NOTES.txt")
-            for line in _changed(file, text, other.files.get(_renamed(file, other), ""))
+            for line in _changed(file, text, other.files.get(_renamed(file, other), ""), edited)
         ]
         self.branches = [*dict.fromkeys(branch for line in self._lines for branch in line.branches)]
 
@@ -80,11 +90,13 @@ def _renamed(file: str, chart: Chart) -> str:
     return f"{chart.name}/{file.partition('/')[2]}"
 
 
-def _changed(file: str, text: str, other: str) -> Iterator[_Line]:
-    if text == other:
+def _changed(file: str, text: str, other: str, edited: Sequence[str]) -> Iterator[_Line]:
+    """Yield the changed lines. `edited` are the names of changed files, in quotes."""
+    edited = [name for name in edited if name in text]
+    if text == other and not edited:
         return
 
-    lines, others = _without_comments(text), _without_comments(other)
+    lines, others = _without_comments(file, text), _without_comments(file, other)
     all_branches = branches(file, text)
     offsets = [0, *(match.end() for match in re.finditer("\n", text))]
 
@@ -92,8 +104,9 @@ def _changed(file: str, text: str, other: str) -> Iterator[_Line]:
         None, lines, others
     ).get_opcodes():
         is_replaced = any(others[other_first:other_end])
-        for index in range(first, end) if tag != "equal" else ():
-            if not lines[index]:
+        for index in range(first, end):
+            is_changed = tag != "equal" or any(name in lines[index] for name in edited)
+            if not (lines[index] and is_changed):
                 continue
 
             start = offsets[index] + len(lines[index]) - len(lines[index].lstrip())
@@ -102,14 +115,28 @@ def _changed(file: str, text: str, other: str) -> Iterator[_Line]:
             yield _Line(file, index + 1, is_replaced, [*around[-1:], *opened])
 
 
-def _without_comments(text: str) -> list[str]:
+def _without_comments(file: str, text: str) -> list[str]:
     """Return a template's lines, with comments blanked out."""
 
     def blank(action: str) -> str:
         return re.sub(r"[^\n]", " ", action) if _COMMENT.match(action) else action
 
-    lines = with_actions(text, blank).split("\n")
-    return ["" if re.fullmatch(r"\s*#[^{]*", line) else line.rstrip() for line in lines]
+    lines = [line.rstrip() for line in with_actions(text, blank).split("\n")]
+    is_helper = file.rpartition("/")[2].startswith("_")  # its output may be a script
+    return lines if is_helper else [*_without_yaml_comments(lines)]
+
+
+def _without_yaml_comments(lines: Sequence[str]) -> Iterator[str]:
+    """Blank out the lines that start with `#`, except in a block scalar, where they are text."""
+    block_indent: int | None = None
+    for line in lines:
+        indent = len(line) - len(line.lstrip())
+        is_text = block_indent is not None and indent > block_indent
+        is_comment = not is_text and _HASH_LINE.fullmatch(line)
+        yield "" if is_comment else line
+
+        if line and not is_text and not line.startswith("{{", indent):
+            block_indent = indent if not is_comment and _OPENS_BLOCK_SCALAR.search(line) else None
 
 
 def _runs(numbers: Sequence[int]) -> Iterator[tuple[int, int]]:
