@@ -133,3 +133,32 @@ def test_pattern_that_leaves_the_project_or_has_no_single_star_is_refused(patter
     write({"chartproof.yaml": f"environments: {{files: '{pattern}'}}"})
     with pytest.raises(InputError, match=r"chartproof.yaml:1: environments.files: "):
         cases_by_name(CHART)
+
+
+@pytest.mark.parametrize(("folder", "severity"), [(CHART, "warning"), (Path(), "note")])
+def test_pattern_that_matches_no_file_is_reported_until_one_exists(
+    run: Run, folder: Path, severity: str
+) -> None:
+    write({"chartproof.yaml": "environments:\n  files: ../../envs/*.yaml"}, folder)
+    message = f"chartproof.yaml:2: {severity}: ../../envs/*.yaml matches no file"
+    assert message in run("lint", "--all").out
+
+    write({"envs/live.yaml": "$ANSIBLE_VAULT;1.1;AES256\n6162"}, Path())
+    output = run("lint", "--all").out
+    assert message not in output
+    assert "live.yaml: note: this environment is encrypted" in output
+
+
+@pytest.mark.parametrize(
+    ("deleted", "is_selected"), [("live/shop", True), ("live/cart", False), ("old/shop", False)]
+)
+def test_changed_since_selects_the_chart_of_a_deleted_environment(
+    run: Run, deleted: str, is_selected: bool
+) -> None:
+    settings = "environments: {files: '../../envs/*/{chart}.yaml', exclude: '*/old/*'}"
+    write({"chartproof.yaml": settings, f"envs/{deleted}.yaml": "size: 2"}, Path())
+    commit(Path())
+    Path(f"envs/{deleted}.yaml").unlink()
+
+    _, output, errors = run("lint", "--changed-since", "HEAD")
+    assert ("no chart has changed" not in output + errors) == is_selected

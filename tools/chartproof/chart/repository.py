@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.config.file import base_case, load_cases, shared_sections
+from chartproof.chart.config.file import base_case, environments_of, load_cases, shared_sections
 from chartproof.chart.inputs import find_inputs, follow_links
 from chartproof.chart.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
@@ -84,6 +84,8 @@ def changed_since(
 
         try:
             inputs = {*_inputs(chart), *(path.resolve() for path in more_inputs(chart))}
+            if chart.is_dir() and environments_of(chart).matches_any(changes[clone]):
+                inputs = {clone}  # a deleted environment is no longer among the inputs
         except ChartproofError:
             inputs = {clone}  # any change may be the one that broke it
 

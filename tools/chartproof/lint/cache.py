@@ -18,6 +18,7 @@ from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.generated import Reached
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.run import Report, lint_with_waivers
+from chartproof.lint.unread_files import unchecked_environments
 from chartproof.lint.waivers import Waived
 from chartproof.workspace import SETTINGS_FILE
 
@@ -45,7 +46,8 @@ def cached_lint(
 
     file = folder / _digest(chart.path.absolute())
     inputs = _digest_inputs(chart, cases)
-    key = _digest(inputs, options, is_whole, read_crds(options.crds), _program_identity())
+    outside = read_crds(options.crds), [*unchecked_environments(chart)]
+    key = _digest(inputs, options, is_whole, outside, _program_identity())
     with suppress(OSError, ValueError):  # a missing or partly written file is a miss
         cached_key, kept, waived, unchecked, reached = json.loads(file.read_bytes())
         if cached_key == key:

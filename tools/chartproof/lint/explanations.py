@@ -20,7 +20,8 @@ If one of several charts can't be loaded, that is an error, and the others are s
 chartproof leaves out the files that git ignores, but Helm includes them when it installs from the
 folder. That is a note, or a warning if they change the output or could overflow the release's
 Secret. A `file://` dependency whose source isn't in the repository gets a note too: its copy in
-charts/ is used, and may be out of date. So does an environment that is encrypted.""",
+charts/ is used, and may be out of date. So does an environment that is encrypted. A pattern for
+environments that matches no file is a warning, or a note if it is shared.""",
     tuple(Severity),
 )
 VALUES_ARE_ACCEPTED = Documented(

@@ -16,14 +16,12 @@ _RENDERED = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.jso
 def unread_files(chart: Chart) -> Iterator[Finding]:
     """Report files that only git ignores, and dependencies that aren't read from their source.
 
-    Also name the environments that aren't checked because they are encrypted.
+    Also name the environments that aren't checked.
     """
     if chart.source is None:
         return
 
-    for file in environments_of(chart.path).encrypted():
-        message = "this environment is encrypted, so it isn't checked"
-        yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
+    yield from unchecked_environments(chart)
 
     ignored = chart.source.ignored
     if ignored:
@@ -47,6 +45,28 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
             template=str(chart.path / "Chart.yaml"),
         )
     yield from _differing_copies(chart.source)
+
+
+def unchecked_environments(chart: Chart) -> Iterator[Finding]:
+    """Report encrypted environments, and patterns that match no file. Raises InputError."""
+    if chart.source is None:
+        return
+
+    environments = environments_of(chart.path)
+    for file in environments.encrypted():
+        message = "this environment is encrypted, so it isn't checked"
+        yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
+
+    for node in environments.unmatched():
+        # A shared pattern also applies to the charts that have no environments.
+        is_own = node.file.parent.resolve() == chart.path.resolve()
+        yield Finding(
+            f"{node.string()} matches no file; expected a path from {chart.path} to environments",
+            Severity.WARNING if is_own else Severity.NOTE,
+            CHART_LOADS.id,
+            template=str(node.file),
+            line=node.line,
+        )
 
 
 def _differing_copies(source: Source) -> Iterator[Finding]:

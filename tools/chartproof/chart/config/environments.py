@@ -48,20 +48,40 @@ class Environments:
         """Return the files that match, but are encrypted."""
         return find_encrypted([*self._names_by_file()])
 
+    def unmatched(self) -> list[Node]:
+        """Return the configured patterns that match no file."""
+        if "files" not in self.section:
+            return []
+
+        workspace = Workspace(self.folder)
+        nodes = self.section["files"].each()
+        return [node for node in nodes if not any(self.folder.glob(_pattern(node, workspace)))]
+
+    def matches_any(self, files: Collection[Path]) -> bool:
+        """Return whether a pattern matches one of these real paths, which need not exist."""
+        workspace = Workspace(self.folder)
+        for pattern in self._patterns(workspace):
+            prefix = _fixed_folder(pattern)
+            start = (workspace.folder / prefix).resolve()
+            inside = (file.relative_to(start) for file in files if start in file.parents)
+            if any(self._case_name((prefix / file).as_posix(), pattern) for file in inside):
+                return True
+        return False
+
     def _names_by_file(self) -> dict[Path, str]:
         workspace = Workspace(self.folder)
-        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
 
         names = {}
         for pattern in self._patterns(workspace):
             for file in sorted(self.folder.glob(pattern)):
-                relative = file.relative_to(self.folder).as_posix()
-                name = _name(relative, pattern)
-                if not name or any(fnmatchcase(relative, other) for other in excluded):
-                    continue
-                if not _is_ignored(workspace, file) and workspace.resolve(file).is_file():
+                name = self._case_name(file.relative_to(self.folder).as_posix(), pattern)
+                if name and not _is_ignored(workspace, file) and workspace.resolve(file).is_file():
                     names[file] = name
         return names
+
+    def _case_name(self, file: str, pattern: str) -> str | None:
+        excluded = self.section["exclude"].strings() if "exclude" in self.section else ()
+        return None if any(fnmatchcase(file, other) for other in excluded) else _name(file, pattern)
 
     def _patterns(self, workspace: Workspace) -> Iterator[str]:
         if "files" not in self.section:
@@ -69,16 +89,25 @@ class Environments:
             return
 
         for node in self.section["files"].each():
-            pattern = node.string().removeprefix("./").replace(_CHART, workspace.folder.name)
-            if not _PATTERN.fullmatch(pattern):
-                raise node.error(
-                    f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"
-                )
+            yield _pattern(node, workspace)
 
-            start = (workspace.folder / pattern.partition("*")[0].rpartition("/")[0]).resolve()
-            if not start.is_relative_to(workspace.root):
-                raise node.error(f"leads to {start}; expected files in {workspace.root}")
-            yield pattern
+
+def _pattern(node: Node, workspace: Workspace) -> str:
+    pattern = node.string().removeprefix("./").replace(_CHART, workspace.folder.name)
+    if not _PATTERN.fullmatch(pattern):
+        raise node.error(
+            f"expected a path from the chart with a *, such as envs/*.yaml, found {pattern}"
+        )
+
+    start = (workspace.folder / _fixed_folder(pattern)).resolve()
+    if not start.is_relative_to(workspace.root):
+        raise node.error(f"leads to {start}; expected files in {workspace.root}")
+    return pattern
+
+
+def _fixed_folder(pattern: str) -> Path:
+    """Return the folder before the first star."""
+    return Path(pattern.partition("*")[0].rpartition("/")[0])
 
 
 def _name(file: str, pattern: str) -> str | None:
