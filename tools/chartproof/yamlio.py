@@ -26,6 +26,11 @@ _Result = TypeVar("_Result")
 _CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
+_SECRET_VALUE = re.compile(
+    r"""((?:pass(?:word|phrase)?|secret|token|(?:api|private|access|secret)[_-]?key)["']?:) .+""",
+    re.IGNORECASE,
+)
+"""An unquoted password that starts with `*` or `@` is a common syntax error."""
 TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
 
@@ -302,7 +307,7 @@ def _locate_error(error: yaml.YAMLError, text: str) -> Problem:
 def validate(text: str, file: object) -> None:
     """Raise InputError, with `file` and the line, unless all documents of `text` are mappings."""
     if problem := find_problem(text):
-        raise InputError(problem.format(file, text))
+        raise InputError(problem.format(file, _SECRET_VALUE.sub(r"\1 (hidden)", text)))
 
 
 def quote(text: str, line: int) -> str:

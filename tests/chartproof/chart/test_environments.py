@@ -48,6 +48,14 @@ def test_invalid_environment_fails_with_its_file_and_line(run: Run, command: str
     assert "values-prod.yaml:2" in output + errors
 
 
+@pytest.mark.parametrize("line", ["password: *hunter2", "db: {apiKey: @hunter2}"])
+def test_invalid_environment_is_quoted_without_its_password(run: Run, line: str) -> None:
+    write({"values-prod.yaml": line})
+    errors = run("lint").err
+    assert ": (hidden)" in errors
+    assert "hunter2" not in errors
+
+
 def test_diff_accepts_the_repair_of_an_invalid_environment(run: Run) -> None:
     write({"values-prod.yaml": "size: ["})
     commit(Path())
