@@ -299,3 +299,9 @@ def test_switch_that_may_be_for_other_setups_is_only_a_warning(tmp_path: Path, b
     values = json.dumps({"a": False, "text": CRASH})
     (finding,) = generated(tmp_path, values, when(".Values.a", body))
     assert finding.severity is Severity.WARNING
+
+
+def test_invalid_yaml_behind_two_switches_of_one_template_is_two_errors(tmp_path: Path) -> None:
+    lines = when(".Values.a", "  b: c: d") + when(".Values.b", "  e: f: g")
+    findings = generated(tmp_path, "{a: false, b: false}", f"{config_map('a')}\n{lines}")
+    assert sorted(finding.cases for finding in findings) == [("--set a=true",), ("--set b=true",)]

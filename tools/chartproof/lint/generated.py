@@ -13,6 +13,7 @@ from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.generated.samples import MARKER
 from chartproof.chart.generated.search import Failure, Search, failure_key, generate, render_error
+from chartproof.chart.manifest import ManifestError
 from chartproof.chart.reach import Reach, branches_of
 from chartproof.chart.release import Release
 from chartproof.errors import ChartproofError, InputError
@@ -83,7 +84,7 @@ def check_generated(
 def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
-        key = failure_key(crash.error)
+        key = _place(crash.error)
         if (
             isinstance(crash.error, InputError)
             or key in seen
@@ -97,10 +98,17 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
         if error is None or isinstance(error, InputError) or _is_our_mistake(crash, changes):
             continue  # A subchart's schema may refuse it, which the search doesn't check.
 
-        seen.add(key)
+        is_new = _place(error) not in seen
+        seen |= {key, _place(error)}
         finding = Finding(str(error), rule=TEMPLATES_RENDER.id)
-        if reported.isdisjoint(_keys(finding)):
+        if is_new and reported.isdisjoint(_keys(finding)):
             yield _describe(search, changes, finding)
+
+
+def _place(error: ChartproofError) -> str:
+    """Identify a crash. Unlike `failure_key`, tell two invalid lines of a template apart."""
+    is_invalid_yaml = isinstance(error, ManifestError)
+    return str(error).partition(": ")[0] if is_invalid_yaml else failure_key(error)
 
 
 def _is_our_mistake(crash: Failure, changes: Sequence[Change]) -> bool:
