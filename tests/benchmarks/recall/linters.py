@@ -65,11 +65,13 @@ def removed_alarms(lint: Callable[[Path], set[Alarm]], broken: Path, fixed: Path
 
 
 def diff_answer(command: Sequence[str], old: Path, new: Path) -> str:
-    """Say whether `chartproof diff` shows a change, only names unreached lines, or does neither."""
+    """Say whether `chartproof diff` shows a change, only names lines, or does neither."""
     report = json.loads(run([*command, "diff", old, new, "--output", "json"]).stdout)
 
     if any(not change["isRoutine"] for change in report["changes"]):
         return "changed"
     if report.get("unreached"):
         return "unreached"
+    if report.get("withoutEffect"):
+        return "named"
     return "unchanged"

@@ -74,6 +74,14 @@ def test_changed_line_that_no_case_reaches_is_named(tmp_path: Path, new: str, pl
     assert json.loads(format_json(verdict))["unreached"][0]["firstLine"] == 7
 
 
+def test_reached_line_that_differs_only_for_an_untried_value_is_named(tmp_path: Path) -> None:
+    old, new = behind("true", "c: {{ min .Values.size 900 }}", "c: {{ min .Values.size 901 }}")
+    verdict = compare(tmp_path, old, new)
+    assert "other values may show a difference in: templates/a.yaml:7\n" in text_of(verdict)
+    assert "release does not" not in text_of(verdict)
+    assert json.loads(format_json(verdict))["withoutEffect"][0]["firstLine"] == 7
+
+
 def test_changed_condition_that_is_never_true_is_named(tmp_path: Path) -> None:
     old = TEMPLATE % (HARD_TO_REACH, "c: d")
     verdict = compare(tmp_path, old, old.replace(") 6", ") 7"))

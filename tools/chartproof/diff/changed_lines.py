@@ -19,8 +19,8 @@ _HASH_LINE = re.compile(r"\s*#[^{]*")
 _OPENS_BLOCK_SCALAR = re.compile(r"[:-]\s+[|>][-+\d]*(\s+#.*|\s*\{\{.*)?$")
 
 
-class Unreached(NamedTuple):
-    """Changed lines that no case renders. Those that were only removed are in the old chart."""
+class Lines(NamedTuple):
+    """A run of changed lines. Those that were only removed are in the old chart."""
 
     file: str
     first: int
@@ -67,9 +67,13 @@ class ChangedLines:
         """Each line as `file:line`."""
         return [f"{self._chart.locate(line.file)}:{line.number}" for line in self._lines]
 
-    def unreached(self, cases: Sequence[Case], *, is_old: bool) -> Iterator[Unreached]:
-        """Yield the runs of lines that no case reaches. A condition must be both true and false."""
-        lines = [line for line in self._lines if not (is_old and line.is_replaced)]
+    def runs(self, *, is_old: bool) -> Iterator[Lines]:
+        """Yield the runs of changed lines. Of the old chart, only those that were removed."""
+        return _runs(self._listed(is_old), is_old)
+
+    def unreached(self, cases: Sequence[Case], *, is_old: bool) -> Iterator[Lines]:
+        """Yield the runs that no case reaches. A condition must be both true and false."""
+        lines = self._listed(is_old)
         reach = Reach(self._chart, [*dict.fromkeys(one for line in lines for one in line.branches)])
         for record in (reach.record_marks, reach.record_failures):
             for case in cases:
@@ -77,13 +81,11 @@ class ChangedLines:
                     with suppress(InputError):
                         record(case)
 
-        def key(line: _Line) -> tuple[str, bool]:
-            return line.file, all(branch in reach.taken for branch in line.branches)
+        unreached = [line for line in lines if not reach.taken.keys() >= set(line.branches)]
+        return _runs(unreached, is_old)
 
-        for (file, is_reached), group in groupby(lines, key):
-            if not is_reached:
-                for first, last in _runs([line.number for line in group]):
-                    yield Unreached(file.partition("/")[2], first, last, is_old)
+    def _listed(self, is_old: bool) -> list[_Line]:
+        return [line for line in self._lines if not (is_old and line.is_replaced)]
 
 
 def _renamed(file: str, chart: Chart) -> str:
@@ -139,7 +141,11 @@ def _without_yaml_comments(lines: Sequence[str]) -> Iterator[str]:
             block_indent = indent if not is_comment and _OPENS_BLOCK_SCALAR.search(line) else None
 
 
-def _runs(numbers: Sequence[int]) -> Iterator[tuple[int, int]]:
-    for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0]):
-        pairs = [*run]
-        yield pairs[0][1], pairs[-1][1]
+def _runs(lines: Sequence[_Line], is_removed: bool) -> Iterator[Lines]:
+    def run_of(pair: tuple[int, _Line]) -> tuple[str, int]:
+        index, line = pair
+        return line.file, line.number - index
+
+    for (file, _), run in groupby(enumerate(lines), run_of):
+        numbers = [line.number for _, line in run]
+        yield Lines(file.partition("/")[2], numbers[0], numbers[-1], is_removed)

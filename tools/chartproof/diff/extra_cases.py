@@ -18,7 +18,7 @@ from chartproof.chart.reach import Reach
 from chartproof.chart.template_selection import is_selected
 from chartproof.chart.unittest_suites import suite_cases
 from chartproof.diff.change import is_digest
-from chartproof.diff.changed_lines import ChangedLines, Unreached
+from chartproof.diff.changed_lines import ChangedLines, Lines
 from chartproof.diff.upgrade import render_parsed
 from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import name_of
@@ -59,7 +59,11 @@ class ExtraCases:
         self._old_lines = ChangedLines(self.old, self.new)
         self._new_lines = ChangedLines(self.new, self.old)
 
-    def unreached(self) -> list[Unreached]:
+    def changed_lines(self) -> list[Lines]:
+        """Return all changed lines."""
+        return [*self._new_lines.runs(is_old=False), *self._old_lines.runs(is_old=True)]
+
+    def unreached(self) -> list[Lines]:
         """Return the changed lines that none of the cases tried so far reaches."""
         upgrades = [
             replace(case, options=replace(case.options, is_upgrade=True)) for case in self._tried

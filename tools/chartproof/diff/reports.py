@@ -11,6 +11,7 @@ from rich.text import Text
 from chartproof.chart.chart import Chart
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level
+from chartproof.diff.changed_lines import Lines
 from chartproof.diff.verdict import Verdict
 from chartproof.diff.wording import (
     ROUTINE,
@@ -77,6 +78,11 @@ def _details(change: Change, verdict: Verdict) -> Iterator[str]:
         yield f"in {cases}"
 
 
+def _lines_as_json(lines: Lines) -> dict[str, object]:
+    file, first, last, is_removed = lines
+    return {"file": file, "firstLine": first, "lastLine": last, "isRemoved": is_removed}
+
+
 def format_json(verdict: Verdict) -> str:
     """Format a verdict as JSON. Added fields have no `old`, and removed ones have no `new`."""
     report = {
@@ -88,10 +94,8 @@ def format_json(verdict: Verdict) -> str:
         "isBumpEnough": verdict.is_bump_enough,
         "cases": list(verdict.cases),
         "skipped": [asdict(skipped) for skipped in verdict.skipped],
-        "unreached": [
-            {"file": file, "firstLine": first, "lastLine": last, "isRemoved": is_removed}
-            for file, first, last, is_removed in verdict.unreached
-        ],
+        "unreached": [*map(_lines_as_json, verdict.unreached)],
+        "withoutEffect": [*map(_lines_as_json, verdict.without_effect)],
         "changes": [
             {
                 "rule": change.rule,

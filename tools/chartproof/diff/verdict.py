@@ -10,7 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.cases import CaseSelection, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
-from chartproof.diff.changed_lines import Unreached
+from chartproof.diff.changed_lines import Lines
 from chartproof.diff.credentials import find_replaced_secrets
 from chartproof.diff.extra_cases import ExtraCase, ExtraCases
 from chartproof.diff.failures import find_reuse_values_failure, format_error, render_failure
@@ -68,6 +68,7 @@ class Verdict:
     """What an upgrade does. `skipped` lists the cases that the old chart rejects.
 
     `unreached` are the changed template lines that no case reaches, if all cases were selected.
+    `without_effect` are the other changed lines, if no case shows any difference.
     """
 
     old: Chart
@@ -75,7 +76,8 @@ class Verdict:
     changes: Sequence[Change]
     cases: Sequence[str]
     skipped: Sequence[Skipped] = ()
-    unreached: Sequence[Unreached] = ()
+    unreached: Sequence[Lines] = ()
+    without_effect: Sequence[Lines] = ()
 
     @property
     def level(self) -> Level:
@@ -139,7 +141,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
 
     chart_changes = [*metadata_changes(old, new), *_compare_values(old, new, upgrades)]
 
-    unreached: list[Unreached] = []
+    unreached: list[Lines] = []
+    without_effect: list[Lines] = []
     if selection.is_whole and _may_render_differently(old, new):
         extra_cases = ExtraCases(old, new, cases)
         for extra in extra_cases.find():
@@ -150,13 +153,17 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
                 upgrades.append(upgrade)
         unreached = extra_cases.unreached()
 
+        # To reach a line is not to try every value on it, so its change may still matter.
+        if all(change.is_routine for _, changes in by_case for change in changes):
+            without_effect = [run for run in extra_cases.changed_lines() if run not in unreached]
+
     compared = [name for name, _ in by_case]
     merged = merge_cases([*by_case, ("", chart_changes)])
     secrets = collect_secrets(
         release for upgrade in upgrades for release in (upgrade.old, upgrade.new)
     )
     hidden = [without_secrets(change, secrets) for change in merged]
-    return Verdict(old, new, hidden, compared, skipped, unreached)
+    return Verdict(old, new, hidden, compared, skipped, unreached, without_effect)
 
 
 def _may_render_differently(old: Chart, new: Chart) -> bool:

@@ -2,11 +2,12 @@
 
 import json
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.diff.change import Change, Level, is_digest
+from chartproof.diff.changed_lines import Lines
 from chartproof.diff.failures import REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
@@ -14,7 +15,7 @@ from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, PATH, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
-_MAX_UNREACHED = 8
+_MAX_RUNS = 8
 
 
 def one_line(text: str) -> str:
@@ -29,6 +30,12 @@ def format_charts(verdict: Verdict) -> str:
     return f"{old.name} {old.version} -> {name}{new.version}"
 
 
+def _format_lines(runs: Sequence[Lines]) -> str:
+    listed = ", ".join(map(str, runs[:_MAX_RUNS]))
+    hidden = len(runs) - _MAX_RUNS
+    return f"{listed} and {hidden} more, which --output json lists" if hidden > 0 else listed
+
+
 def conclusion(verdict: Verdict) -> Iterator[str]:
     """Yield the level, any failing cases, and whether the version bump is large enough."""
     counts = Counter(change.level for change in verdict.changes)
@@ -38,15 +45,16 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
         summary = "files change, but a running release does not in the cases tried"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
+        if verdict.without_effect:
+            summary = "templates change, but no case shows how"
         if verdict.unreached:
             summary = "templates change in lines that no case reached"
     yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
 
     if verdict.unreached:
-        listed = ", ".join(map(str, verdict.unreached[:_MAX_UNREACHED]))
-        hidden = len(verdict.unreached) - _MAX_UNREACHED
-        more = f" and {hidden} more, which --output json lists" if hidden > 0 else ""
-        yield f"not compared, because no case reached them: {listed}{more}"
+        yield f"not compared, because no case reached them: {_format_lines(verdict.unreached)}"
+    if verdict.without_effect:
+        yield f"other values may show a difference in: {_format_lines(verdict.without_effect)}"
 
     if not verdict.cases:
         yield "no release was compared: the old chart rejects every case; pass --values"

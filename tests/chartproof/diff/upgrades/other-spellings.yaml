@@ -56,5 +56,6 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  verdict: patch (files change, but a running release does not in the cases tried)
+  verdict: patch (templates change, but no case shows how)
+  other values may show a difference in: templates/all.yaml:17, templates/all.yaml:24, templates/all.yaml:37, templates/all.yaml:39, templates/all.yaml:46
   version 1.0.1 is high enough: the changes need 1.0.1 or newer

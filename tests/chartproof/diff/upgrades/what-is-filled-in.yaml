@@ -10,5 +10,6 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  verdict: patch (files change, but a running release does not in the cases tried)
+  verdict: patch (templates change, but no case shows how)
+  other values may show a difference in: templates/all.yaml:8, templates/all.yaml:21-23, templates/all.yaml:26
   version 1.0.1 is high enough: the changes need 1.0.1 or newer
