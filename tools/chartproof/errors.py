@@ -7,6 +7,9 @@ from difflib import get_close_matches
 
 from chartproof.terminal import sanitize
 
+SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|secret)[_-]?key)"  # noqa: S105
+"""A pattern, without regard to case, for the names of values that no message may show."""
+
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _MAX_TYPO_LENGTH_DIFFERENCE = 2
 

@@ -12,7 +12,7 @@ from yaml.constructor import ConstructorError
 from yaml.events import AliasEvent
 from yaml.nodes import MappingNode, Node, SequenceNode
 
-from chartproof.errors import InputError
+from chartproof.errors import SECRET_NAME, InputError
 from chartproof.paths import FieldPath
 
 _PLAIN = {
@@ -26,10 +26,7 @@ _Result = TypeVar("_Result")
 _CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
-_SECRET_VALUE = re.compile(
-    r"""((?:pass(?:word|phrase)?|secret|token|(?:api|private|access|secret)[_-]?key)["']?:) .+""",
-    re.IGNORECASE,
-)
+_SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNORECASE)
 """An unquoted password that starts with `*` or `@` is a common syntax error."""
 TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}

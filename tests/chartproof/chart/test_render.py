@@ -326,6 +326,14 @@ SCHEMA_FAULTS = [
 ]
 
 
+def test_password_that_breaks_the_schema_is_not_printed(tmp_path: Path) -> None:
+    schema = '{"properties": {"adminPassword": {"pattern": "^[0-9]+$"}}}'
+    strict = write_chart(tmp_path, {"values.schema.json": schema})
+    with pytest.raises(ValuesError) as caught:
+        render(strict, {"adminPassword": "hunter's"})
+    assert str(caught.value) == "values at adminPassword: it does not match pattern '^[0-9]+$'"
+
+
 @pytest.mark.parametrize(("values", "expected"), SCHEMA_FAULTS)
 def test_values_that_break_the_schema_are_reported_by_their_path(
     values: dict[str, object], expected: str

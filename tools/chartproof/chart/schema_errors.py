@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.values_schema import known_keys
-from chartproof.errors import nearest
+from chartproof.errors import SECRET_NAME, nearest
 from chartproof.paths import Item, format_path
 
 _CHART = re.compile(r"^(?P<chart>[\w.-]+):$")
@@ -16,6 +16,8 @@ _VIOLATION = re.compile(r"^(?P<indent> *)- at '(?P<pointer>[^']*)': (?P<problem>
 _UNKNOWN = re.compile(r"additional properties (.*) not allowed")
 _MISSING = re.compile(r"missing propert(?:y|ies) (.*)")
 _QUOTED = re.compile(r"'([^']*)'")
+_SECRET_KEY = re.compile(f"{SECRET_NAME}$", re.IGNORECASE)
+_LEADING_VALUE = re.compile(r"^'.*'(?= does not match pattern | is not valid )")
 _MAX_LISTED_KEYS = 8
 
 
@@ -48,7 +50,10 @@ def _parse(report: str) -> list[_Violation]:
             chart = header["chart"]
         elif match := _VIOLATION.match(line):
             depth = len(match["indent"])
-            violation = _Violation(chart, tuple(match["pointer"].split("/")[1:]), match["problem"])
+            problem = match["problem"]
+            if _SECRET_KEY.search(match["pointer"]):
+                problem = _LEADING_VALUE.sub("it", problem)
+            violation = _Violation(chart, tuple(match["pointer"].split("/")[1:]), problem)
 
             while parents and parents[-1][0] >= depth:
                 parents.pop()

@@ -13,16 +13,17 @@ from chartproof.chart.release import Release
 from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change
 from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, hidden_change, is_secret_name
+from chartproof.errors import SECRET_NAME
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import FieldPath
 
-_NAME = r"(?:password|passwd|passphrase|secret|token|(?:api|private|access|secret)[_-]?key)"
 _INLINE = re.compile(
     rf"""
     (?P<label>
-        (?<!checksum/){_NAME}["']?[ \t]{{0,9}}[:=][ \t]{{0,9}}  # JSON, a query, a connection string
-      | <[\w.-]{{0,40}}{_NAME}>                             # XML
-      | --[\w-]{{0,40}}{_NAME}[ ](?!-)                      # a flag and its argument
+        # JSON, a query, a connection string
+        (?<!checksum/){SECRET_NAME}["']?[ \t]{{0,9}}[:=][ \t]{{0,9}}
+      | <[\w.-]{{0,40}}{SECRET_NAME}>                      # XML
+      | --[\w-]{{0,40}}{SECRET_NAME}[ ](?!-)               # a flag and its argument
       | \b(?:requirepass|masterauth)[ ]                     # Redis
       | \b(?-i:Bearer|Basic)[ ](?=\S{{8}})                  # an Authorization header
     )
