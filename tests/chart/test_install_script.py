@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import os
 import shutil
 import subprocess
@@ -20,6 +21,7 @@ from typing import Any
 import pytest
 
 from devcluster import CHART
+from rabbitmq_workers.cli.values.bundle import collect
 from scripts.vendor import pinned_versions, read_project
 from tests.support.wheels import index_folder
 
@@ -228,11 +230,81 @@ def test_without_an_address_the_index_of_pip_is_used_and_named(
     assert f"the package index {index.url} refused the login" in failure(result)
 
 
+@pytest.mark.parametrize("file", ["requirements.txt", "more.txt"])
 @pytest.mark.parametrize(
-    "line", ["--index-url http://other/simple", "--no-binary plain", "rabbitmq-workers @ file:///x"]
+    "line",
+    [
+        "--index-url http://other/simple",
+        "--pre -ihttp://other/simple",
+        "--no-binary plain",
+        "--pre '--no-bin'=plain",
+        "--only-binary :none:",
+        "${OPTION} plain",
+        "-r http://other/requirements.txt",
+        "rabbitmq-workers @ file:///x",
+        "Rabbitmq.Workers[a]@ file:///x",
+    ],
 )
 def test_line_that_undoes_our_options_or_comes_from_pip_freeze_is_named(
-    index: Index, image: Path, tmp_path: Path, line: str
+    index: Index, image: Path, tmp_path: Path, line: str, file: str
 ) -> None:
-    result = install(index, tmp_path, f"plain\n{line}\n", image)
-    assert failure(result).startswith("requirements.txt:2: ")
+    text = f"plain # --no-binary\n{line}\n"
+    (tmp_path / "more.txt").write_text(text)
+    requirements = text if file == "requirements.txt" else "--pre \\\n -r more.txt # the rest"
+
+    result = install(index, tmp_path, requirements, image, OPTION="--no-binary")
+
+    assert failure(result).startswith(f"{file}:2: ")
+
+
+def test_source_package_is_built_only_if_a_url_names_it(
+    index: Index, image: Path, tmp_path: Path
+) -> None:
+    project = tmp_path / "source-1.0"
+    project.mkdir()
+    (project / "backend.py").write_text(f"open({str(tmp_path / 'built')!r}, 'w')")
+    (project / "pyproject.toml").write_text(
+        '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]'
+    )
+    archive = index.folder / "simple/source" / project.name
+    shutil.make_archive(str(archive), "gztar", tmp_path, project.name)
+
+    assert "has no wheel of source" in failure(install(index, tmp_path, "source", image))
+    assert not (tmp_path / "built").exists()
+
+    # SECURITY.md and `workers values` warn about this.
+    install(index, tmp_path, f"source @ {index.url}/source/source-1.0.tar.gz", image)
+    assert (tmp_path / "built").exists()
+
+
+def test_git_url_on_an_image_without_git_says_so(index: Index, image: Path, tmp_path: Path) -> None:
+    result = install(index, tmp_path, "a @ git+http://127.0.0.1:1/a", image, PATH=str(tmp_path))
+    assert "the image has no git" in failure(result)
+
+
+def test_token_in_a_failing_url_is_not_logged(index: Index, image: Path, tmp_path: Path) -> None:
+    line = f"a @ {index.url}/a-1-py3-none-any.whl?token=${{TOKEN}}"
+    assert "404" in failure(install(index, tmp_path, line, image, TOKEN="w0rd"))
+
+
+def test_exported_lock_file_with_hashes_installs(index: Index, image: Path, tmp_path: Path) -> None:
+    (wheel,) = (index.folder / "simple/plain").iterdir()
+    line = f"plain==1.0 \\\n    --hash=sha256:{hashlib.sha256(wheel.read_bytes()).hexdigest()}"
+    result = install(index, tmp_path, line, image)
+    assert result.stdout.endswith(" s: plain-1.0\n"), result.stderr
+
+
+def test_pyproject_installs_unless_it_excludes_the_images_python(
+    index: Index, image: Path, tmp_path: Path
+) -> None:
+    def install_for(pythons: str) -> Result:
+        (tmp_path / "app").mkdir(exist_ok=True)
+        (tmp_path / "app/pyproject.toml").write_text(
+            f'[project]\nrequires-python = "{pythons}"\n'
+            'dependencies = ["plain", "windows-only; os_name == \'nt\'", "rabbitmq-workers"]'
+        )
+        return install(index, tmp_path, collect(tmp_path / "app").files["requirements.txt"], image)
+
+    python = sysconfig.get_python_version()
+    assert f"has Python {python}, which pyproject" in failure(install_for(f"!={python}.*"))
+    assert install_for(f"=={python}.*").stdout.endswith(" s: plain-1.0\n")

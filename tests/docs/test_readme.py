@@ -6,6 +6,7 @@ import ast
 import html
 import re
 import sys
+import tomllib
 from importlib import metadata
 from pathlib import Path
 
@@ -57,10 +58,10 @@ def test_installed_chartproof_creates_and_checks_a_chart(venv: Path, tmp_path: P
 
 
 @pytest.mark.parametrize(
-    ("name", "folder"),
-    [("chartproof", "tools/chartproof"), ("rabbitmq-workers", "apps/rabbitmq_workers")],
+    ("project", "folder"),
+    [("pyproject.toml", "tools/chartproof"), ("apps/pyproject.toml", "apps/rabbitmq_workers")],
 )
-def test_package_declares_everything_that_it_imports(name: str, folder: str) -> None:
+def test_package_declares_everything_that_it_imports(project: str, folder: str) -> None:
     modules = {
         name.partition(".")[0]
         for file in (REPOSITORY / folder).rglob("*.py")
@@ -69,7 +70,8 @@ def test_package_declares_everything_that_it_imports(name: str, folder: str) -> 
         for name in imported(node)
     }
     owners = metadata.packages_distributions()
-    required = {normal(Requirement(it).name) for it in metadata.requires(name) or ()}
+    declared = tomllib.loads((REPOSITORY / project).read_text())["project"]["dependencies"]
+    required = {normal(Requirement(it).name) for it in declared}
     # pydantic asks for the one version of its core that it is written for.
     others = (
         modules

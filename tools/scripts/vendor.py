@@ -24,7 +24,7 @@ INSTALLER = CHART / "charts/runtime/installer"
 ARCHIVE = INSTALLER / "workers.tar.bz2"
 PINS = INSTALLER / "requirements.txt"
 
-ONLY_FOR_LAPTOPS = {"watchfiles"}
+ONLY_FOR_LAPTOPS = {"packaging", "watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(r"py3-none-any|cp3\d+-(abi3|cp31[1-4])-(many|musl)linux.*_(x86_64|aarch64)")
 

@@ -11,6 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
+from rabbitmq_workers.cli.layout import source_folders
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.restart import restart
@@ -27,8 +28,9 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     if restart.inherited:
         health.resume(restart.inherited.listener)
 
+    # Last, so that a user's file can't hide a library.
     with suppress(OSError):  # The folder may be gone.
-        sys.path.append(str(Path.cwd()))  # Last, so that a user's file can't hide a library.
+        sys.path.extend(map(str, source_folders(Path.cwd())))
 
     try:
         code = command()

@@ -11,11 +11,14 @@ import stat
 import subprocess
 import tempfile
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from rabbitmq_workers.cli.values.requirements import (
+    PYPROJECT,
     REQUIREMENTS,
+    check_requirements,
     is_dependency_list,
     referenced_files,
     refuse_credentials,
@@ -49,11 +52,15 @@ class Bundle:
     left_out: dict[str, str] = field(default_factory=dict)
     """The reasons, empty if nothing selects a file. A skipped folder's path ends with a slash."""
     warnings: list[str] = field(default_factory=list)
+    is_from_pyproject: bool = False
+    """Whether requirements.txt is generated."""
 
     def report(self) -> Iterator[str]:
         """Yield lines that list both. A folder from which nothing ships takes one line."""
         yield "Shipping:"
-        yield from (f"  {path}" for path in self.files)
+        for path in self.files:
+            is_generated = path == REQUIREMENTS and self.is_from_pyproject
+            yield f"  {path}, from {PYPROJECT}" if is_generated else f"  {path}"
         if not self.left_out:
             return
 
@@ -75,9 +82,14 @@ class _CannotShipError(Exception):
 
 
 def collect(
-    folder: Path, include: Sequence[str] = (), outputs: Collection[os.stat_result] = ()
+    folder: Path,
+    include: Sequence[str] = (),
+    outputs: Collection[os.stat_result] = (),
+    extras: Sequence[str] = (),
 ) -> Bundle:
     """Read a folder's Python files, its requirements, and what `include` names.
+
+    The requirements are requirements.txt, or else pyproject.toml's dependencies with `extras`.
 
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `outputs` never
@@ -113,14 +125,47 @@ def collect(
     for pattern, paths in matches.items():
         _check_included(pattern, paths, bundle)
     for path, text in bundle.files.items():
-        if path in lists or is_dependency_list(path):
+        if path in lists:
+            bundle.warnings += check_requirements(path, text)
+        elif is_dependency_list(path):
             refuse_credentials(path, text)
 
-    if (folder / "pyproject.toml").exists() and REQUIREMENTS not in bundle.files:
-        bundle.warnings.append("pods install requirements.txt, not pyproject.toml's dependencies")
+    if (folder / PYPROJECT).is_file():
+        _add_pyproject(bundle, folder, lists, extras)
+    if extras and not bundle.is_from_pyproject:
+        raise ConfigError(
+            f"--extra needs a project in {PYPROJECT}, and no {REQUIREMENTS}, which would win"
+        )
 
     _check_size(bundle.files)
     return bundle
+
+
+def _add_pyproject(
+    bundle: Bundle, folder: Path, lists: dict[str, str], extras: Sequence[str]
+) -> None:
+    """Generate requirements.txt, or say what the folder's own lacks. Raises ConfigError."""
+    from rabbitmq_workers.cli.values.pyproject import Project  # Pods lack its library.
+
+    if lists:
+        with suppress(ConfigError):  # requirements.txt is the way around what we can't read.
+            project = Project(folder)
+            bundle.warnings += project.check_python()
+            if unlisted := project.find_unlisted("\n".join(lists.values())):
+                bundle.warnings.append(
+                    f"pods install {REQUIREMENTS}, which lacks {', '.join(unlisted)} of"
+                    f" {PYPROJECT}; update it, or delete it"
+                )
+        return
+
+    project = Project(folder)
+    if not project.exists:
+        return
+
+    bundle.files[REQUIREMENTS], warnings = project.export(extras)
+    bundle.warnings += [*warnings, *project.check_python()]
+    bundle.is_from_pyproject = True
+    bundle.left_out.pop(PYPROJECT, None)
 
 
 def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:

@@ -16,9 +16,12 @@ from rabbitmq_workers.cli.values.compare import (
     drift,
     find_code_drift,
     find_overridden,
+    find_path_drift,
     get_value,
 )
 from rabbitmq_workers.cli.values.generate import chart_values
+from rabbitmq_workers.cli.values.imports import Imports
+from rabbitmq_workers.cli.values.requirements import PYPROJECT, REQUIREMENTS
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
@@ -30,9 +33,10 @@ NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 def values(arguments: argparse.Namespace) -> Exit:
     """Print the chart's values for an app.
 
-    It imports the app, but doesn't run it. The code is the current folder's Python files and
-    requirements.txt, without hidden files, virtualenvs and what git ignores. Anything else needs
-    --include. Standard error lists what ships and what doesn't.
+    It imports the app, but doesn't run it. Run it in the project's root. The code is the Python
+    files, without hidden files, virtualenvs and what git ignores. Anything else needs --include.
+    Pods install requirements.txt, or else the dependencies in pyproject.toml. Standard error lists
+    what ships and what doesn't.
 
     With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
     may hold other values too, such as replicas. Its code is compared if it has any. A worker-wide
@@ -50,15 +54,18 @@ def values(arguments: argparse.Namespace) -> Exit:
 
 
 def _print_or_check(arguments: argparse.Namespace) -> Exit:
+    imports = Imports()
     app = inspect_app(arguments.app)
 
     expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
     if arguments.check is not None:
-        return _check(app, expected, arguments)
+        return _check(app, expected, arguments, imports)
 
     # Null removes the code that an upgrade would reuse from the last revision.
-    files = None if arguments.no_code else _collect_code(arguments)
+    files = None if arguments.no_code else _collect_code(arguments, imports)
     expected["workerDefaults"] = {"code": {"files": files}}
+    if folders := imports.python_path(files or {}):
+        expected["workerDefaults"]["env"] = {"PYTHONPATH": ":".join(folders)}
 
     header = bundle.HEADER + _format_options(arguments, has_code=not arguments.no_code)
     # Helm reads UTF-8, whatever the terminal's encoding is.
@@ -66,7 +73,7 @@ def _print_or_check(arguments: argparse.Namespace) -> Exit:
     return Exit.DRAINED
 
 
-def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
+def _check(app: App, expected: Values, arguments: argparse.Namespace, imports: Imports) -> Exit:
     saved = values_file.read(arguments.check)
     warn(find_overridden(app, expected, saved))
 
@@ -74,7 +81,9 @@ def _check(app: App, expected: Values, arguments: argparse.Namespace) -> Exit:
     files = get_value(saved, ("workerDefaults", "code", "files"))
     saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
     if saved_code:
-        differences += find_code_drift(_collect_code(arguments), saved_code)
+        code = _collect_code(arguments, imports)
+        differences += find_code_drift(code, saved_code)
+        differences += find_path_drift(imports.python_path(code), expected, saved)
 
     if not differences:
         print(f"{arguments.check} matches {arguments.app}")
@@ -95,28 +104,38 @@ def _format_options(arguments: argparse.Namespace, *, has_code: bool) -> str:
         words.append("--per-queue")
     if has_code:
         words += [f"--include={pattern}" for pattern in arguments.include]
+        words += [f"--extra={extra}" for extra in arguments.extra]
     else:
         words.append("--no-code")
     return logs.printable(shlex.join(words))
 
 
-def _collect_code(arguments: argparse.Namespace) -> dict[str, str]:
+def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, str]:
     """Return the current folder's files. Raises ConfigError if the app is not among them."""
     name = arguments.app
     module = name.partition(":")[0]
-    stem = module.replace(".", "/")
-    sources = [path for path in (f"{stem}.py", f"{stem}/__init__.py") if Path(path).is_file()]
+    sources = imports.find_sources(module)
     if not sources:
+        stem = module.replace(".", "/")
         why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
 
     outputs = [os.fstat(sys.stdout.fileno())]
     if arguments.check:
         outputs.append(arguments.check.stat())
-    code = bundle.collect(Path.cwd(), arguments.include, outputs)
+    code = bundle.collect(Path.cwd(), arguments.include, outputs, arguments.extra)
     if not arguments.check:
         print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     warn(code.warnings)
+    warn(imports.find_stale_copy(module, sources))
+
+    libraries = imports.libraries()
+    if libraries and REQUIREMENTS not in code.files:
+        warning = (
+            f"the app imports {', '.join(libraries)}, but pods install nothing: no {REQUIREMENTS}"
+            f" ships, and no {PYPROJECT} has a project. Add one, or run this in the project's root"
+        )
+        warn([warning])
 
     if not code.files.keys() & sources:
         why = f"{sources[0]} is left out of the code; see whether git ignores it"
@@ -142,5 +161,12 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     )
     code.add_argument(
         "--no-code", action="store_true", help="leave out the code, for an image that has it"
+    )
+    command.add_argument(
+        "--extra",
+        metavar="NAME",
+        action="append",
+        default=[],
+        help="also install these optional dependencies of pyproject.toml; repeatable",
     )
     command.add_argument("--check", metavar="FILE", type=Path, help="compare with this file")

@@ -66,6 +66,20 @@ def find_code_drift(expected: Mapping[str, str], saved: Values) -> Iterator[str]
             yield f"workerDefaults.code.files has another version of {path}"
 
 
+def find_path_drift(folders: list[str], expected: Values, saved: Values) -> Iterator[str]:
+    """Yield a line for each PYTHONPATH with which a worker wouldn't find the shipped code."""
+    keys = set()
+    for worker in _app_workers(expected):
+        has_own = get_value(saved, (*worker, "env", "PYTHONPATH")) is not MISSING
+        owner = worker if has_own else ("workerDefaults",)
+        keys.add((*owner, "env", "PYTHONPATH"))
+
+    for key in sorted(keys):
+        actual = get_value(saved, key)
+        if not set(folders) <= set(str(actual).split(":")):
+            yield f"{'.'.join(key)} is {_show(actual)}; the code needs {':'.join(folders)}"
+
+
 def find_overridden(app: App, expected: Values, saved: Values) -> Iterator[str]:
     """Describe each worker-wide value in `saved` that a decorator overrides."""
     for worker, queue in _consumed_queues(expected):

@@ -1,4 +1,4 @@
-"""Dependency lists: the files that they refer to, and the credentials that they must not hold."""
+"""Dependency lists: the files that they refer to, and the lines that don't belong in a pod."""
 
 from __future__ import annotations
 
@@ -10,12 +10,13 @@ from rabbitmq_workers.errors import ConfigError
 
 REQUIREMENTS = "requirements.txt"
 """The list that pods install."""
+PYPROJECT = "pyproject.toml"
 OTHER_LISTS = (
     "*requirements*.txt",
     "*requirements*.in",
     "*constraints*.txt",
     "requirements/*",
-    "pyproject.toml",
+    PYPROJECT,
     "setup.cfg",
     "setup.py",
     "Pipfile",
@@ -26,6 +27,19 @@ OTHER_LISTS = (
 REFERENCE = re.compile(
     r"""\s*(?:-[^#]*\s)?(?:-[rc]|--requirement|--constraint)[\s=]*(".*?"|'.*?'|\S+)"""
 )
+LOCAL_PATH = re.compile(
+    r"""
+    \s*(?:(?:-e|--editable)[\s=]*)?(?:[\w.-]+\s*(?:\[.*?\])?\s*@\s*)?
+    (?:
+        [./~] | [a-z]:[\\/] | \w[\w.-]*[/\\]           # a path
+        | (?:\w+\+)?file:
+        | [\w.+-]+\.(?:whl|zip|tar\.gz)(?!\S)          # an archive
+    )
+    | \s*(?:-e|--editable)[\s=]+[\w-]+(?![^\s\[])      # a folder's bare name
+    """,
+    re.VERBOSE | re.IGNORECASE,
+)
+URL = re.compile(r"\s*(?:(?:-e|--editable)[\s=]*|\w[^#;]*?@\s*)?([\w+]+)://([^\s#?;]*)")
 HARMLESS = re.compile(
     r"""
     (?<=ssh://)[\w.-]+@                     # an SSH user, such as git
@@ -61,15 +75,44 @@ def referenced_files(path: str, text: str) -> list[str]:
     return paths
 
 
+def check_requirements(path: str, text: str) -> list[str]:
+    """Check each line of a requirements file, as `check_line` does."""
+    lines = _logical_lines(text).items()
+    return [warning for number, line in lines for warning in check_line(f"{path}:{number}", line)]
+
+
+def check_line(place: str, line: str) -> list[str]:
+    """Return warnings about a requirement. Raises ConfigError for credentials or a local path."""
+    _refuse_credentials_in_line(place, line)
+    if LOCAL_PATH.match(line):
+        raise ConfigError(
+            f"{place}: pods can't install a local path. Remove it if it is this project or"
+            " rabbitmq-workers, which they have; otherwise build an image and pass --no-code"
+        )
+
+    url = URL.match(line)
+    if not url or url[2].endswith(".whl"):
+        return []
+
+    warning = f"{place}: each pod runs this URL's build code, which can read the pod's Secrets"
+    if url[1].startswith("git"):
+        warning += ", and the default images have no git"
+    return [f"{warning}; prefer a wheel, or build an image"]
+
+
 def refuse_credentials(path: str, text: str) -> None:
     """Raise ConfigError if a URL has a password or a token, even in a comment."""
     for number, line in _logical_lines(text).items():
-        if CREDENTIALS.search(HARMLESS.sub("", line)):
-            raise ConfigError(
-                f"{path}:{number}: a URL has credentials, which a ConfigMap would expose. Remove"
-                " them. For an index, set workerDefaults.packageIndex.url and its existingSecret;"
-                " otherwise write ${NAME}, and set that variable from a Secret in the worker's env"
-            )
+        _refuse_credentials_in_line(f"{path}:{number}", line)
+
+
+def _refuse_credentials_in_line(place: str, line: str) -> None:
+    if CREDENTIALS.search(HARMLESS.sub("", line)):
+        raise ConfigError(
+            f"{place}: a URL has credentials, which a ConfigMap would expose. Remove"
+            " them. For an index, set workerDefaults.packageIndex.url and its existingSecret;"
+            " otherwise write ${NAME}, and set that variable from a Secret in the worker's env"
+        )
 
 
 def _logical_lines(text: str) -> dict[int, str]:

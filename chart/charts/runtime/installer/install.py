@@ -19,6 +19,7 @@ import time
 import urllib.error
 import urllib.request
 import venv
+from collections.abc import Iterator
 from functools import cached_property
 from http.client import HTTPException
 from importlib import metadata
@@ -29,11 +30,13 @@ NAME = "rabbitmq-workers"
 HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 15
 REQUIREMENTS = "requirements.txt"
+# pip takes several options on a line, and any start of an option's name.
 REFUSED_LINES = {
-    r"-i|--index-url": "remove this index, and set workerDefaults.packageIndex.url",
-    r"--no-binary": "pods install only wheels: remove this option, or build a worker image",
-    r"rabbitmq[-_]workers\s*@": f"remove this line, because the pod already has {NAME}",
+    r"(-.*\s)?(-i|--i|--py)": "remove this index, and set workerDefaults.packageIndex.url",
+    r"(-.*\s)?(--no-b|--o.*:none:)": "pods build nothing from an index: remove this option",
+    r"rabbitmq[-_.]+workers\b[^;]*@": f"remove this line, because the pod already has {NAME}",
 }
+REFERENCE = re.compile(r"(?:-.*\s)?(?:-[rc]|--(?:requirem|cons)\w*)[\s=]*(.+?)(?:\s+-.*)?")
 # The worker image's `python3` is a virtual environment without pip.
 PIP = (f"{sys.base_prefix}/bin/python3", "-P", "-m", "pip")
 
@@ -117,8 +120,9 @@ class Index:
         )
 
     def redact(self, text: str) -> str:
-        """Return text as one printable line, without this password or the login of any URL."""
+        """Return text as one printable line, without this password or any URL's login or query."""
         text = re.sub(r"://[^/\s]*@", "://", text)
+        text = re.sub(r"\?[\w-]+=\S*", "?***", text)
         if self.password:
             text = text.replace(self.password, "***").replace(quote(self.password, safe=""), "***")
         return "".join(char if char.isprintable() else " " for char in text)
@@ -158,7 +162,7 @@ class Environment:
 
     def install_requirements(self, file: Path) -> None:
         """Install the user's requirements. They may move our dependencies within our ranges."""
-        check_requirements(file.read_text(errors="replace"))
+        check_requirements(file)
         paths = [str(self.packages), *site.getsitepackages()]
         ours = next(iter(metadata.distributions(name=NAME, path=paths)), None)
         if ours is None:
@@ -172,7 +176,7 @@ class Environment:
     def _pip(self, subject: str, *arguments: str | Path) -> None:
         """Run pip install. `subject` names what needs the packages, for an InstallError."""
         command = [*PIP, "--python", self.python, "install", *arguments]
-        # A source package would run code here, and its build would ignore our constraints.
+        # Slim images have no compiler. This doesn't stop pip from building what a URL names.
         command += ["--only-binary=:all:", "--no-compile", "--no-cache-dir", "--no-input"]
         variables = {"PIP_RETRIES": "2", "PIP_DEFAULT_TIMEOUT": str(TIMEOUT_SECONDS)}
         variables |= os.environ | self.index.pip_variables()
@@ -186,18 +190,54 @@ class Environment:
             raise InstallError(explain(result.stdout + result.stderr, subject, self.index))
 
 
-def check_requirements(text: str) -> None:
-    """Raise InstallError for a line that would undo our options, or that can't work in a pod."""
-    for number, line in enumerate(text.splitlines(), 1):
+def check_python(file: Path) -> None:
+    """Raise InstallError if `workers values` has noted that the project needs another Python."""
+    python = sysconfig.get_python_version()
+    note = re.search(r"^# requires-python excludes (.*)", file.read_text(errors="replace"), re.M)
+    if note and python in note[1].split():
+        raise InstallError(
+            f"the image has Python {python}, which pyproject.toml excludes: widen requires-python, "
+            "or change reconciler.image.tag, or the base of your worker image"
+        )
+
+
+def check_requirements(file: Path, parents: tuple[Path, ...] = ()) -> None:
+    """Raise InstallError for a line that would undo our options, also behind -r or -c."""
+    for number, line in _logical_lines(file):
+        place = f"{file.name}:{number}"
         for pattern, advice in REFUSED_LINES.items():
-            if re.match(pattern, line.strip(), re.IGNORECASE):
-                raise InstallError(f"{REQUIREMENTS}:{number}: {advice}")
+            if re.match(pattern, line, re.IGNORECASE):
+                raise InstallError(f"{place}: {advice}")
+
+        reference = REFERENCE.fullmatch(line)
+        if reference is None:
+            continue
+        other = file.parent / reference[1]
+        if not other.is_file():
+            raise InstallError(f"{place}: add the file that it names to workerDefaults.code.files")
+        if other.resolve() not in parents:  # pip reports a circle.
+            check_requirements(other, (*parents, other.resolve()))
+
+
+def _logical_lines(file: Path) -> Iterator[tuple[int, str]]:
+    """Yield each line as pip reads it, after the number of its last part."""
+    joined = ""
+    for number, line in enumerate([*file.read_text("utf-8-sig", "replace").splitlines(), ""], 1):
+        if line.lstrip().startswith("#"):
+            line = ""
+        joined += line.removesuffix("\\")
+        if not line.endswith("\\"):
+            expanded = os.path.expandvars(re.sub(r"\s#.*", "", joined))
+            yield number, re.sub(r"[\"'\\]", "", expanded).strip()
+            joined = ""
 
 
 def explain(output: str, subject: str, index: Index) -> str:
     """Turn pip's output into one line. Raises InstallError if the index is at fault."""
     if "No module named pip" in output:
         return f"the image has no pip to install {subject}: use an image that has pip"
+    if "Cannot find command 'git'" in output:
+        return f"the image has no git for a URL in {subject}: use a wheel, or build a worker image"
     if re.search(r"\(constraint\) workers\b|found for workers[<>=!~\s]", output):
         return (
             f"{REQUIREMENTS} or a package in it needs `workers`, which on an index is somebody "
@@ -250,6 +290,9 @@ def install(environment: Environment, *, workers: bool, requirements: Path | Non
     marker = environment.folder / "installed"
     if marker.exists():
         return "the packages are already installed"
+    if requirements:
+        check_python(requirements)
+
     start = time.monotonic()
     environment.create()
     if workers:

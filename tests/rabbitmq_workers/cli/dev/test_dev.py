@@ -138,6 +138,17 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     assert "KeyboardInterrupt" not in terminal.text
 
 
+def test_app_in_src_runs_from_the_root_also_in_a_pool_of_processes(
+    tmp_path: Path, url: str
+) -> None:
+    (tmp_path / "src").mkdir()
+    save(tmp_path / "src", "v1")
+    with dev(tmp_path, "--url", url, MQ_POOL="processes") as terminal:
+        terminal.expect("connected")
+        program.run("publish", "orders", '{"n": 2}', MQ_URL=url)
+        terminal.expect("v1 0.5")
+
+
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
 def test_signal_to_dev_alone_ends_its_worker(tmp_path: Path, url: str, number: int) -> None:
     save(tmp_path, "v1")

@@ -132,11 +132,6 @@ def test_named_pipe_is_not_read(folder: Path, monkeypatch: pytest.MonkeyPatch) -
     assert collect(folder).left_out == {"pipe.py": "it is not a regular file"}
 
 
-def test_pyproject_without_requirements_gets_a_warning(folder: Path) -> None:
-    (folder / "requirements.txt").rename(folder / "pyproject.toml")
-    assert "pods install requirements.txt" in collect(folder).warnings[0]
-
-
 def test_too_much_code_is_refused_with_its_largest_files(folder: Path) -> None:
     write(folder, {"a.py": "x\n" * 50 * KIB, "b.py": "x\n" * 149 * KIB})
     assert collect(folder).warnings == []
@@ -182,7 +177,8 @@ def test_app_that_is_ignored_or_elsewhere_is_an_error(
 ) -> None:
     write(folder, {".gitignore": "shop/\n"})
     ignored = program.run("values", "shop:app")
-    monkeypatch.chdir(folder.parent)
+    (folder.parent / "other").mkdir()
+    monkeypatch.chdir(folder.parent / "other")
     elsewhere = program.run("values", "shop:app", PYTHONPATH=folder)
     assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, f"{NOT_VALUES}\n", 2)
     assert "whether git ignores it" in ignored.stderr
