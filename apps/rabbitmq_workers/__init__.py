@@ -19,10 +19,12 @@ from rabbitmq_workers.errors import (
     Reject,
     Retry,
     UnconfirmedError,
+    UnknownTypeError,
     UnroutableError,
     WorkersError,
 )
 from rabbitmq_workers.message import Body, Message, Payload, Publishing
+from rabbitmq_workers.message_types import message_type
 from rabbitmq_workers.produce.source import PositionedSource, Source
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
@@ -51,9 +53,11 @@ __all__ = [
     "Source",
     "TraceContext",
     "UnconfirmedError",
+    "UnknownTypeError",
     "UnroutableError",
     "WorkersError",
     "is_shutting_down",
+    "message_type",
     "publish",
     "publish_async",
     "publish_many",

@@ -8,13 +8,15 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
 
-from rabbitmq_workers import handlers
+from rabbitmq_workers import handlers, message_types, payloads
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.delays import Duration
+from rabbitmq_workers.dispatch import HandlerTable
 from rabbitmq_workers.errors import BadMessageError, ConfigError
+from rabbitmq_workers.handlers import HandlerSpec
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
-from rabbitmq_workers.settings import invalid_fields, parse_backoff
+from rabbitmq_workers.settings import FOR_EACH_HANDLER, invalid_fields, parse_backoff
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
@@ -41,17 +43,26 @@ class ConsumerSpec:
     """What an app says about one queue."""
 
     queue: str
-    handler: Callable[..., Any]
+    handlers: tuple[HandlerSpec, ...]
     options: Mapping[str, Any] = field(default_factory=dict)
-    """The settings that it overrides, by field."""
-    context: MessageContext | None = None
-    exchange: str | None = None
-    routing_keys: tuple[str, ...] = ()
+    """The settings that it overrides for the whole queue, by field."""
+    routes: tuple[tuple[str, str | None], ...] = ()
+    """The exchange and routing key of each binding; None for the exchange's default key."""
+
+    @classmethod
+    def from_function(cls, queue: str, function: Callable[..., Any]) -> ConsumerSpec:
+        """Describe a queue with one handler and no options."""
+        return cls(queue, (HandlerSpec(function),))
 
     @property
-    def name(self) -> str:
-        """The handler's name."""
-        return loader.name(self.handler)
+    def takes_batches(self) -> bool:
+        """True if its valid handler takes batches. Such a handler has no siblings."""
+        return self.handlers[0].read_signature().takes_batches
+
+    @property
+    def is_async(self) -> bool:
+        """True if its valid handlers are async. They all are, or none is."""
+        return handlers.is_async(self.handlers[0].function)
 
 
 class App:
@@ -101,6 +112,7 @@ class App:
         self,
         queue: str,
         *,
+        type: str | Sequence[str] = (),  # noqa: A002 (AMQP's word)
         exchange: str | None = None,
         routing_key: str | Sequence[str] = (),
         concurrency: int | None = None,
@@ -115,16 +127,22 @@ class App:
         single_active_consumer: bool | None = None,
         message_context: MessageContext | None = None,
     ) -> Callable[[Function], Function]:
-        """Return a decorator that makes a function the handler of a queue, and leaves it as it is.
+        """Return a decorator that makes a function a handler of a queue, and leaves it as it is.
 
         The annotation of the function's first parameter decides what it gets: a pydantic model,
         dataclass, union or `dict` from JSON, or `str`, `bytes` or Message. `list[...]` of one of
         these is a batch. A second parameter gets the Message, or the list of them.
 
+        A queue can have several handlers, and the message's type selects one. `timeout`, `retries`,
+        `backoff` and `message_context` belong to the handler. The other options belong to the
+        queue, so set them on any one of its handlers.
+
         An option that you leave out comes from its MQ_ variable. Times are in seconds.
 
         Args:
             queue: The queue's name.
+            type: The message type, or several, for a handler that takes no model or dataclass.
+                It then needs no parameter.
             exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
@@ -143,7 +161,7 @@ class App:
             message_context: Replaces the app's for this handler.
 
         Raises:
-            ConfigError: The queue already has a consumer, or an option is invalid.
+            ConfigError: An option is invalid, or contradicts another handler of the queue.
 
         Example:
             ```python
@@ -177,16 +195,18 @@ class App:
         )
         context = self._message_context if message_context is None else message_context
 
-        def register(handler: Function) -> Function:
-            if other := self.consumers.get(queue):
-                raise ConfigError(
-                    f"queue {queue!r} already has the consumer {other.name}"
-                    f"{loader.defined_at(other.handler)}; give {loader.name(handler)} its own queue"
-                )
+        types = message_types.parse_names(type)
+        own_options = {name: options.pop(name) for name in FOR_EACH_HANDLER if name in options}
+        routes = tuple((exchange, key) for key in routing_keys or [None]) if exchange else ()
 
-            spec = ConsumerSpec(queue, handler, options, context, exchange, routing_keys)
+        def register(function: Function) -> Function:
+            handler = HandlerSpec(function, own_options, context, types)
+            spec = ConsumerSpec(queue, (handler,), options, routes)
+            if earlier := self.consumers.get(queue):
+                spec = _merge(earlier, spec)
+
             self.consumers[queue] = spec
-            return handler
+            return function
 
         return register
 
@@ -214,21 +234,20 @@ class App:
     @property
     def exchanges(self) -> dict[str, ExchangeType]:
         """The type of each exchange that it binds or publishes to."""
-        bound = [spec.exchange for spec in self.consumers.values() if spec.exchange]
+        bound = [exchange for spec in self.consumers.values() for exchange, _ in spec.routes]
         return {name: BUILT_IN_EXCHANGES.get(name, "topic") for name in bound} | self._exchanges
 
     @property
     def bindings(self) -> list[Binding]:
         """The bindings of its queues."""
+        exchanges = self.exchanges
         bindings = []
         for queue, spec in self.consumers.items():
-            if not spec.exchange:
-                continue
-
             default_keys = {"topic": "#", "direct": queue, "fanout": ""}
-            keys = spec.routing_keys or [default_keys[self.exchanges[spec.exchange]]]
-            bindings += [Binding(spec.exchange, key, queue) for key in dict.fromkeys(keys)]
-        return bindings
+            for exchange, key in spec.routes:
+                routing_key = default_keys[exchanges[exchange]] if key is None else key
+                bindings.append(Binding(exchange, routing_key, queue))
+        return list(dict.fromkeys(bindings))
 
 
 class FunctionApp(App):
@@ -237,7 +256,7 @@ class FunctionApp(App):
     def __init__(self, functions: Mapping[str, Callable[..., Any]]) -> None:
         super().__init__()
         for queue, function in functions.items():
-            self.consumers[queue] = ConsumerSpec(queue, function)
+            self.consumers[queue] = ConsumerSpec.from_function(queue, function)
 
 
 def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
@@ -255,7 +274,7 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
         raise loader.config_error(
             variable, name, f"it is of type {kind}; expected an App or a function"
         )
-    if reason := handlers.find_problem(found):
+    if reason := handlers.find_problem(HandlerSpec(found)):
         raise loader.config_error(variable, name, reason)
     if not queues:
         reason = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
@@ -265,7 +284,7 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
 
 
 def check_app(app: App, variable: str = "", name: str = "the app") -> None:
-    """Raise ConfigError for an invalid handler.
+    """Raise ConfigError for an invalid handler, or for handlers that can't share their queue.
 
     The decorator can't do this: an annotation may name a class that is defined further down.
     """
@@ -273,12 +292,12 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
         reason = "it has no consumer; add one with @app.consumer, and import the module that does"
         raise loader.config_error(variable, name, reason)
 
-    for spec in app.consumers.values():
-        problem = handlers.find_problem(spec.handler, spec.context) or _find_batch_problem(spec)
-        if not problem and not isinstance(app, FunctionApp):
-            problem = _find_missing_annotation(spec.handler)
-        if problem:
-            raise loader.config_error(variable, name, f"{spec.name}: {problem}")
+    try:
+        for spec in app.consumers.values():
+            _check_consumer(spec, needs_annotations=not isinstance(app, FunctionApp))
+        _check_class_names(app)
+    except ConfigError as error:
+        raise loader.config_error(variable, name, str(error)) from None
 
 
 def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
@@ -294,8 +313,66 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
 
 
 def with_options(spec: ConsumerSpec, **options: Any) -> ConsumerSpec:
-    """Return a copy in which these settings replace the consumer's own."""
-    return replace(spec, options={**spec.options, **options})
+    """Return a copy in which these settings replace those of the queue and of its handlers."""
+    kept = [
+        replace(handler, options={k: v for k, v in handler.options.items() if k not in options})
+        for handler in spec.handlers
+    ]
+    return replace(spec, handlers=tuple(kept), options={**spec.options, **options})
+
+
+def _merge(earlier: ConsumerSpec, added: ConsumerSpec) -> ConsumerSpec:
+    """Add a handler to a queue. Raises ConfigError if it contradicts the queue's options."""
+    for name, option in added.options.items():
+        if earlier.options.get(name, option) != option:
+            raise ConfigError(
+                f"{added.handlers[0].name} sets {name}={option!r}, but the queue {added.queue!r}"
+                f" already has {name}={earlier.options[name]!r}; its handlers share that option,"
+                " so set it once, or use another queue"
+            )
+
+    return ConsumerSpec(
+        earlier.queue,
+        earlier.handlers + added.handlers,
+        {**earlier.options, **added.options},
+        earlier.routes + added.routes,
+    )
+
+
+def _check_consumer(spec: ConsumerSpec, needs_annotations: bool) -> None:
+    for handler in spec.handlers:
+        problem = handlers.find_problem(handler)
+        if not problem and needs_annotations:
+            problem = _find_missing_annotation(handler.function)
+        if problem:
+            raise ConfigError(f"{handler.name}: {problem}")
+
+    try:
+        HandlerTable(spec.handlers)
+    except ConfigError as error:
+        raise ConfigError(f"queue {spec.queue!r}: {error}") from None
+
+    given = sorted(spec.options.keys() & {"batch", "batch_wait"})
+    if given and not spec.takes_batches:
+        handler = spec.handlers[0]
+        raise ConfigError(
+            f"{handler.name}: {given[0]} is set, but it takes one message; annotate its parameter"
+            f" list[...]{loader.defined_at(handler.function)}"
+        )
+
+
+def _check_class_names(app: App) -> None:
+    """Refuse namesakes on different queues: one's message would pass for the other's.
+
+    Two classes that were both given that name are two views of one message.
+    """
+    by_name: dict[str, type] = {}
+    for spec in app.consumers.values():
+        for handler in spec.handlers:
+            for name, record in payloads.find_types(handler.read_signature().payload).items():
+                other = by_name.setdefault(name, record)
+                if other is not record and not all(map(message_types.is_named, (other, record))):
+                    raise ConfigError(payloads.describe_namesakes(name, other, record))
 
 
 def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
@@ -312,14 +389,6 @@ def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
 
     place = loader.defined_at(handler)
     return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
-
-
-def _find_batch_problem(spec: ConsumerSpec) -> str | None:
-    given = sorted(spec.options.keys() & {"batch", "batch_wait"})
-    if not given or handlers.takes_batches(spec.handler):
-        return None
-    place = loader.defined_at(spec.handler)
-    return f"{given[0]} is set, but it takes one message; annotate its parameter list[...]{place}"
 
 
 def _validate_options(**given: Any) -> dict[str, Any]:

@@ -11,6 +11,7 @@ WorkersError
     Reject                  raised by handlers
     Retry                   raised by handlers
     InvalidPayloadError
+        UnknownTypeError
         MalformedPayloadError (also a Reject)
     PartialBatchFailure     raised by batch handlers
 HandlerTimeout              raised in handlers, so `except Exception` must not catch it
@@ -108,6 +109,10 @@ class InvalidPayloadError(WorkersError):
 
     It is retried like any failure, since a rollout may be in progress, or be rolled back.
     """
+
+
+class UnknownTypeError(InvalidPayloadError):
+    """No handler takes the message's type, or it has none and its body doesn't tell."""
 
 
 class MalformedPayloadError(InvalidPayloadError, Reject):

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
 from inspect import Parameter
 from typing import Any, get_args, get_origin
 
@@ -42,6 +42,8 @@ class Signature:
     takes_batches: bool = False
     takes_message: bool = False
     """True if a second parameter gets the Message, or the list of them."""
+    takes_nothing: bool = False
+    """True if it has no parameter: the message's type says it all."""
 
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
@@ -69,18 +71,50 @@ class Signature:
         raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {reason}")
 
 
-def find_problem(handler: Callable[..., Any], context: MessageContext | None = None) -> str | None:
-    """Return why a callable can't be a handler within this context, with its location."""
-    try:
-        Signature.from_handler(handler)
-    except ConfigError as error:
-        return f"{error}{loader.defined_at(handler)}"
+@dataclass(frozen=True)
+class HandlerSpec:
+    """What an app says about one handler."""
 
-    if context is not None and contexts.is_async_only(context) and not is_async(handler):
+    function: Callable[..., Any]
+    options: Mapping[str, Any] = field(default_factory=dict)
+    """The settings of FOR_EACH_HANDLER that it overrides, by field."""
+    context: MessageContext | None = None
+    types: tuple[str, ...] = ()
+    """The only message types that it takes. Without them, its annotation decides."""
+
+    @property
+    def name(self) -> str:
+        """The function's name."""
+        return loader.name(self.function)
+
+    def read_signature(self) -> Signature:
+        """Raises ConfigError, without a location."""
+        if self.types and loader.parameters(self.function) == []:
+            _check_callable(self.function)
+            return Signature(takes_nothing=True)
+
+        signature = Signature.from_handler(self.function)
+        if self.types and payloads.find_types(signature.payload):
+            raise ConfigError(
+                f"type= is set, but it takes {type_name(signature.payload)}, which `publish` names"
+                " by its class; remove type=, and put @message_type on the class"
+            )
+        return signature
+
+
+def find_problem(spec: HandlerSpec) -> str | None:
+    """Return why a callable can't be a handler, with its location."""
+    function, context = spec.function, spec.context
+    try:
+        spec.read_signature()
+    except ConfigError as error:
+        return f"{error}{loader.defined_at(function)}"
+
+    if context is not None and contexts.is_async_only(context) and not is_async(function):
         return (
             f"it is not async, but the message context {loader.name(context)} is; make it and"
             f" its decorators async, or give it a message_context of its own"
-            f"{loader.defined_at(handler)}"
+            f"{loader.defined_at(function)}"
         )
     return None
 
@@ -88,11 +122,6 @@ def find_problem(handler: Callable[..., Any], context: MessageContext | None = N
 def is_async(handler: Callable[..., Any]) -> bool:
     """Return True for an `async def`, also in a partial or as an object's `__call__`."""
     return inspect.iscoroutinefunction(loader.unwrap_callable(handler))
-
-
-def takes_batches(handler: Callable[..., Any]) -> bool:
-    """Return True if a valid handler's first parameter is annotated as a list."""
-    return Signature.from_handler(handler).takes_batches
 
 
 def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:

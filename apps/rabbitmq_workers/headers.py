@@ -32,6 +32,7 @@ ATTEMPTS = "x-attempts"
 FAILED_AT = "x-failed-at"
 FAILED_BY = "x-failed-by"
 FAILED_QUEUE = "x-failed-queue"
+FAILED_HANDLER = "x-failed-handler"
 CAUSE = (
     EXCEPTION_TYPE,
     EXCEPTION_MESSAGE,
@@ -41,6 +42,7 @@ CAUSE = (
     FAILED_AT,
     FAILED_BY,
     FAILED_QUEUE,
+    FAILED_HANDLER,
 )
 
 # RabbitMQ's own (docs: quorum-queues, "Poison Message Handling"; dlx, "Effects").

@@ -82,7 +82,7 @@ class Message:
 
     @property
     def type(self) -> str | None:
-        """The kind of message. `publish` sets it to the name of a model's or dataclass's class."""
+        """The kind of message. It selects the handler; see `message_type`."""
         return decode_short_string(self.properties.type)
 
     @property
@@ -212,7 +212,7 @@ class Publishing:
     content_encoding: str | None = None
     """Such as gzip."""
     type: str | None = None
-    """The kind of message. Default: the name of a model's or dataclass's class."""
+    """The kind of message. Default: a model's or dataclass's name, or its `message_type`."""
     app_id: str | None = None
     """Default: MQ_APP_ID."""
     user_id: str | None = None

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import is_dataclass
 from types import UnionType
-from typing import Annotated, Any, TypeAlias, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, NewType, TypeAlias, Union, get_args, get_origin, get_type_hints
 
 from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
 
-from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError
+from rabbitmq_workers.errors import (
+    ConfigError,
+    InvalidPayloadError,
+    MalformedPayloadError,
+    UnknownTypeError,
+)
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.message_types import is_record, names_of
 
 Decoder: TypeAlias = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
 
-CLASS_NAME = re.compile(r"[A-Z]\w*[a-z]\w*")
 MAX_FIELDS = 5
 """Invalid fields to name in an error."""
 
@@ -25,7 +28,7 @@ MAX_FIELDS = 5
 def create_decoder(annotation: Any) -> Decoder | None:
     """Return the decoder for an annotation, or None if it asks for the Message itself.
 
-    Raises pydantic's errors for a type that it can't validate.
+    Raises pydantic's errors for a type that it can't validate, or ConfigError like `find_types`.
     """
     annotation = unalias(annotation)
     if is_message(annotation):
@@ -35,10 +38,31 @@ def create_decoder(annotation: Any) -> Decoder | None:
     if annotation is str:
         return _decode_text
 
-    members = _find_members(annotation)
-    if len(members) > 1:
-        return _UnionDecoder(annotation, members)
+    if find_types(annotation):
+        return _TypedDecoder(annotation)
+
+    _check_members(_find_members(annotation))
     return _Decoder(annotation)
+
+
+def find_types(annotation: Any) -> dict[str, type]:
+    """Return the class for each message type that an annotation takes, aliases included.
+
+    Raises ConfigError if two classes have one name.
+    """
+    by_name: dict[str, type] = {}
+    for record in filter(is_record, _find_members(annotation)):
+        for name in names_of(record):
+            other = by_name.setdefault(name, record)
+            if other is not record:
+                raise ConfigError(describe_namesakes(name, other, record))
+    return by_name
+
+
+def describe_namesakes(name: str, *records: type) -> str:
+    """Explain that these classes have one name."""
+    classes = " and ".join(f"{record.__module__}.{record.__qualname__}" for record in records)
+    return f"{classes} both have the type {name!r}; rename one, or name it with @message_type"
 
 
 def unalias(annotation: Any) -> Any:
@@ -91,40 +115,47 @@ class _Decoder:
             raise kind(f"the body is not {self._name}: {_format_errors(error)}") from None
 
 
-class _UnionDecoder:
-    """Takes the member that the message's `type` names, and otherwise the one that fits best."""
+class _TypedDecoder:
+    """Takes the class that the message's type names, or without one the class that fits best."""
 
-    def __init__(self, annotation: Any, members: dict[Any, Any]) -> None:
-        if str in members or bytes in members:
-            raise TypeError("only the annotation says whether a body is JSON")
+    def __init__(self, annotation: Any) -> None:
+        members = _find_members(annotation)
+        _check_members(members)
 
-        records = [member for member in members if _is_record(member)]
         self._name = type_name(annotation)
         self._decode_any = _Decoder(annotation)
-        self._decoders = {record: _Decoder(members[record]) for record in records}
-        self._twins = {record: _find_twins(record, records) for record in records}
-        self._has_only_records = len(records) > 1 and set(members) <= {*records, type(None)}
+
+        decoders = {
+            record: self._decode_any if len(members) == 1 else _Decoder(member)
+            for record, member in members.items()
+            if is_record(record)
+        }
+        self._by_type = {name: decoders[record] for name, record in find_types(annotation).items()}
+
+        # A discriminator tells its members apart.
+        plain = [record for record in decoders if not _has_discriminator(members[record])]
+        self._twins = {record: _find_twins(record, plain) for record in plain}
 
     def __call__(self, message: Message) -> object:
-        kind = message.type or ""
-        named = [record for record in self._decoders if record.__name__ == kind]
-        if not named:
-            named = [record for record in self._decoders if _has_subclass(record, kind)]
-        if len(named) == 1:
-            return self._decoders[named[0]](message)
-
-        # Don't guess for an unknown class: Refunded(id, amount) would fit Placed(id).
-        if not named and self._has_only_records and CLASS_NAME.fullmatch(kind):
-            raise InvalidPayloadError(f"the message's type is {kind}; expected {self._name}")
+        if kind := message.type:
+            # Never guess: a DeleteAccount(user) would fit Welcome(user).
+            if kind not in self._by_type:
+                raise UnknownTypeError(f"the message's type is {kind!r}; expected {self._name}")
+            return self._by_type[kind](message)
 
         payload = self._decode_any(message)
         if twins := self._twins.get(type(payload)):
-            names = " and ".join(record.__name__ for record in (type(payload), *twins))
-            raise InvalidPayloadError(
+            names = " and ".join(names_of(record)[0] for record in (type(payload), *twins))
+            raise UnknownTypeError(
                 f"the body fits {names}; set the message's type to one of these names, or give"
                 " each class a Literal field"
             )
         return payload
+
+
+def _check_members(members: dict[Any, Any]) -> None:
+    if len(members) > 1 and (str in members or bytes in members):
+        raise TypeError("only the annotation says whether a body is JSON")
 
 
 def _decode_text(message: Message) -> str:
@@ -158,7 +189,7 @@ def _is_union(annotation: Any) -> bool:
 
 
 def _find_members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
-    """Return each member of a union with its validators. One with a discriminator counts as one."""
+    """Return the annotation that validates each member of a union, or the only class."""
     annotation = unalias(annotation)
 
     if _is_union(annotation):
@@ -167,30 +198,26 @@ def _find_members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, 
             members |= _find_members(argument, metadata)
         return members
 
+    whole = Annotated[(annotation, *metadata)] if metadata else annotation
     if get_origin(annotation) is Annotated:
         inner, *inner_metadata = get_args(annotation)
-        if any(map(_is_discriminator, inner_metadata)):
-            return {None: annotation}
+        if _has_discriminator(annotation):
+            return dict.fromkeys(_find_members(inner), whole)
         return _find_members(inner, (*inner_metadata, *metadata))
 
-    if metadata:
-        return {annotation: Annotated[(annotation, *metadata)]}
-    return {annotation: annotation}
+    if isinstance(annotation, NewType):
+        return _find_members(annotation.__supertype__, metadata)
+    if is_record(get_origin(annotation)):  # a generic dataclass
+        return {get_origin(annotation): whole}
+    return {annotation: whole}
+
+
+def _has_discriminator(annotation: Any) -> bool:
+    return any(map(_is_discriminator, getattr(annotation, "__metadata__", ())))
 
 
 def _is_discriminator(metadata: object) -> bool:
     return isinstance(metadata, Discriminator) or bool(getattr(metadata, "discriminator", None))
-
-
-def _has_subclass(record: type, name: str) -> bool:
-    subclasses: list[type] = record.__subclasses__()
-    return any(child.__name__ == name or _has_subclass(child, name) for child in subclasses)
-
-
-def _is_record(annotation: Any) -> bool:
-    if not isinstance(annotation, type):
-        return False
-    return issubclass(annotation, BaseModel) or is_dataclass(annotation)
 
 
 def _find_twins(record: type, records: list[type]) -> list[type]:

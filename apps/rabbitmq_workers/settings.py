@@ -275,6 +275,8 @@ FOR_EACH_QUEUE = (
     "throttle_rate",
 )
 """The fields that MQ_QUEUES can set."""
+FOR_EACH_HANDLER = ("handler_timeout", "retries", "backoff")
+"""Those of them in which the handlers of one queue can differ."""
 SECRET_FILE_FIELDS = ("url", "username", "password")
 REQUIRED = " (required)"
 NO_QUEUE = ""
@@ -323,6 +325,13 @@ def for_queue(settings: Settings, queue: str, options: Mapping[str, Any]) -> Set
     except ConfigError as error:
         lines = [f"queue {queue!r}: {line}" for line in str(error).splitlines()]
         raise ConfigError("\n".join(lines)) from None
+
+
+def for_handler(settings: Settings, options: Mapping[str, Any]) -> Settings:
+    """Return a queue's settings with one handler's valid options. MQ_QUEUES still wins."""
+    entry = settings.queues.get(settings.queue, {})
+    own = {field: option for field, option in options.items() if _variable(field) not in entry}
+    return settings.model_copy(update=own)
 
 
 def find_overridden(settings: Settings, queue: str, options: Mapping[str, Any]) -> Iterator[str]:

@@ -50,8 +50,8 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
     [
         (
             "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
-            "queue 'a' already has the consumer one (shop.py:3); give two its own queue"
-            " (shop.py:5)",
+            "queue 'a': no type tells one (shop.py:3) from two (shop.py:5); annotate each with a"
+            " model or dataclass of its own, or set type= in its decorator",
         ),
         (
             "@app.consumer('a', batch=5)\ndef one(body: str): ...",

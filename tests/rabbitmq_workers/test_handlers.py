@@ -21,7 +21,7 @@ SHAPE = "expected a payload, and optionally message: Message"
 
 def load(name: str) -> object:
     """Return the handler that MQ_HANDLER would name."""
-    return load_app("MQ_HANDLER", name, ["queue"]).consumers["queue"].handler
+    return load_app("MQ_HANDLER", name, ["queue"]).consumers["queue"].handlers[0].function
 
 
 def test_handler_is_loaded_by_module_and_name() -> None:
@@ -137,7 +137,7 @@ def takes_an_object(message: object) -> None:
     ],
 )
 def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
-    assert handlers.find_problem(handler) is None
+    assert handlers.find_problem(handlers.HandlerSpec(handler)) is None
 
 
 def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
@@ -193,7 +193,7 @@ def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
     ],
 )
 def test_batch_handler_is_detected_from_type_annotation(handler: Any, batches: bool) -> None:
-    assert handlers.takes_batches(handler) is batches
+    assert handlers.Signature.from_handler(handler).takes_batches is batches
 
 
 def test_callable_object_location_is_its_class_definition() -> None:

@@ -68,7 +68,7 @@ def received(annotation: Any, body: Any) -> object:
     handle.__annotations__["payload"] = annotation
     [result] = consume(handle, [body], retries=1).results
     kind = result.dead.headers["x-exception-type"] if result.dead else None
-    assert len(result.attempts) == (2 if kind == "InvalidPayloadError" else 1)
+    assert (len(result.attempts) > 1) == (kind in ("InvalidPayloadError", "UnknownTypeError"))
     return result.dead.headers["x-exception-message"] if result.dead else got[0]
 
 
@@ -99,17 +99,14 @@ def test_published_payload_arrives_equal(annotation: Any, payload: Any) -> None:
     assert received(annotation, payload) == payload
 
 
-def test_union_runs_its_validators_and_takes_subclasses_of_members() -> None:
-    class Refunded(Cancelled):
-        pass
-
+def test_union_runs_its_validators() -> None:
     annotation = Annotated[Placed | Cancelled, AfterValidator(lambda event: [event])]
-    assert received(annotation, Refunded(7)) == [Cancelled(7)]
+    assert received(annotation, Cancelled(7)) == [Cancelled(7)]
 
 
 def test_union_without_a_type_takes_the_member_that_fits() -> None:
     body = '{"kind": "shipped", "at": "2026-01-01T00:00:00Z"}'
-    assert received(Placed | Shipped, Publishing(body, type="order.shipped")) == SHIPPED
+    assert received(Placed | Shipped, body) == SHIPPED
 
 
 @pytest.mark.parametrize(
@@ -125,7 +122,7 @@ def test_union_without_a_type_takes_the_member_that_fits() -> None:
         (
             Placed | Shipped,
             Cancelled(1),
-            "the message's type is Cancelled; expected Placed | Shipped",
+            "no handler takes the type 'Cancelled'; expected Placed, Shipped. Deploy",
         ),
         (dict, "[]", "the body is not dict: Input should be an object"),
         (str, b"a\xff", "the body is not str: byte 1 is not UTF-8"),

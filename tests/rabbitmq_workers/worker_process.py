@@ -7,7 +7,7 @@ import os
 import signal
 import urllib.error
 import urllib.request
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -98,20 +98,18 @@ class WorkerProcess:
     def metric(
         self, name: str, *, of: str = "workers", queue: str | None = None, **labels: str
     ) -> float:
-        """Return the value of a metric; 0 for labels that were not counted yet."""
+        """Return the value of a metric, summed over handlers; 0 for labels not counted yet."""
         families = text_string_to_metric_families(self.ask("/metrics")[1])
-        samples = {
-            (
-                sample.name,
-                *sorted(it for it in sample.labels.items() if it[0] != "queue"),
-            ): sample.value
-            for family in families
-            for sample in family.samples
-            if queue in (None, sample.labels.get("queue"))
-        }
-        found = samples.get((f"{of}_{name}", *sorted(labels.items())))
-        assert found is not None or labels, f"there is no metric {name}"
-        return found or 0.0
+        free = {"queue", "handler"} - labels.keys()
+        by_queue: defaultdict[str | None, float] = defaultdict(float)
+        for sample in (sample for family in families for sample in family.samples):
+            own = {key: value for key, value in sample.labels.items() if key not in free}
+            if sample.name == f"{of}_{name}" and own == labels:
+                by_queue[sample.labels.get("queue")] += sample.value
+
+        found = [value for key, value in by_queue.items() if queue in (None, key)]
+        assert found or labels, f"there is no metric {name}"
+        return found[-1] if found else 0.0
 
     @property
     def sent(self) -> int:

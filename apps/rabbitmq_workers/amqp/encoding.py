@@ -16,6 +16,7 @@ from rabbitmq_workers.delays import encode_due_time, to_seconds
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
 from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
+from rabbitmq_workers.message_types import names_of
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for several."""
@@ -116,7 +117,7 @@ def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
-        return _Encoded(_encode_json(payload), JSON, kind)
+        return _Encoded(_encode_json(payload), JSON, names_of(type(payload))[0])
     if isinstance(payload, Mapping):
         return _Encoded(_encode_json(dict(payload)), JSON)
     if isinstance(payload, list):

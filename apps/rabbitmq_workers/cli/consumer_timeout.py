@@ -20,4 +20,4 @@ def consumer_timeout(spec: ConsumerSpec, worker_wide: Mapping[str, Any] = {}) ->
     """
     worker = validate_settings({**worker_wide, "url": ANY_URL, "queue": NO_QUEUE})
     settings = for_queue(worker, spec.queue, spec.options)
-    return Limits.for_handler(settings, spec.handler).consumer_timeout
+    return Limits.for_consumer(settings, spec).consumer_timeout

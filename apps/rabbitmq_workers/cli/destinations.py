@@ -27,8 +27,8 @@ class Destination(NamedTuple):
 def undeclared(app: App) -> list[str]:
     """Return a warning for each. It sees literal names in the handlers' own modules only."""
     declared = {"queue": [*app.queues], "exchange": [*app.exchanges, *BUILT_IN_EXCHANGES]}
-    handlers = [loader.unwrap_callable(spec.handler) for spec in app.consumers.values()]
-    modules = set(map(inspect.getmodule, handlers))
+    handlers = [handler for spec in app.consumers.values() for handler in spec.handlers]
+    modules = {inspect.getmodule(loader.unwrap_callable(each.function)) for each in handlers}
 
     warnings = []
     for module in sorted(filter(None, modules), key=lambda module: module.__name__):

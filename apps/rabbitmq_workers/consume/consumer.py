@@ -48,7 +48,7 @@ class Consumer(Role):
         self._quota = quota or Quota(settings)
 
         self._acks = Acks(limits.prefetch, settings.audit)
-        self._failures = FailurePath(settings, self._acks, sender, metrics)
+        self._failures = FailurePath(settings, runner.dispatcher, self._acks, sender, metrics)
         self.parking = self._failures.parking
         self._throttle = Throttle(settings.throttle_rate, settings.queue)
         self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
@@ -65,6 +65,7 @@ class Consumer(Role):
         self._timer_is_set = False
         self._is_inspected = False
 
+        metrics.add_handlers(runner.dispatcher.reporters)
         runner.start(self._wake, max(1, self._acks.ack_every // limits.batch))
         metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
         metrics.gauge("concurrency", "Handlers that can run at once", lambda: limits.concurrency)
@@ -91,7 +92,7 @@ class Consumer(Role):
         elif turn.due_at > time():
             self._postpone(delivery, turn)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
-            self._metrics.count(failure.result, 0.0)
+            self._metrics.count(failure.handler, failure.result, 0.0)
         elif is_suspect(delivery):
             self._isolate(delivery)
         else:
@@ -102,8 +103,9 @@ class Consumer(Role):
             self._prefetch.adjust(delivery.session)
 
         # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
-        if delivery.attempt > 1 and self._failures.policy.is_last(delivery.attempt):
-            delivery = delivery._replace(runs_alone=True)
+        if delivery.attempt > 1:
+            policy = self._failures.policy(self._runner.dispatcher.find_name(delivery.message))
+            delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
 
         if self._needs_backlog:
             self._backlog.add(delivery)
@@ -129,7 +131,7 @@ class Consumer(Role):
             self._isolation.add(suspect)
 
     def _run_alone(self, suspect: Delivery) -> None:
-        log_suspect(suspect)
+        log_suspect(suspect, self._runner.dispatcher.find_name(suspect.message))
         self._backlog.add(suspect._replace(runs_alone=True))
         self._dispatch()
 
@@ -150,8 +152,8 @@ class Consumer(Role):
 
     def settle(self, outcome: Outcome) -> None:
         """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
-        delivery, result, seconds, failure = outcome
-        self._metrics.count(result, seconds)
+        delivery, result, seconds, failure, handler = outcome
+        self._metrics.count(handler, result, seconds)
         self._throttle.count(result)
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
@@ -318,7 +320,7 @@ class Consumer(Role):
 
     def _split(self, batch: list[Outcome]) -> None:
         """Look for the bad messages of a failed batch, unless no handler may start any more."""
-        policy = self._failures.policy
+        policy = self._failures.policy(batch[0].handler)
         if not self._draining:
             self._advance(Split(batch, policy, self._settings.single_active_consumer))
             return

@@ -8,7 +8,6 @@ from collections.abc import Hashable, Iterable
 from datetime import UTC, datetime
 from functools import partial
 from time import time
-from typing import Any
 
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
@@ -16,9 +15,9 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks, audit_dead_letter
 from rabbitmq_workers.consume.copies import Copies, room_in_frame
 from rabbitmq_workers.consume.parking import REMEMBERED, Parking, Turn
-from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Delivery, Failure, identity
 from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import Settings
@@ -38,22 +37,31 @@ class FailurePath:
     """Settles failed messages. One is acknowledged only after its copy is confirmed."""
 
     def __init__(
-        self, settings: Settings, acks: Acks, sender: Sender, metrics: ConsumerMetrics
+        self,
+        settings: Settings,
+        dispatcher: Dispatcher,
+        acks: Acks,
+        sender: Sender,
+        metrics: ConsumerMetrics,
     ) -> None:
-        self.policy = RetryPolicy(settings)
         self.parking = Parking(settings, acks, sender)
         self._settings = settings
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
         self._dead_letters = Copies(sender, acks)
-        self._reporter = Reporter(settings, in_batches=False)
+        self._dispatcher = dispatcher
+        self._reporters = dispatcher.reporters
         self._taken_back: set[Hashable] = set()
 
     @property
     def in_flight(self) -> int:
         """How many copies should be confirmed in a moment."""
         return self.parking.in_flight + len(self._dead_letters.pending)
+
+    def policy(self, handler: str) -> RetryPolicy:
+        """Return the retries of the handler with this name."""
+        return self._reporters[handler].policy
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """Settle a message that must not reach the handler, and return why. Otherwise None."""
@@ -67,18 +75,20 @@ class FailurePath:
         else:
             return None
 
-        failure = self._reporter.report([message], error)[message]
+        reporter = self._reporters[self._dispatcher.find_name(message)]
+        failure = reporter.report([message], error)[message]
         self.settle(delivery, failure)
         return failure
 
     def settle(self, delivery: Delivery, failure: Failure) -> None:
         """Retry a message, or dead-letter it if it was rejected or has no retry left."""
-        if failure.result is Result.REJECTED or self.policy.is_last(delivery.attempt):
+        policy = self.policy(failure.handler)
+        if failure.result is Result.REJECTED or policy.is_last(delivery.attempt):
             self._dead_letter(delivery, failure)
             return
 
-        self._metrics.retried.inc()
-        delay = self.policy.delay(delivery.attempt, failure.retry_after)
+        self._metrics.retried.labels(failure.handler).inc()
+        delay = policy.delay(delivery.attempt, failure.retry_after)
         turn = Turn(delivery.attempt + 1, time() + delay if delay else 0.0)
         if self._settings.single_active_consumer:
             self.parking.hold(delivery, turn)
@@ -127,14 +137,15 @@ class FailurePath:
         self, delivery: Delivery, failure: Failure, copy_error: str | None
     ) -> None:
         message = delivery.as_received()
-        fields: dict[str, Any] = {"queue": self._settings.queue, **logs.message_fields(message)}
+        fields = logs.handler_fields(self._settings.queue, failure.handler)
+        fields |= logs.message_fields(message)
         fields |= {"attempts": delivery.attempt, "detail": failure.detail}
 
         if copy_error is None:
             if self._settings.audit:
                 audit_dead_letter(message)
             self._acks.ack(delivery)
-            self._metrics.dead_lettered.inc()
+            self._metrics.dead_lettered.labels(failure.handler).inc()
             logs.event("dead_lettered", logging.WARNING, **fields)
             return
 
@@ -156,6 +167,7 @@ def annotate(delivery: Delivery, failure: Failure, queue: str) -> VerbatimProper
     texts = {
         headers.FAILED_BY: socket.gethostname(),
         headers.FAILED_QUEUE: queue,
+        headers.FAILED_HANDLER: failure.handler,
         headers.EXCEPTION_TYPE: failure.type,
         headers.EXCEPTION_MESSAGE: failure.message,
         headers.EXCEPTION_LOCATION: failure.location,

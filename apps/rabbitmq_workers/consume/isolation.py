@@ -22,15 +22,16 @@ def is_suspect(delivery: Delivery) -> bool:
     return message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= SUSPICIOUS_COUNT
 
 
-def log_suspect(delivery: Delivery) -> None:
+def log_suspect(delivery: Delivery, handler: str) -> None:
     """Name a suspect before it runs: a crash leaves no other trace."""
     count = read_count(delivery.message.headers, DELIVERY_COUNT)
     detail = (
         f"workers have crashed or lost their connection {count} times while they held it, so it"
         " runs alone; if the worker dies now, this message is the likely cause"
     )
-    fields = logs.message_fields(delivery.message)
-    logs.event("isolating", logging.WARNING, queue=delivery.session.queue, **fields, detail=detail)
+    fields = logs.handler_fields(delivery.session.queue, handler)
+    fields |= logs.message_fields(delivery.message)
+    logs.event("isolating", logging.WARNING, **fields, detail=detail)
 
 
 class Isolation:

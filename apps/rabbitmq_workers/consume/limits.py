@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from math import ceil
 from typing import NamedTuple
 
+from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.handlers import is_async, takes_batches
-from rabbitmq_workers.settings import LARGEST_PREFETCH, Settings
+from rabbitmq_workers.settings import LARGEST_PREFETCH, Settings, for_handler
 
 BATCH = 50
 ASYNC_CONCURRENCY = 100
@@ -21,7 +20,7 @@ SETTLE_SECONDS = 300
 
 
 class Limits(NamedTuple):
-    """The settings with their defaults, which depend on the handler."""
+    """The settings with their defaults, which depend on the handlers."""
 
     concurrency: int
     batch: int
@@ -31,11 +30,12 @@ class Limits(NamedTuple):
     """Seconds that the queue must let a message be held; None if RabbitMQ's default is enough."""
 
     @classmethod
-    def for_handler(cls, settings: Settings, handler: Callable[..., object]) -> Limits:
-        """Fill in the defaults. Raises ConfigError if the settings don't fit the handler."""
-        concurrency = settings.concurrency or _default_concurrency(settings, handler)
+    def for_consumer(cls, settings: Settings, spec: ConsumerSpec) -> Limits:
+        """Fill in the defaults. Raises ConfigError if the settings don't fit the handlers."""
+        concurrency = settings.concurrency or _default_concurrency(settings, spec)
+        timeout = longest_timeout(settings, spec)
 
-        if takes_batches(handler):
+        if spec.takes_batches:
             batch = settings.batch or _default_batch(settings)
             calls_ahead = BATCHES_PER_HANDLER
         elif settings.batch:
@@ -48,12 +48,18 @@ class Limits(NamedTuple):
 
         if settings.single_active_consumer:
             calls_ahead = 1  # A prefetched message would overtake one that fails.
-        elif settings.handler_timeout:
-            calls_ahead = min(calls_ahead, _calls_in_default_timeout(settings.handler_timeout))
+        elif timeout:
+            calls_ahead = min(calls_ahead, _calls_in_default_timeout(timeout))
 
         prefetch = settings.prefetch or min(calls_ahead * concurrency * batch, LARGEST_PREFETCH)
-        consumer_timeout = _consumer_timeout(settings.handler_timeout, concurrency, batch, prefetch)
+        consumer_timeout = _consumer_timeout(timeout, concurrency, batch, prefetch)
         return cls(concurrency, batch, prefetch, consumer_timeout)
+
+
+def longest_timeout(settings: Settings, spec: ConsumerSpec) -> float | None:
+    """Return the longest timeout of a queue's handlers, or None if none has one."""
+    timeouts = [for_handler(settings, each.options).handler_timeout for each in spec.handlers]
+    return max(filter(None, timeouts), default=None)
 
 
 def _calls_in_default_timeout(timeout: float) -> int:
@@ -78,10 +84,10 @@ def _consumer_timeout(
     return seconds if seconds > DEFAULT_CONSUMER_TIMEOUT else None
 
 
-def _default_concurrency(settings: Settings, handler: Callable[..., object]) -> int:
-    if settings.single_active_consumer or settings.pool == "processes" or takes_batches(handler):
+def _default_concurrency(settings: Settings, spec: ConsumerSpec) -> int:
+    if settings.single_active_consumer or settings.pool == "processes" or spec.takes_batches:
         return 1
-    return ASYNC_CONCURRENCY if is_async(handler) else 1
+    return ASYNC_CONCURRENCY if spec.is_async else 1
 
 
 def _default_batch(settings: Settings) -> int:

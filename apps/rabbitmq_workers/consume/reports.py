@@ -15,6 +15,7 @@ from typing import Any
 
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import (
     HandlerTimeout,
     LifespanError,
@@ -42,20 +43,21 @@ class Reporter:
     unless their cause is new to this worker. Retry and a shutdown are no errors.
     """
 
-    def __init__(self, settings: Settings, in_batches: bool) -> None:
+    def __init__(self, settings: Settings, in_batches: bool, handler: str = NO_HANDLER) -> None:
         self.causes: set[tuple[str, str]] = set()
         """The type and location of each error that was logged with its traceback."""
         self.is_muted = False
         """True once the worker has given up on its handlers and cancels them."""
-        self._policy = RetryPolicy(settings)
-        self._queue = settings.queue
+        self.policy = RetryPolicy(settings)
+        self._handler = handler
+        self._origin = logs.handler_fields(settings.queue, handler)
         self._in_batches = in_batches
         self._package = re.split(r"[.:]", settings.handler)[0]
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Return the failure of each message that a call's exception applies to."""
         if len(messages) > 1 and not isinstance(error, PartialBatchFailure):
-            failure = describe(error, self._package)
+            failure = self._describe(error)
             if self._needs_split(messages, failure):
                 self._log_batch(len(messages), failure)
                 return dict.fromkeys(messages, failure._replace(is_shared=True))
@@ -66,7 +68,7 @@ class Reporter:
         for message, cause in self._errors_by_message(messages, error).items():
             is_logged = id(cause) in described  # A batch may share one exception.
             if not is_logged:
-                described[id(cause)] = describe(cause, self._package)
+                described[id(cause)] = self._describe(cause)
             failures[message] = described[id(cause)]
             self._log(message, failures[message], is_logged)
 
@@ -77,6 +79,9 @@ class Reporter:
         if len(self.causes) >= MAX_CAUSES:
             self.causes = set()
         self.causes.add((failure.type, failure.location))
+
+    def _describe(self, error: BaseException) -> Failure:
+        return describe(error, self._package)._replace(handler=self._handler)
 
     def _errors_by_message(
         self, messages: list[Message], error: BaseException
@@ -92,13 +97,13 @@ class Reporter:
     def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
         """Retry is meant for the whole batch, unless that would make dead letters."""
         if failure.result is Result.RETRY:
-            return any(self._policy.is_last(message.attempt) for message in batch)
+            return any(self.policy.is_last(message.attempt) for message in batch)
         return failure.result is not Result.INTERRUPTED
 
     def _log_batch(self, size: int, failure: Failure) -> None:
         """Only warn: the batch is split, and a message that fails alone gets the error."""
         if not self.is_muted:
-            fields: dict[str, Any] = {"queue": self._queue, "size": size, "detail": failure.detail}
+            fields: dict[str, Any] = {**self._origin, "size": size, "detail": failure.detail}
             logs.event("batch_failed", logging.WARNING, error=failure.error, **fields)
 
     def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
@@ -107,7 +112,7 @@ class Reporter:
         if failure.result is Result.REJECTED:
             return  # Its dead letter gets the line.
 
-        fields: dict[str, Any] = {"queue": self._queue}
+        fields = dict(self._origin)
         with suppress(BaseException):  # The handler may have modified the message.
             fields |= logs.message_fields(message)
             fields |= {"attempt": message.attempt, "retry": self._describe_retry(message, failure)}
@@ -128,7 +133,7 @@ class Reporter:
     def _describe_retry(self, message: Message, failure: Failure) -> str:
         if failure.result is Result.INTERRUPTED:
             return "by the next worker; a shutdown costs no attempt"
-        return self._policy.describe(message.attempt, failure.retry_after)
+        return self.policy.describe(message.attempt, failure.retry_after)
 
 
 def describe(error: BaseException, package: str = "") -> Failure:

@@ -7,6 +7,7 @@ from zlib import crc32
 
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.message import Message, Result
 
 
@@ -53,6 +54,7 @@ class Failure(NamedTuple):
     """Seconds that the handler asked for with Retry."""
     is_shared: bool = False
     """True if a whole batch failed with it, so that this message may be innocent."""
+    handler: str = NO_HANDLER
 
     @property
     def detail(self) -> str:
@@ -71,3 +73,4 @@ class Outcome(NamedTuple):
     seconds: float = 0.0
     """The handler's duration, divided by the batch size."""
     failure: Failure | None = None
+    handler: str = NO_HANDLER

@@ -14,9 +14,14 @@ class RetryPolicy:
         self._retries = settings.retries
         self._backoff = settings.backoff
 
+    @property
+    def has_no_limit(self) -> bool:
+        """True if a message is retried until it succeeds."""
+        return self._retries == UNLIMITED
+
     def is_last(self, attempt: int) -> bool:
         """Return True if no retry follows this attempt."""
-        return self._retries != UNLIMITED and attempt > self._retries
+        return not self.has_no_limit and attempt > self._retries
 
     def delay(self, attempt: int, requested: float | None = None) -> float:
         """Return how long the retry after this attempt waits. `requested` comes from Retry."""
@@ -31,7 +36,7 @@ class RetryPolicy:
 
         delay = self.delay(attempt, requested)
         when = f"in {_format_duration(delay)}" if delay else "at once"
-        if self._retries == UNLIMITED:
+        if self.has_no_limit:
             return f"{when}, without a limit"
 
         text = f"{attempt} of {self._retries} {when}"

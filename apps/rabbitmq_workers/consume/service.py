@@ -9,7 +9,7 @@ from contextlib import closing
 from threading import Thread
 from time import monotonic
 
-from rabbitmq_workers import dedup, handlers
+from rabbitmq_workers import dedup
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
@@ -194,15 +194,20 @@ def _resolve_settings(
     settings: Settings, specs: Sequence[ConsumerSpec]
 ) -> Iterator[tuple[str, Settings]]:
     """Yield each queue with its settings. Raises ConfigError."""
-    has_batches = any(handlers.takes_batches(spec.handler) for spec in specs)
+    has_batches = any(spec.takes_batches for spec in specs)
     for spec in specs:
         options = dict(spec.options)
-        if has_batches and not handlers.takes_batches(spec.handler):
+        if has_batches and not spec.takes_batches:
             options["batch"] = None  # MQ_BATCH is for the others.
 
         queue_settings = for_queue(settings, spec.queue, options)
         for detail in find_overridden(settings, spec.queue, spec.options):
             logs.event("setting_overridden", queue=spec.queue, detail=detail)
+        for handler in spec.handlers:
+            for detail in find_overridden(settings, spec.queue, handler.options):
+                fields = logs.handler_fields(spec.queue, handler.name)
+                logs.event("setting_overridden", **fields, detail=detail)
+
         if queue_settings.max_messages_per_process and queue_settings.pool != "processes":
             detail = 'max_messages_per_process has no effect without pool="processes"'
             logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)

@@ -118,6 +118,11 @@ def lifespan_failed(error: LifespanError) -> None:
     event("lifespan_failed", logging.ERROR, detail=str(error))
 
 
+def handler_fields(queue: str, handler: str) -> dict[str, Any]:
+    """Return the log fields that identify a handler, or only the queue if there is none."""
+    return {"queue": queue, "handler": handler} if handler else {"queue": queue}
+
+
 def message_fields(message: Message) -> dict[str, Any]:
     """Return the log fields that identify a message."""
     context = message.trace

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Metric
 from prometheus_client.registry import Collector
@@ -34,8 +34,10 @@ class Metrics:
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
         return Counter(name, text, labels, namespace=NAMESPACE, registry=self.registry)
 
-    def _histogram(self, name: str, text: str) -> Histogram:
-        return Histogram(name, text, namespace=NAMESPACE, registry=self.registry, buckets=LATENCIES)
+    def _histogram(self, name: str, text: str, *labels: str) -> Histogram:
+        return Histogram(
+            name, text, labels, namespace=NAMESPACE, registry=self.registry, buckets=LATENCIES
+        )
 
 
 class ProducerMetrics(Metrics):
@@ -66,28 +68,42 @@ class ConsumerMetrics(Metrics):
 
     def __init__(self) -> None:
         super().__init__()
-        self.consumed = self._counter("consumed_total", "Messages by result", "result")
+        self.consumed = self._counter("consumed_total", "Messages by result", "handler", "result")
         self.redelivered = self._counter("redelivered_total", "Redelivered messages")
         self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
-        self.retried = self._counter("retried_total", "Failed messages that get another attempt")
+        self.retried = self._counter(
+            "retried_total", "Failed messages that get another attempt", "handler"
+        )
         self.dead_lettered = self._counter(
-            "dead_lettered_total", "Dead letters that the broker confirmed"
+            "dead_lettered_total", "Dead letters that the broker confirmed", "handler"
         )
         self.given_up = self._counter(
             "given_up_total", "Messages left to the broker without a confirmed copy"
         )
         self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
         self.restarts = self._counter("restarts_total", "Restarts because of a stuck handler")
-        self.handler_seconds = self._histogram("handler_seconds", "How long a handler ran")
+        self.handler_seconds = self._histogram(
+            "handler_seconds", "How long a handler ran", "handler"
+        )
 
-        self._results: dict[Result, Counter] = {Result.DUPLICATE: self.duplicates}
-        for result in set(Result) - {Result.DUPLICATE}:
-            self._results[result] = self.consumed.labels(result.value)
+        self._results: dict[str, dict[Result, Counter]] = {}
+        self._durations: dict[str, Histogram] = {}
 
-    def count(self, result: Result, seconds: float) -> None:
+    def add_handlers(self, names: Iterable[str]) -> None:
+        """Start these handlers' series at 0, or a rate would miss their first failure."""
+        for name in names:
+            self.retried.labels(name)
+            self.dead_lettered.labels(name)
+            self._durations[name] = self.handler_seconds.labels(name)
+
+            self._results[name] = {Result.DUPLICATE: self.duplicates}
+            for result in set(Result) - {Result.DUPLICATE}:
+                self._results[name][result] = self.consumed.labels(name, result.value)
+
+    def count(self, handler: str, result: Result, seconds: float) -> None:
         """Count a result and the handler's duration."""
-        self._results[result].inc()
-        self.handler_seconds.observe(seconds)
+        self._results[handler][result].inc()
+        self._durations[handler].observe(seconds)
 
 
 class ProcessMetrics(Collector):

@@ -24,8 +24,8 @@ def reporting(name: str, error: BaseException | None, fields: Mapping[str, Any])
         with suppress(Exception):  # Monitoring must not stop the worker.
             scope = stack.enter_context(sentry_sdk.new_scope())
             scope.set_context("rabbitmq_workers", dict(fields))
-            if "queue" in fields:
-                scope.set_tag("queue", fields["queue"])
+            for tag in fields.keys() & {"queue", "handler"}:
+                scope.set_tag(tag, fields[tag])
 
             if error is None:
                 sentry_sdk.capture_message(name, level="error")

@@ -17,10 +17,9 @@ from pika import spec
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
-from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.app import ConsumerSpec, with_options
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.results import Outcome
-from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.dedup import Dedup
@@ -123,7 +122,7 @@ class Queue(FakeChannel):
 
     def record(self, outcome: Outcome) -> None:
         """Record a handler's outcome."""
-        delivery, result, _, failure = outcome
+        delivery, result, _, failure, _ = outcome
         attempt = Attempt(delivery.message, result, failure.error if failure else None)
         self._histories[delivery.tag].attempts.append(attempt)
 
@@ -198,7 +197,7 @@ class WatchedConsumer(Consumer):
     def settle(self, outcome: Outcome) -> None:
         self.queue.record(outcome)
 
-        has_no_limit = self._settings.retries == UNLIMITED
+        has_no_limit = self._failures.policy(outcome.handler).has_no_limit
         if has_no_limit and outcome.failure and outcome.delivery.attempt >= MAX_ATTEMPTS:
             reason = f"a message has failed {MAX_ATTEMPTS} times: {outcome.failure.detail}"
             raise RuntimeError(reason) from outcome.failure.error
@@ -219,7 +218,8 @@ class MemoryConsumer:
             "throttle_rate": 0,
             "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
         }
-        self._settings = fakes.make_settings(**{**spec.options, **overrides})
+        spec = with_options(spec, **overrides)
+        self._settings = fakes.make_settings(**spec.options)
         self._runner = create_runner(self._settings, spec, dedup, loop)
 
     def consume(

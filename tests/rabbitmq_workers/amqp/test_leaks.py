@@ -84,7 +84,9 @@ def nothing(_message: Message) -> None:
 
 def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
     metrics = ConsumerMetrics()
-    runner = create_runner(settings, ConsumerSpec(settings.queue, nothing), None, EventLoop())
+    runner = create_runner(
+        settings, ConsumerSpec.from_function(settings.queue, nothing), None, EventLoop()
+    )
     return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
 
 

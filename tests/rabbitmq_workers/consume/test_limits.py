@@ -30,6 +30,11 @@ async def awaited(_message: Message) -> None: ...
 def batched(_messages: list[Message]) -> None: ...
 
 
+def limits_of(handler: Any, **settings: Any) -> Limits:
+    spec = ConsumerSpec.from_function("queue", handler)
+    return Limits.for_consumer(make_settings(**settings), spec)
+
+
 def delivery(attempt: int = 1) -> Delivery:
     return Delivery(cast(Session, None), None, b"", b"", attempt, Message(b""))
 
@@ -51,7 +56,7 @@ def delivery(attempt: int = 1) -> Delivery:
 def test_prefetch_follows_concurrency_unless_set(
     handler: Any, given: dict[str, Any], expected: tuple[int, int, int]
 ) -> None:
-    assert Limits.for_handler(make_settings(**given), handler)[:3] == expected
+    assert limits_of(handler, **given)[:3] == expected
 
 
 @pytest.mark.parametrize(
@@ -70,7 +75,7 @@ def test_prefetch_follows_concurrency_unless_set(
 def test_long_timeout_lowers_the_default_prefetch_and_raises_the_consumer_timeout(
     handler: Any, given: dict[str, Any], prefetch: int, consumer_timeout: int | None
 ) -> None:
-    limits = Limits.for_handler(make_settings(**given), handler)
+    limits = limits_of(handler, **given)
     assert (limits.prefetch, limits.consumer_timeout) == (prefetch, consumer_timeout)
 
 
@@ -125,7 +130,9 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
     first, *others = [delivery() for _ in range(4)]
     with closing(
-        create_runner(make_settings(), ConsumerSpec("queue", handler), None, EventLoop())
+        create_runner(
+            make_settings(), ConsumerSpec.from_function("queue", handler), None, EventLoop()
+        )
     ) as runner:
         runner.start(lambda: None)
         for each in (first, *others):
@@ -143,7 +150,9 @@ def find_problem(runner: Runner) -> str | None:
 
 def test_runner_reports_a_thread_that_has_ended() -> None:
     with closing(
-        create_runner(make_settings(), ConsumerSpec("queue", plain), None, EventLoop())
+        create_runner(
+            make_settings(), ConsumerSpec.from_function("queue", plain), None, EventLoop()
+        )
     ) as runner:
         assert find_problem(runner) is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.
@@ -160,4 +169,4 @@ def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
 
 def test_batch_size_for_handler_of_single_messages_is_refused() -> None:
     with pytest.raises(ConfigError, match=r"^MQ_BATCH=5: unused"):
-        Limits.for_handler(make_settings(batch=5), plain)
+        limits_of(plain, batch=5)

@@ -12,7 +12,6 @@ from typing import Any
 from rabbitmq_workers import dedup, handlers
 from rabbitmq_workers.app import (
     App,
-    ConsumerSpec,
     check_app,
     load_app,
     select_consumers,
@@ -21,8 +20,8 @@ from rabbitmq_workers.cli.check.static import check_static
 from rabbitmq_workers.cli.check.trial import try_consumer, try_source
 from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.terminal import header, positive
+from rabbitmq_workers.dispatch import Handler, HandlerTable
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.handlers import Signature, takes_batches
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.payloads import type_name
 from rabbitmq_workers.produce import source
@@ -122,7 +121,8 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
 
     print(f"{handlers.VARIABLE}={arguments.name} is an app")
     for spec in specs:
-        print(logs.printable(_describe_consumer(spec)))
+        for handler in HandlerTable(spec.handlers).handlers:
+            print(logs.printable(f"{spec.queue}: {_describe_handler(handler)}"))
     for warning in undeclared(app):
         print(logs.printable(f"warning: {warning}"), file=sys.stderr)
 
@@ -131,27 +131,29 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
     return try_consumer(app, specs[0], messages, arguments.timeout)
 
 
-def _describe_consumer(spec: ConsumerSpec) -> str:
-    signature = Signature.from_handler(spec.handler)
-    payload = type_name(signature.payload)
+def _describe_handler(handler: Handler) -> str:
+    signature = handler.signature
+    payload = "no payload" if signature.takes_nothing else type_name(signature.payload)
+    if not set(handler.types) <= set(payload.split(" | ")):
+        payload += f", as the type {' or '.join(handler.types)}"
     if signature.takes_batches:
         payload = f"batches of {payload}"
-    return f"{spec.queue}: {spec.name} takes {payload}{loader.defined_at(spec.handler)}"
+    return f"{handler.name} takes {payload}{loader.defined_at(handler.spec.function)}"
 
 
 def _check_handler(
     handler: Callable[..., Any], arguments: argparse.Namespace, messages: list[Message]
 ) -> bool:
     app = load_app(handlers.VARIABLE, arguments.name, [arguments.queue or "queue"])
+    [spec] = app.consumers.values()
 
     kind = "a handler: each call gets one message"
-    if takes_batches(handler):
+    if spec.takes_batches:
         kind = "a batch handler: each call gets up to MQ_BATCH messages"
     print(f"{handlers.VARIABLE}={arguments.name} is {kind}{loader.defined_at(handler)}")
 
     if not messages:
         return True
-    [spec] = app.consumers.values()
     return try_consumer(app, spec, messages, arguments.timeout)
 
 
@@ -169,7 +171,9 @@ def _messages(arguments: argparse.Namespace) -> Iterator[Message]:
     headers = dict(map(header, arguments.header))
     for number, body in enumerate(arguments.bodies, 1):
         message_id = arguments.id or f"check-{number}"
-        yield Message(body, message_id, arguments.redelivered, headers=headers)
+        message = Message(body, message_id, arguments.redelivered, headers=headers)
+        message.properties.type = arguments.type
+        yield message
 
 
 def _read_file(path: str) -> bytes:
@@ -230,6 +234,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         help="try it on the body in this file",
     )
     handler.add_argument("--queue", help="the app's queue whose handler gets them")
+    handler.add_argument("--type", help="the messages' type, which selects the queue's handler")
     handler.add_argument("--id", help="the messages' id; default: check-1, check-2 ...")
     handler.add_argument(
         "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"

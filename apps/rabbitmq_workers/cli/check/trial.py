@@ -10,9 +10,9 @@ from rabbitmq_workers.app import (
     App,
     ConsumerSpec,
     FunctionApp,
+    with_options,
 )
 from rabbitmq_workers.errors import LifespanError
-from rabbitmq_workers.handlers import takes_batches
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.produce.source import LoadedSource
 from rabbitmq_workers.runtime import loader
@@ -73,11 +73,13 @@ def try_source(origin: LoadedSource, count: int, seconds: float) -> bool:
 def _create_trial_app(app: App, spec: ConsumerSpec, count: int, seconds: float) -> App:
     """Return an app with this one consumer, which tries each of `count` messages once."""
     options = {"retries": 0, "handler_timeout": seconds, "prefetch": count, "concurrency": 1}
-    if takes_batches(spec.handler):
+    if spec.takes_batches:
         options["batch"] = count
 
     trial_app = FunctionApp({})
-    trial_app.consumers[spec.queue] = ConsumerSpec(spec.queue, spec.handler, options, spec.context)
+    trial_app.consumers[spec.queue] = with_options(
+        ConsumerSpec(spec.queue, spec.handlers), **options
+    )
     if app.lifespan is not None:
         trial_app.lifespan = partial(ManagerFactory(app.lifespan), app)
     return trial_app

@@ -8,6 +8,7 @@ import signal
 import sys
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from threading import Thread
 
@@ -98,10 +99,14 @@ def _find_api(settings: Settings, host: Host, url: str) -> Management | None:
 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
-    retries = spec.options.get("retries", RETRIES)
+    handlers = []
+    for handler in spec.handlers:
+        retries = handler.options.get("retries", RETRIES)
+        options = {**handler.options, "retries": retries if 0 <= retries < RETRIES else RETRIES}
+        handlers.append(replace(handler, options=options))
+
     return with_options(
-        spec,
-        retries=retries if 0 <= retries < RETRIES else RETRIES,
+        replace(spec, handlers=tuple(handlers), options={**spec.options, "retries": RETRIES}),
         backoff=RETRY_DELAY,
         dead_letter_exchange=None,
         dead_letter_routing_key=None,

@@ -7,7 +7,7 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import cast
 
-from rabbitmq_workers.app import App, with_options
+from rabbitmq_workers.app import App, ConsumerSpec, with_options
 from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
 from rabbitmq_workers.cli.definitions import is_dead_letter_queue
 from rabbitmq_workers.cli.values.generate import CONSUMER_TIMEOUT, SINGLE_ACTIVE
@@ -86,17 +86,27 @@ def find_overridden(app: App, expected: Values, saved: Values) -> Iterator[str]:
         for option, name in WORKER_WIDE.items():
             key = _worker_wide_key(saved, worker, name)
             value = _read_option(saved, key)
-            decorated = app.consumers[queue].options.get(option)
-            if value is None or decorated is None:
-                continue
-
             is_default = value == Settings.model_fields[option].default
             has_override = _read_option(saved, ("queues", queue, name)) is not None
-            if value != decorated and not (is_default or has_override):
-                yield (
-                    f"{'.'.join(key)} is {_show(value)}, but the decorator of {queue} sets"
-                    f" {_show(decorated)}, which wins; to override it, set queues.{queue}.{name}"
-                )
+            if value is None or is_default or has_override:
+                continue
+
+            for owner, decorated in _find_decorated(app.consumers[queue], option):
+                if value != decorated:
+                    yield (
+                        f"{'.'.join(key)} is {_show(value)}, but the decorator of {owner} sets"
+                        f" {_show(decorated)}, which wins; to override it, set"
+                        f" queues.{queue}.{name}"
+                    )
+
+
+def _find_decorated(spec: ConsumerSpec, option: str) -> Iterator[tuple[str, object]]:
+    """Yield the name of the queue, or of each handler, that sets an option, with its value."""
+    if option in spec.options:
+        yield spec.queue, spec.options[option]
+    for handler in spec.handlers:
+        if option in handler.options:
+            yield handler.name, handler.options[option]
 
 
 def get_value(tree: object, key: Key) -> object:

@@ -9,7 +9,6 @@ from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import ProcessRunner
 from rabbitmq_workers.consume.runners.threads import ThreadRunner
 from rabbitmq_workers.dedup import Dedup
-from rabbitmq_workers.handlers import is_async
 from rabbitmq_workers.settings import Settings
 
 
@@ -19,6 +18,6 @@ def create_runner(
     """Return the runner for a consumer. Raises ConfigError if the settings don't fit it."""
     if settings.pool == "processes":
         return ProcessRunner(settings, spec, dedup, loop)
-    if is_async(spec.handler):
+    if spec.is_async:
         return AsyncRunner(settings, spec, dedup, loop)
     return ThreadRunner(settings, spec, dedup, loop)

@@ -41,7 +41,8 @@ class AsyncRunner(Runner):
 
     def close(self) -> None:
         """Cancel the handlers that are still running. The broker redelivers their messages."""
-        self._closed = self._invocation.reporter.is_muted = True
+        self._closed = True
+        self.dispatcher.mute()
         if self._tasks:
             self._loop.call_soon(self._cancel_tasks)
 
@@ -56,7 +57,9 @@ class AsyncRunner(Runner):
         return True
 
     def _ages_of_live_jobs(self) -> list[float]:
-        if self._settings.handler_timeout is None and self._loop.is_blocked():
+        invocations = self.dispatcher.invocations.values()
+        has_no_timeout = any(each.settings.handler_timeout is None for each in invocations)
+        if has_no_timeout and self._loop.is_blocked():
             return []  # One of them may be the reason, and nothing would end the wait.
         return super()._ages_of_live_jobs()
 
@@ -86,20 +89,19 @@ class AsyncRunner(Runner):
 
     async def _run_job(self, job: Job) -> None:
         self._unstarted.discard(asyncio.current_task())
-        self._watch(job)
-        self._loop.assign(asyncio.current_task())
-
         started = monotonic()
-        fresh = [delivery.message for delivery in job]
+        route = self._begin(job)
+        self._loop.assign(asyncio.current_task())
+        fresh = route.messages
 
         try:
             if self._dedup is not None:  # The store may block.
                 fresh = await asyncio.to_thread(deduplication.drop_duplicates, self._dedup, fresh)
-            failures = await self._invocation.run_async(fresh) if fresh else {}
+            failures = await route.invocation.run_async(fresh) if fresh else {}
             if self._dedup is not None:
                 handled = [message for message in fresh if message not in failures]
                 await asyncio.to_thread(deduplication.record, self._dedup, handled)
         except BaseException as error:
-            failures = self._invocation.reporter.report(fresh, error)
+            failures = route.invocation.reporter.report(fresh, error)
 
-        self._finish(job, fresh, failures, started)
+        self._finish(job, route, fresh, failures, started)

@@ -10,14 +10,13 @@ from contextlib import suppress
 from contextvars import copy_context
 from queue import Empty, SimpleQueue
 from time import monotonic
-from typing import Any
 
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.limits import Limits
+from rabbitmq_workers.consume.limits import Limits, longest_timeout
 from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
 from rabbitmq_workers.consume.runners.deadline import timeout_error
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
-from rabbitmq_workers.consume.runners.invocation import Invocation
+from rabbitmq_workers.consume.runners.dispatcher import Dispatcher, Route
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current_watch
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.message import Message, Result
@@ -44,7 +43,8 @@ class Runner(ABC):
     def __init__(
         self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
     ) -> None:
-        self.limits = Limits.for_handler(settings, spec.handler)
+        self.limits = Limits.for_consumer(settings, spec)
+        self.dispatcher = Dispatcher(settings, spec, loop)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
         self.problem: str | None = None
@@ -56,8 +56,7 @@ class Runner(ABC):
         """Each job runs in a copy of this."""
         self._settings = settings
         self._loop = loop
-        self._awaiter = Awaiter(loop, settings.handler_timeout)
-        self._invocation = Invocation(settings, spec, self._awaiter)
+        self._longest_timeout = longest_timeout(settings, spec)
         self._dedup = dedup
 
         self._jobs: dict[int, Job] = {}
@@ -157,16 +156,20 @@ class Runner(ABC):
     def join(self, seconds: float) -> None:  # noqa: B027 (threads can't be made to end)
         """Wait for what `close` began. Raises like `RunningLifespan.stop`."""
 
-    def _watch(self, job: Job) -> None:
-        """Watch the job of this context, if it has a timeout."""
-        if self._settings.handler_timeout is not None:
-            watch = self._watches[id(job)] = Watch(self._settings.handler_timeout)
+    def _begin(self, job: Job) -> Route:
+        """Choose the handler for the job of this context, and watch it if it has a timeout."""
+        route = self.dispatcher.route([delivery.message for delivery in job])
+
+        timeout = route.invocation.settings.handler_timeout
+        if timeout is not None:
+            watch = self._watches[id(job)] = Watch(timeout, route.invocation.name)
             current_watch.set(watch)
+        return route
 
     def _handle_overdue(self, job: Job, watch: Watch) -> None:
         if watch.overdue_seconds >= LOG_AFTER_SECONDS and not watch.is_logged:
             watch.is_logged = True
-            self._log_overdue(job, self._describe_overdue(watch))
+            self._log_overdue(job, watch)
 
         if watch.overdue_seconds < GRACE_SECONDS:
             return
@@ -175,16 +178,18 @@ class Runner(ABC):
         self.problem = STUCK
         if self.is_retiring:  # Only in a drain, since the job still occupies its thread or task.
             messages = [delivery.message for delivery in job]
-            failures = self._invocation.reporter.report(messages, self._describe_overdue(watch))
+            reporter = self.dispatcher.invocations[watch.handler].reporter
+            failures = reporter.report(messages, self._describe_overdue(watch))
             started = monotonic() - watch.overdue_seconds - watch.timeout
-            self._announce(job, messages, failures, started)
+            self._announce(job, watch.handler, messages, failures, started)
 
     def _describe_overdue(self, watch: Watch) -> BaseException:
         error = timeout_error(watch.timeout)
         return error.with_traceback(self._loop.locate(watch))
 
-    def _log_overdue(self, job: Job, error: BaseException) -> None:
-        fields: dict[str, Any] = {"queue": self._settings.queue}
+    def _log_overdue(self, job: Job, watch: Watch) -> None:
+        error = self._describe_overdue(watch)
+        fields = logs.handler_fields(self._settings.queue, watch.handler)
         with suppress(Exception):  # The handler may have modified the messages.
             if len(job) == 1:
                 fields |= logs.message_fields(job[0].message)
@@ -196,7 +201,7 @@ class Runner(ABC):
 
     def _ages_of_live_jobs(self) -> list[float]:
         now = monotonic()
-        patience = (self._settings.handler_timeout or 0) + PATIENCE_SECONDS
+        patience = (self._longest_timeout or 0) + PATIENCE_SECONDS
         ages = (now - submitted_at for submitted_at in self._submitted_at.copy().values())
         return [age for age in ages if age < patience]
 
@@ -226,13 +231,17 @@ class Runner(ABC):
         del self._submitted_at[id(job)]
         self.in_flight -= len(job)
 
-    def _finish(self, job: Job, fresh: list[Message], failures: Failures, started: float) -> None:
+    def _finish(
+        self, job: Job, route: Route, fresh: list[Message], failures: Failures, started: float
+    ) -> None:
         """End a job, in its own thread or task."""
         if watch := self._watches.pop(id(job), None):
             watch.stop()
-        self._announce(job, fresh, failures, started)
+        self._announce(job, route.invocation.name, fresh, route.refused | failures, started)
 
-    def _announce(self, job: Job, fresh: list[Message], failures: Failures, started: float) -> None:
+    def _announce(
+        self, job: Job, handler: str, fresh: list[Message], failures: Failures, started: float
+    ) -> None:
         """Hand a job's outcomes to the I/O thread. What isn't `fresh` was a duplicate."""
         seconds = (monotonic() - started) / len(job)
         outcomes = []
@@ -243,7 +252,9 @@ class Runner(ABC):
                 result = Result.HANDLED
             else:
                 result = Result.DUPLICATE
-            outcomes.append(Outcome(delivery, result, seconds, failure))
+
+            name = failure.handler if failure else handler
+            outcomes.append(Outcome(delivery, result, seconds, failure, name))
         self._finished.append((job, outcomes))
 
         is_due = self._waiting.empty() or len(self._finished) >= self._enough

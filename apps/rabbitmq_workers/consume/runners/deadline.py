@@ -26,24 +26,25 @@ def timeout_error(seconds: float | None, interrupt: BaseException | None = None)
 
 
 class Deadline:
-    """The timeout of one thread's handler, in seconds."""
+    """The timeout of one thread's handler."""
 
-    def __init__(self, seconds: float) -> None:
-        self._seconds = seconds
+    def __init__(self) -> None:
         self._lock = Lock()
         self._thread_id = 0
         self._expires_at: float | None = None
         self._interrupted = False
 
-    def limit(self, handler: Callable[[Argument], object]) -> Callable[[Argument], object]:
-        """Wrap a handler so that `enforce` can interrupt it with HandlerTimeout."""
+    def limit(
+        self, handler: Callable[[Argument], object], seconds: float
+    ) -> Callable[[Argument], object]:
+        """Wrap a handler so that `enforce` can interrupt it with HandlerTimeout after `seconds`."""
 
         def limited(argument: Argument) -> object:
             returned = False
             result = None
             try:
                 try:
-                    self._begin()
+                    self._begin(seconds)
                     result = handler(argument)
                     returned = True
                 finally:
@@ -52,7 +53,7 @@ class Deadline:
                 # The timeout may have interrupted the `finally` block.
                 self._finish()
                 if not returned:
-                    raise timeout_error(self._seconds, interrupt) from None
+                    raise timeout_error(seconds, interrupt) from None
             return result
 
         return limited
@@ -67,11 +68,11 @@ class Deadline:
                 self._interrupted = True
                 raise_in_thread(ctypes.c_ulong(self._thread_id), ctypes.py_object(HandlerTimeout))
 
-    def _begin(self) -> None:
+    def _begin(self, seconds: float) -> None:
         with self._lock:
             self._thread_id = get_ident()
             self._interrupted = False
-            self._expires_at = monotonic() + self._seconds
+            self._expires_at = monotonic() + seconds
 
     def _finish(self) -> None:
         """Absorb a pending interrupt, so that it can't hit the runner's own code.

@@ -176,7 +176,7 @@ class EventLoop:
 
 
 class Awaiter:
-    """Awaits what one consumer's handler returns, and cancels it after `timeout` seconds."""
+    """Awaits what one handler returns, and cancels it after `timeout` seconds."""
 
     def __init__(self, loop: EventLoop, timeout: float | None) -> None:
         self._loop = loop

@@ -11,12 +11,12 @@ from contextlib import (
 )
 from typing import Any, NamedTuple
 
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, await_all
 from rabbitmq_workers.consume.runners.watch import current_watch
-from rabbitmq_workers.handlers import Signature, is_async
+from rabbitmq_workers.dispatch import Handler
+from rabbitmq_workers.handlers import is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.runtime.shutdown import end_fork
@@ -36,14 +36,18 @@ class Call(NamedTuple):
 class Invocation:
     """A handler with what each call needs, in the process that runs it."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, awaiter: Awaiter) -> None:
-        self._handler = spec.handler
-        self._signature = Signature.from_handler(spec.handler)
-        self._is_async = is_async(spec.handler)
+    def __init__(self, settings: Settings, handler: Handler, awaiter: Awaiter) -> None:
+        spec = handler.spec
+        self.name = handler.name
+        self.settings = settings
+        """The queue's, with the handler's own options."""
+        self._handler = spec.function
+        self._signature = handler.signature
+        self._is_async = is_async(spec.function)
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter
         self._spans = Spans(settings.queue) if settings.trace else None
-        self.reporter = Reporter(settings, self._signature.takes_batches)
+        self.reporter = Reporter(settings, self._signature.takes_batches, handler.name)
 
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
@@ -113,6 +117,8 @@ class Invocation:
         try:
             if self._signature.takes_message:
                 return self._handler(payload, self._one_or_all(call.messages))
+            if self._signature.takes_nothing:
+                return self._handler()
             return self._handler(payload)
         finally:
             end_fork()

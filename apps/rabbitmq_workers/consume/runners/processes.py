@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import time
+from collections.abc import Mapping
 from contextlib import suppress
 from contextvars import copy_context
 from multiprocessing.connection import Connection
@@ -21,8 +22,7 @@ from prometheus_client import REGISTRY
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.forks import hide_from_forks
-from rabbitmq_workers.app import load_app
-from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.app import ConsumerSpec, load_app
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
@@ -31,6 +31,7 @@ from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.consume.runners.watch import Watch, current_watch
+from rabbitmq_workers.dispatch import NO_HANDLER, HandlerTable
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
@@ -95,9 +96,9 @@ class ProcessRunner(ThreadRunner):
             raise TimeoutError
 
     def _create_calls(self) -> list[Handle]:
-        reporter = self._invocation.reporter
+        by_handler = {name: each.settings for name, each in self.dispatcher.invocations.items()}
         count = self.limits.concurrency
-        self._processes = [Process(self._settings, reporter) for _ in range(count)]
+        self._processes = [Process(self._settings, by_handler) for _ in range(count)]
 
         try:
             for process in self._processes:
@@ -115,9 +116,9 @@ class ProcessRunner(ThreadRunner):
 class Process:
     """One thread's child process. If it dies or times out, the next message replaces it."""
 
-    def __init__(self, settings: Settings, reporter: Reporter) -> None:
+    def __init__(self, settings: Settings, by_handler: Mapping[str, Settings]) -> None:
         self._settings = settings
-        self._reporter = reporter
+        self._by_handler = by_handler
         self._has_lost_lifespan = False
         self.inspector = Inspector()
         self._start()
@@ -148,7 +149,7 @@ class Process:
         if self._is_ready:
             self._child.send_signal(signal.SIGTERM)
 
-    def handle(self, messages: list[Message]) -> Failures:
+    def handle(self, invocation: Invocation, messages: list[Message]) -> Failures:
         """Call the handler in the child, which logs its errors.
 
         Raises HandlerTimeout, ProcessCrashError, or what `wait_until_ready` does for a new child.
@@ -160,16 +161,17 @@ class Process:
             self.wait_until_ready()
 
         self._message_count += len(messages)
+        timeout = invocation.settings.handler_timeout
         try:
-            self._connection.send((messages, self._reporter.causes.copy()))
-            if not self._connection.poll(self._settings.handler_timeout):
-                raise self._stop_overdue()
+            self._connection.send((invocation.name, messages, invocation.reporter.causes.copy()))
+            if not self._connection.poll(timeout):
+                raise self._stop_overdue(timeout)
             failures: dict[int, Failure] = self._connection.recv()
         except (EOFError, OSError):
             raise ProcessCrashError(self._clean_up()) from None
 
         for failure in failures.values():
-            self._reporter.remember(failure)
+            invocation.reporter.remember(failure)
         return {messages[index]: failure for index, failure in failures.items()}
 
     def disconnect(self) -> None:
@@ -186,7 +188,7 @@ class Process:
             self._child.wait()
             return None
 
-    def _stop_overdue(self) -> HandlerTimeout:
+    def _stop_overdue(self, timeout: float | None) -> HandlerTimeout:
         """Kill the child, and return an error that says where its handler was."""
         backstop = Timer(EXIT_TIMEOUT, self._kill)  # It may stall halfway through its answer.
         backstop.start()
@@ -196,7 +198,7 @@ class Process:
         self._kill()
         self._clean_up()
 
-        error = timeout_error(self._settings.handler_timeout)
+        error = timeout_error(timeout)
         if stack:
             error.add_note(f"Its process was killed here:\n{stack.rstrip()}")
         return error
@@ -233,7 +235,7 @@ class Process:
 
         self.inspector.connect(Connection(inspection.detach()))
         self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
-        self._connection.send((self._settings, sys.path))
+        self._connection.send((self._settings, self._by_handler, sys.path))
 
     def _clean_up(self) -> str:
         """Clean up the child and describe its exit."""
@@ -288,35 +290,37 @@ class Child:
         self._connection = connection
         self._responder = Responder(inspection, self._locate)
         self._loop = EventLoop()
-        self._watch = Watch(math.inf)  # The worker keeps the time. This only finds the stack.
-        self._invocation: Invocation | None = None
+        # The worker keeps the time. This only finds the stack.
+        self._watch = Watch(math.inf, NO_HANDLER)
+        self._invocations: dict[str, Invocation] = {}
         self._lifespan: RunningLifespan | None = None
         self._shutdown_timeout = 0.0
         self._closing = Lock()
 
     def run(self) -> None:
         """Load the handler, open the lifespan and answer calls. Raises EOFError at the end."""
-        settings, sys.path[:] = self._connection.recv()
+        settings, by_handler, sys.path[:] = self._connection.recv()
         self._shutdown_timeout = settings.shutdown_timeout
         logs.set_up(settings.log_level, settings.log_format)
 
         try:
             app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
+            self._invocations = self._prepare(app.consumers[settings.queue], by_handler)
             self._lifespan = RunningLifespan(app, self._loop)
             self._lifespan.wait_until_started()
         except WorkersError as error:
             self._connection.send(error)
             return
 
-        awaiter = Awaiter(self._loop, None)
-        invocation = self._invocation = Invocation(settings, app.consumers[settings.queue], awaiter)
         current_watch.set(self._watch)
         Thread(target=self._responder.run, daemon=True).start()
 
         self._connection.send(None)
         while True:
+            name, messages, causes = self._connection.recv()
+            invocation = self._invocations[name]
             # All children share what is known, or each would log a retry's traceback again.
-            messages, invocation.reporter.causes = self._connection.recv()
+            invocation.reporter.causes = causes
             failures = copy_context().run(invocation.run, invocation.invoke, messages)
 
             # The worker may not be able to unpickle an exception's class.
@@ -329,8 +333,8 @@ class Child:
     def close(self) -> None:
         """Close the lifespan and cancel the tasks. Exits if the lifespan fails. Thread-safe."""
         with self._closing:
-            if self._invocation:
-                self._invocation.reporter.is_muted = True
+            for invocation in self._invocations.values():
+                invocation.reporter.is_muted = True
 
             try:
                 if self._lifespan:
@@ -355,6 +359,17 @@ class Child:
         self.close()
         time.sleep(ORPHAN_TIMEOUT)
         os.killpg(0, signal.SIGKILL)
+
+    def _prepare(
+        self, spec: ConsumerSpec, by_handler: Mapping[str, Settings]
+    ) -> dict[str, Invocation]:
+        """Return the invocations of the worker's handlers. Raises ConfigError if one is missing."""
+        found = {handler.name: handler for handler in HandlerTable(spec.handlers).handlers}
+        if missing := sorted(by_handler.keys() - found.keys()):
+            raise ConfigError(f"a handler's process lacks {missing[0]}; define it on every import")
+
+        awaiter = Awaiter(self._loop, None)
+        return {name: Invocation(own, found[name], awaiter) for name, own in by_handler.items()}
 
     def _locate(self) -> TracebackType | None:
         return self._loop.locate(self._watch)

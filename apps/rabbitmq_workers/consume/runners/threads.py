@@ -13,11 +13,12 @@ from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import Settings
 
-Handle = Callable[[list[Message]], Failures]
+Handle = Callable[[Invocation, list[Message]], Failures]
 
 
 class ThreadRunner(Runner):
@@ -54,32 +55,34 @@ class ThreadRunner(Runner):
             self._waiting.put([])
 
     def _create_calls(self) -> list[Handle]:
-        """Return the function with which each thread calls the handler."""
-        run, invoke = self._invocation.run, self._invocation.invoke
-        timeout = self._settings.handler_timeout
-        if timeout is None:
-            return [partial(run, invoke)] * self.limits.concurrency
-
-        self._deadlines = [Deadline(timeout) for _ in range(self.limits.concurrency)]
-        return [partial(run, deadline.limit(invoke)) for deadline in self._deadlines]
+        """Return the function with which each thread calls a handler."""
+        self._deadlines = [Deadline() for _ in range(self.limits.concurrency)]
+        return [partial(_call_in_time, deadline) for deadline in self._deadlines]
 
     def _run(self, call: Handle) -> None:
         while job := self._waiting.get():
             self._context.copy().run(self._run_job, call, job)
 
     def _run_job(self, call: Handle, job: Job) -> None:
-        self._watch(job)
         started = monotonic()
-        fresh = [delivery.message for delivery in job]
+        route = self._begin(job)
+        fresh = route.messages
 
         try:
             if self._dedup is not None:
                 fresh = deduplication.drop_duplicates(self._dedup, fresh)
-            failures = call(fresh) if fresh else {}
+            failures = call(route.invocation, fresh) if fresh else {}
             if self._dedup is not None:
                 handled = [message for message in fresh if message not in failures]
                 deduplication.record(self._dedup, handled)
         except BaseException as error:  # Even sys.exit() in the store must not end this thread.
-            failures = self._invocation.reporter.report(fresh, error)
+            failures = route.invocation.reporter.report(fresh, error)
 
-        self._finish(job, fresh, failures, started)
+        self._finish(job, route, fresh, failures, started)
+
+
+def _call_in_time(deadline: Deadline, invocation: Invocation, messages: list[Message]) -> Failures:
+    timeout = invocation.settings.handler_timeout
+    if timeout is None:
+        return invocation.run(invocation.invoke, messages)
+    return invocation.run(deadline.limit(invocation.invoke, timeout), messages)

@@ -23,8 +23,9 @@ current_watch: ContextVar[Watch | None] = ContextVar("current_watch", default=No
 class Watch:
     """The clock of one running job. The job starts it, and other threads read it."""
 
-    def __init__(self, timeout: float) -> None:
+    def __init__(self, timeout: float, handler: str) -> None:
         self.timeout = timeout
+        self.handler = handler
         self.task: asyncio.Task[Any] | None = None
         """The job's task, while it is on the event loop."""
         self.is_logged = False

@@ -20,7 +20,7 @@ SECONDS = 0.05
 @pytest.fixture
 def deadline() -> Iterator[Deadline]:
     """Give a deadline that somebody enforces, much more often than a consumer does."""
-    deadline, over = Deadline(SECONDS), Event()
+    deadline, over = Deadline(), Event()
 
     def enforce() -> None:
         while not over.is_set():
@@ -41,7 +41,7 @@ def spin(seconds: float) -> None:
 
 
 def test_handler_within_deadline_is_not_interrupted(deadline: Deadline) -> None:
-    limited = deadline.limit(lambda _message: None)
+    limited = deadline.limit(lambda _message: None, SECONDS)
     for _ in range(1000):
         limited(None)
 
@@ -54,7 +54,7 @@ def test_handler_past_deadline_is_interrupted(deadline: Deadline) -> None:
         finished.set()
 
     with pytest.raises(HandlerTimeout, match=r"the handler ran longer than 0\.05 s"):
-        deadline.limit(endless)(None)
+        deadline.limit(endless, SECONDS)(None)
     assert not finished.is_set()
 
 
@@ -65,7 +65,7 @@ def test_handler_timeout_is_not_caught_by_except_exception(deadline: Deadline) -
                 spin(30)
 
     with pytest.raises(HandlerTimeout):
-        deadline.limit(stubborn)(None)
+        deadline.limit(stubborn, SECONDS)(None)
 
 
 def test_handler_that_suppresses_timeout_succeeds(
@@ -75,7 +75,7 @@ def test_handler_that_suppresses_timeout_succeeds(
         with suppress(HandlerTimeout):
             spin(30)
 
-    deadline.limit(swallow)(None)
+    deadline.limit(swallow, SECONDS)(None)
 
 
 def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
@@ -83,12 +83,12 @@ def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
         raise ValueError("bad")
 
     with pytest.raises(ValueError, match="bad"):
-        deadline.limit(fail)(None)
+        deadline.limit(fail, SECONDS)(None)
 
 
 def test_late_interrupt_does_not_escape_handler_call() -> None:
     """Handlers that end just as their time does, against one that enforces without a pause."""
-    deadline, over = Deadline(0.001), Event()
+    deadline, over = Deadline(), Event()
     ended, outside = 0, 0
 
     def enforce() -> None:
@@ -97,7 +97,7 @@ def test_late_interrupt_does_not_escape_handler_call() -> None:
 
     enforcing = Thread(target=enforce)
     enforcing.start()
-    limited = deadline.limit(lambda _message: spin(0.001))
+    limited = deadline.limit(lambda _message: spin(0.001), 0.001)
     try:
         for _ in range(300):
             with suppress(HandlerTimeout):
@@ -118,7 +118,7 @@ import sys, threading, time
 from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.errors import HandlerTimeout
 
-deadline = Deadline(0.05)
+deadline = Deadline()
 ended = threading.Event()
 
 def loop(_message):
@@ -127,7 +127,7 @@ def loop(_message):
 
 def work():
     try:
-        deadline.limit(loop)(None)
+        deadline.limit(loop, 0.05)(None)
     except HandlerTimeout:
         ended.set()
 

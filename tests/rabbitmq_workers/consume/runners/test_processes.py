@@ -7,7 +7,9 @@ from pathlib import Path
 import pytest
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import EXIT_TIMEOUT, Process, ProcessCrashError
 from rabbitmq_workers.settings import load_settings
 
@@ -36,6 +38,10 @@ async def handle(body: bytes) -> None:
 """
 
 
+async def handle(_body: bytes) -> None:
+    """Stand for the app's handler in the worker, which never calls it."""
+
+
 def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -43,13 +49,15 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
     monkeypatch.syspath_prepend(tmp_path)
     variables = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "orders", "MQ_HANDLER": "shop:app"}
     settings = load_settings(variables)
-    process = Process(settings, Reporter(settings, in_batches=False))
+    spec = ConsumerSpec.from_function("orders", handle)
+    invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
+    process = Process(settings, {"handle": settings})
     try:
         process.wait_until_ready()
         assert not process.has_lost_lifespan
         with pytest.raises(ProcessCrashError, match="exit code 70"):
-            process.handle([Message(b"crash")])
-        assert process.handle([Message(b"good")]) == {}
+            process.handle(invocation, [Message(b"crash")])
+        assert process.handle(invocation, [Message(b"good")]) == {}
         assert process.has_lost_lifespan
     finally:
         process.disconnect()

@@ -38,7 +38,7 @@ def outcomes(
 
     messages = given if isinstance(given, list) else [given]
     job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
-    spec = ConsumerSpec("queue", in_batches if given is messages else handler)
+    spec = ConsumerSpec.from_function("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
         closing(create_runner(make_settings(), spec, dedup, loop)) as runner,

@@ -1,0 +1,139 @@
+"""Several handlers on one queue, on a real broker."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import pytest
+from pika import BasicProperties
+
+from tests.rabbitmq_workers.consume.conftest import AppHarness
+
+pytestmark = pytest.mark.needs("broker")
+
+JOBS = """
+    from dataclasses import dataclass
+
+    @dataclass
+    class Quick:
+        quick: float
+
+    @dataclass
+    class Slow:
+        slow: float
+
+    app = App()
+
+    @app.consumer(FIRST, timeout=0.2, retries=1)
+    def quick(job: Quick) -> None:
+        for _ in range(int(job.quick * 100)):
+            time.sleep(0.01)
+
+    @app.consumer(FIRST, retries=0)
+    def slow(job: Slow) -> None:
+        for _ in range(100):
+            time.sleep(job.slow / 100)
+        say("slow")
+"""
+ASYNC_JOBS = JOBS.replace("def ", "async def ").replace("time.sleep", "await asyncio.sleep")
+KINDS = """
+    from dataclasses import make_dataclass
+
+    app = App()
+
+    def add(number):
+        def handle(job):
+            say("got", number=number, kind=type(job).__name__, pid=os.getpid())
+
+        handle.__name__ = f"handle_{number}"
+        handle.__annotations__["job"] = make_dataclass(f"Job{number}", [("user", int)])
+        app.consumer(FIRST)(handle)
+
+    for number in range(%d):
+        add(number)
+"""
+
+
+def publish(shop: AppHarness, kind: str | None, **fields: float) -> None:
+    shop.first.publish(json.dumps(fields).encode(), properties=BasicProperties(type=kind))
+
+
+@pytest.mark.parametrize(
+    ("source", "pool"),
+    [(JOBS, "threads"), (JOBS, "processes"), (ASYNC_JOBS, "threads")],
+    ids=["threads", "processes", "async"],
+)
+def test_timeout_and_retries_belong_to_the_handler_that_logs_and_metrics_name(
+    shop: AppHarness, source: str, pool: str
+) -> None:
+    publish(shop, "Quick", quick=600)
+    publish(shop, None, slow=0.8)
+    publish(shop, "Later")
+    worker = shop.run(source, pool=pool, retries=2)
+
+    worker.wait_for("slow")
+    worker.wait_for("dead_lettered", handler="quick", attempts=2)
+    unknown = worker.wait_for("dead_lettered", handler=None, attempts=3)
+
+    assert "no handler takes the type 'Later'" in unknown["detail"]
+    assert worker.find("timeout", handler="quick", retry="1 of 1 at once")
+    assert worker.metric("consumed_total", handler="quick", result="timeout") == 2
+    assert worker.metric("consumed_total", handler="slow", result="handled") == 1
+    assert worker.metric("consumed_total", handler="", result="failed") == 3
+    assert worker.metric("retried_total", handler="quick") == 1
+    assert worker.metric("dead_lettered_total", handler="quick") == 1
+    assert worker.metric("handler_seconds_count", handler="slow") == 1
+
+
+def test_queue_entry_overrides_each_handler_which_overrides_worker_wide_variable(
+    shop: AppHarness,
+) -> None:
+    publish(shop, "Slow")
+    queues = json.dumps({shop.first.queue: {"MQ_RETRIES": 3}})
+    worker = shop.run(JOBS, queues=queues, handler_timeout=9)
+
+    worker.wait_for("dead_lettered", handler="slow", attempts=4)
+    [line] = worker.find("setting_overridden")
+    assert line["handler"] == "quick"
+    assert line["detail"] == "MQ_HANDLER_TIMEOUT=9.0 doesn't apply, since the decorator sets 0.2"
+
+
+def test_type_that_the_worker_does_not_know_waits_for_the_next_version(shop: AppHarness) -> None:
+    publish(shop, "Job1", user=1)
+    publish(shop, "Job0", user=2)
+    old = shop.run(KINDS % 1, retries=-1, backoff=0.2)
+    old.wait_for("failed", attempt=2)
+    assert old.stop() == 0
+
+    shop.run(KINDS % 2).wait_for("got", kind="Job1")
+    assert [line["kind"] for line in old.find("got")] == ["Job0"]
+    assert shop.first.dead_letters == 0
+
+
+def count_threads_and_connections(shop: AppHarness, kinds: int) -> tuple[int, int]:
+    """Run a worker until each kind of job has reached its handler."""
+    worker = shop.run(KINDS % kinds)
+    for number in range(kinds):
+        publish(shop, f"Job{number}", user=number)
+    lines = [worker.wait_for("got", number=n, kind=f"Job{n}") for n in range(kinds)]
+
+    process = Path(f"/proc/{lines[0]['pid']}")
+    threads = len(list((process / "task").iterdir()))
+    files = {str(link.readlink()) for link in (process / "fd").iterdir()}
+    sockets = [line.split() for line in (process / "net/tcp").read_text().splitlines()[1:]]
+    broker_port = f":{urlsplit(shop.first.broker.url()).port:04X}"
+    connections = sum(
+        row[2].endswith(broker_port) and f"socket:[{row[9]}]" in files for row in sockets
+    )
+
+    assert worker.stop() == 0
+    return threads, connections
+
+
+def test_44_kinds_of_job_take_one_connection_and_no_more_threads_than_one_kind(
+    shop: AppHarness,
+) -> None:
+    threads, _ = count_threads_and_connections(shop, kinds=1)
+    assert count_threads_and_connections(shop, kinds=44) == (threads, 1)
