@@ -14,7 +14,7 @@ from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.compare import drift, find_overridden
 from rabbitmq_workers.cli.values.generate import chart_values
-from rabbitmq_workers.settings import for_queue, load_settings
+from rabbitmq_workers.settings import for_handler, for_queue, load_settings
 from tests.rabbitmq_workers import program
 
 
@@ -48,7 +48,10 @@ def test_decorator_options_survive_the_way_through_the_chart(
     given |= {"MQ_URL": "amqp://u:p@h", "MQ_SECRETS_DIR": ""}
     settings = load_settings(given, needs_queue=False)
 
-    orders, mails = (for_queue(settings, it.queue, it.options) for it in app.consumers.values())
+    orders, mails = (
+        for_handler(for_queue(settings, spec.queue, spec.options), spec.handlers[0].options)
+        for spec in app.consumers.values()
+    )
 
     assert {name: getattr(orders, name) for name in options} == options
     assert (mails.retries, mails.handler) == (10, "shop:app")

@@ -77,6 +77,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     harness: WorkerHarness, runner: dict[str, Any]
 ) -> None:
     handler = runner.get("handler", "scripted:handle").replace("scripted", "monitored")
+    name = handler.partition(":")[2]
     harness.publish(b"bad")
     consumer = start(harness, retries=2, **{**runner, "handler": handler})
     properties, body = dead_letter(harness)
@@ -92,6 +93,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
         "x-republished": True,
         "x-failed-by": socket.gethostname(),
         "x-failed-queue": harness.queue,
+        "x-failed-handler": name,
         "x-original-exchange": "",
         "x-original-routing-key": harness.queue,
     }
@@ -100,7 +102,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     assert len(consumer.find("dead_lettered")) == 1
     [event] = consumer.find("sentry")
     assert (event["type"], event["functions"][-1]) == ("KeyError", "finish")
-    assert event["tags"] == {"queue": harness.queue}
+    assert event["tags"] == {"queue": harness.queue, "handler": name}
 
 
 def test_delay_queue_counts_attempts_and_keeps_the_origin(
