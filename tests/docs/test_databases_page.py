@@ -1,14 +1,20 @@
-"""The apps of docs/workers/databases.md survive a restart of a real PostgreSQL."""
+"""The apps of docs/workers/databases.md on a real PostgreSQL: in a worker, and in tests."""
 
 from __future__ import annotations
 
+import asyncio
 import json
+import os
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import asyncpg  # type: ignore[import-untyped]
 import pytest
 
+from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, steps
 from tests.rabbitmq_workers.conftest import WorkerHarness
@@ -46,6 +52,54 @@ DATABASES = {"default": {
 }}
 """,
 }
+DJANGO_TESTS = f"""\
+from django.test import TestCase
+from rabbitmq_workers import App, publish
+from rabbitmq_workers.testing import MemoryBroker
+from shop import Booking, Order, app, transaction
+
+{PAGE[PAGE.index("class BookingTest") :].partition("```")[0]}
+
+mixed = App()
+
+@mixed.consumer("plain", retries=0)
+def copy(id: str) -> None:
+    Booking.objects.create(id=2, item=Booking.objects.get(id=id).item)
+    transaction.on_commit(lambda: publish("3", "committed"))
+    publish("2", "async")
+
+@mixed.consumer("async", retries=0)
+async def copy_async(id: str) -> None:
+    await Booking.objects.acreate(id=3, item=(await Booking.objects.aget(id=id)).item)
+
+@mixed.consumer("committed", retries=0)
+def delete(id: str) -> None:
+    Booking.objects.filter(id=1).delete()
+
+class FixturesTest(TestCase):
+    @classmethod
+    def setUpTestData(cls):
+        Booking.objects.create(id=1, item="teapot")
+
+    def test_handler_sees_the_fixture(self):
+        with MemoryBroker(app) as broker:
+            assert broker.deliver("orders", [Order(id=1, item="cup")]).acked
+        assert Booking.objects.get().item == "teapot"
+
+    def test_both_kinds_in_a_plain_test(self):
+        with MemoryBroker(mixed) as broker, self.captureOnCommitCallbacks(execute=True):
+            broker.publish("1", "plain")
+        assert sorted(Booking.objects.values_list("id", "item")) == [(2, "teapot"), (3, "teapot")]
+
+    async def test_both_kinds_in_an_async_test(self):
+        async with MemoryBroker(mixed) as broker:
+            await broker.publish_async("1", "plain")
+        assert await Booking.objects.filter(item="teapot").acount() == 3
+
+class LastTest(TestCase):
+    def test_no_write_has_leaked(self):
+        assert not Booking.objects.exists()
+"""
 
 
 @pytest.fixture(scope="module")
@@ -65,6 +119,48 @@ def queue(broker: Broker) -> Iterator[WorkerHarness]:
     harness.end()
 
 
+def write_project(folder: Path, files: dict[str, str]) -> None:
+    for file, text in (files | DJANGO_PROJECT).items():
+        (folder / file).parent.mkdir(exist_ok=True)
+        (folder / file).write_text(text)
+
+
+def test_handlers_share_the_transaction_of_a_django_test_case(
+    postgres: Postgres, tmp_path: Path
+) -> None:
+    write_project(tmp_path, {"shop.py": APPS["with_django.py"], "test_shop.py": DJANGO_TESTS})
+
+    done = subprocess.run(
+        [sys.executable, "-m", "django", "test", "--settings=store.settings", "--noinput"],
+        cwd=tmp_path,
+        env={**os.environ, "PGPORT": str(postgres.port)},
+        capture_output=True,
+        text=True,
+        timeout=120,
+    )
+
+    assert done.returncode == 0, done.stderr
+    assert "Ran 5 tests" in done.stderr
+
+
+def test_async_handler_uses_the_connection_of_an_async_test(postgres: Postgres) -> None:
+    async def run_test() -> list[str]:
+        connection = await asyncpg.connect(postgres.url)
+        await connection.execute("begin; delete from orders")
+
+        async def book(item: str) -> None:
+            await connection.execute("insert into orders values (1, $1)", item)
+
+        async with MemoryBroker({"orders": book}) as broker:
+            await broker.publish_async("cup", "orders")
+
+        rows = await connection.fetch("select item from orders")
+        await connection.close()
+        return [row["item"] for row in rows]
+
+    assert asyncio.run(run_test()) == ["cup"]
+
+
 @pytest.mark.parametrize("name", APPS)
 def test_app_books_every_order_once_across_cut_connections_and_a_restart(
     name: str, postgres: Postgres, queue: WorkerHarness, tmp_path: Path
@@ -79,9 +175,7 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
         )
 
     source = APPS[name].replace('consumer("orders"', f"consumer({queue.queue!r}")
-    for file, text in {"shop.py": source, **DJANGO_PROJECT}.items():
-        (tmp_path / file).parent.mkdir(exist_ok=True)
-        (tmp_path / file).write_text(text)
+    write_project(tmp_path, {"shop.py": source})
     postgres.execute("delete from orders")
     scheme = "postgresql+psycopg" if "sqlalchemy" in name else "postgresql"
     worker = WorkerProcess(

@@ -165,11 +165,7 @@ class ConfirmingPublisher:
 
     def _on_return(self, _channel: object, method: Any, properties: Any, _body: bytes) -> None:
         """Fail an unroutable message before its confirm arrives."""
-        reason = f"there is no queue {method.routing_key!r}"
-        if method.exchange:
-            reason = f"exchange {method.exchange!r} has no queue for the key {method.routing_key!r}"
-        elif owner := delays.find_owner(method.routing_key):
-            reason += f", so messages for {owner!r} can't be delayed"
+        reason = describe_unroutable(method.exchange, method.routing_key)
 
         # A return has no delivery tag, so all messages with the same id and route fail.
         returned = (properties.message_id, method.routing_key, method.exchange)
@@ -195,6 +191,17 @@ class ConfirmingPublisher:
         self._suspects = 0 if refused else len(sent)
         if refused:
             self._on_answered(refused)
+
+
+def describe_unroutable(exchange: str, routing_key: str) -> str:
+    """Return why a message reached no queue."""
+    if exchange:
+        return f"exchange {exchange!r} has no queue for the key {routing_key!r}"
+
+    reason = f"there is no queue {routing_key!r}"
+    if owner := delays.find_owner(routing_key):
+        reason += f", so messages for {owner!r} can't be delayed"
+    return reason
 
 
 def _is_blamed(publication: Publication, reply: str) -> bool:

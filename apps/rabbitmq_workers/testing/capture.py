@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import copy
+from collections import deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future
 from contextvars import copy_context
@@ -12,21 +14,26 @@ from pika import BasicProperties, spec
 from rabbitmq_workers import delays, publishing
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.errors import PublishError
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.testing.topology import Topology
 
 Arguments = ParamSpec("Arguments")
 Returned = TypeVar("Returned")
 
 
 class Capture:
-    """Within a `with` block, it gets and confirms the messages of every Publisher."""
+    """Within a `with` block, it answers every Publisher. Without a topology, it confirms all."""
 
     stall_reason = ""
     blocked = False
 
-    def __init__(self) -> None:
+    def __init__(self, topology: Topology | None = None) -> None:
+        self.topology = topology
         self.messages: list[Message] = []
         """In the order of publishing, each with its exchange and routing key."""
+        self.routed: deque[tuple[str, Message]] = deque()
+        """Each queue that got a message, with that message. The broker takes them from here."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)
@@ -47,21 +54,34 @@ class Capture:
         return context.run(function, *arguments, **options)
 
     def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Keep messages, and return their confirms."""
-        confirms = []
+        """Keep the messages that a broker would take, and return their confirms."""
+        confirms: list[Future[None]] = []
         for publication in publications:
-            properties = as_received(publication.message.properties)
-            routing_key = publication.routing_key
-
-            # A delayed message is kept as it will leave its delay queue.
-            owner = delays.find_owner(routing_key)
-            if owner and not publication.exchange:
-                routing_key, properties.expiration = owner, None
-
-            method = spec.Basic.Deliver("", 1, False, publication.exchange, routing_key)
-            self.messages.append(Message.delivered(method, properties, publication.message.body))
-            confirms.append(make_confirm())
+            try:
+                self._keep(publication)
+            except PublishError as error:
+                confirms.append(make_confirm(error))
+            else:
+                confirms.append(make_confirm())
         return confirms
+
+    def _keep(self, publication: Publication) -> None:
+        queues = self.topology.route(publication) if self.topology else []
+
+        sent = copy.copy(publication.message.properties)
+        if sent.headers:
+            sent.headers = {name: value for name, value in sent.headers.items() if name != "BCC"}
+
+        # A delayed message is kept as it will leave its delay queue.
+        routing_key = publication.routing_key
+        owner = delays.find_owner(routing_key)
+        if owner and not publication.exchange:
+            routing_key, sent.expiration = owner, None
+
+        method = spec.Basic.Deliver("", 1, False, publication.exchange, routing_key)
+        message = Message.delivered(method, as_received(sent), publication.message.body)
+        self.messages.append(message)
+        self.routed.extend((delays.find_owner(queue) or queue, message) for queue in queues)
 
 
 def as_received(properties: BasicProperties) -> ReceivedProperties:
@@ -69,8 +89,11 @@ def as_received(properties: BasicProperties) -> ReceivedProperties:
     return ReceivedProperties().decode(b"".join(properties.encode()))
 
 
-def make_confirm() -> Future[None]:
-    """Return a confirm that has arrived."""
+def make_confirm(error: PublishError | None = None) -> Future[None]:
+    """Return a confirm or a refusal that has arrived."""
     confirm: Future[None] = Future()
-    confirm.set_result(None)
+    if error is None:
+        confirm.set_result(None)
+    else:
+        confirm.set_exception(error)
     return confirm

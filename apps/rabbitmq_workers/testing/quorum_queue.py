@@ -5,10 +5,12 @@ As on RabbitMQ 4.3, a lost connection counts as a failed delivery, and a nack do
 
 from __future__ import annotations
 
+from asyncio import CancelledError
 from collections import deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future
 from dataclasses import dataclass
+from functools import partial
 from time import time
 from typing import Any
 
@@ -19,15 +21,20 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.app import ConsumerSpec, with_options
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.results import Outcome
+from rabbitmq_workers.consume.results import Failures, Outcome
 from rabbitmq_workers.consume.runners import create_runner
-from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.base import Job, Runner
+from rabbitmq_workers.consume.runners.dispatcher import Route
+from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.delays import encode_due_time
+from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, with_headers
+from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 from rabbitmq_workers.testing import fakes
+from rabbitmq_workers.testing.callers import Caller
 from rabbitmq_workers.testing.capture import as_received, make_confirm
 from rabbitmq_workers.testing.fakes import FakeChannel
 from rabbitmq_workers.testing.history import Attempt, MessageResult
@@ -37,6 +44,8 @@ MAX_ATTEMPTS = 1000
 """Of a message whose retries have no limit."""
 BATCH_WAIT = 0.1
 """Seconds, at most."""
+HANDLER_ERRORS = (Exception, SystemExit, CancelledError, HandlerTimeout, BaseExceptionGroup)
+"""Any other is meant for the test whose thread a handler has borrowed, such as Ctrl-C."""
 
 
 @dataclass
@@ -193,6 +202,15 @@ class WatchedConsumer(Consumer):
     """A consumer that reports its outcomes to the fake queue."""
 
     queue: Queue
+    caller: Caller
+
+    def raise_if_stopped(self) -> None:
+        if self.caller.reason_to_stop:
+            raise self.caller.reason_to_stop
+
+    def tick(self) -> None:
+        self.raise_if_stopped()
+        super().tick()
 
     def settle(self, outcome: Outcome) -> None:
         self.queue.record(outcome)
@@ -207,10 +225,32 @@ class WatchedConsumer(Consumer):
         super().settle(outcome)
 
 
-class MemoryConsumer:
-    """A consumer's runner, which handles one list of messages after another."""
+class CallerRunner(ThreadRunner):
+    """Runs a plain handler where the caller wants it, one call at a time."""
 
-    def __init__(self, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop) -> None:
+    def __init__(
+        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, caller: Caller
+    ) -> None:
+        self._caller = caller
+        super().__init__(settings.model_copy(update={"concurrency": 1}), spec, dedup, caller.loop)
+
+    def _run_job(self, call: Handle, job: Job) -> None:
+        self._caller.run_job(partial(super()._run_job, call, job))
+
+    def _finish(
+        self, job: Job, route: Route, fresh: list[Message], failures: Failures, started: float
+    ) -> None:
+        for failure in failures.values():
+            if failure.error and not isinstance(failure.error, HANDLER_ERRORS):
+                self._caller.pass_on(failure.error)
+        super()._finish(job, route, fresh, failures, started)
+
+
+class MemoryConsumer:
+    """Handles one list of a queue's messages after another. Raises ConfigError."""
+
+    def __init__(self, spec: ConsumerSpec, dedup: Dedup | None) -> None:
+        self._dedup = dedup
         overrides = {
             "queue": spec.queue,
             "pool": "threads",
@@ -218,29 +258,33 @@ class MemoryConsumer:
             "throttle_rate": 0,
             "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
         }
-        spec = with_options(spec, **overrides)
-        self._settings = fakes.make_settings(**spec.options)
-        self._runner = create_runner(self._settings, spec, dedup, loop)
+        self._spec = with_options(spec, **overrides)
+        self._settings = fakes.make_settings(**self._spec.options)
 
     def consume(
-        self, messages: Iterable[Message], lose_after: int | None, timeout: float
+        self, messages: Iterable[Message], caller: Caller, lose_after: int | None, timeout: float
     ) -> list[MessageResult]:
         """Run until each message is settled. Raises TimeoutError."""
         queue = Queue(self._settings.queue, messages, lose_after)
-        consumer = WatchedConsumer(self._settings, self._runner, ConsumerMetrics(), queue)
-        consumer.queue = queue
+        runner = self._create_runner(caller)
+        consumer = WatchedConsumer(self._settings, runner, ConsumerMetrics(), queue)
+        consumer.queue, consumer.caller = queue, caller
 
         try:
             fakes.serve(consumer, queue, timeout)
+            consumer.raise_if_stopped()
         except TimeoutError:
             text = f"no handler has returned for {timeout:g} s; set a timeout to interrupt it"
             raise TimeoutError(text) from None
+        finally:
+            runner.close()
+            runner.join(2 * BATCH_WAIT)
         return queue.results
 
-    def close(self) -> None:
-        """Stop the runner."""
-        self._runner.close()
-        self._runner.join(2 * BATCH_WAIT)
+    def _create_runner(self, caller: Caller) -> Runner:
+        if self._spec.is_async:
+            return create_runner(self._settings, self._spec, self._dedup, caller.loop)
+        return CallerRunner(self._settings, self._spec, self._dedup, caller)
 
 
 def as_message(given: Body, number: int) -> Message:

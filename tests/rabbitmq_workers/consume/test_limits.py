@@ -21,7 +21,6 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing.fakes import make_settings
-from tests.rabbitmq_workers.in_memory import consume
 from tests.support.waiting import wait_until
 
 
@@ -118,7 +117,15 @@ def test_throttle_slows_first_attempts_and_retries(monkeypatch: pytest.MonkeyPat
 
 def test_concurrency_runs_handlers_in_parallel_threads() -> None:
     together = Barrier(4)
-    assert len(consume(lambda _: together.wait(60), ["x"] * 4, concurrency=4, retries=0).acked) == 4
+    consumer = ConsumerSpec.from_function("queue", lambda _: together.wait(60))
+
+    with closing(
+        create_runner(make_settings(concurrency=3), consumer, None, EventLoop())
+    ) as runner:
+        runner.start(lambda: None)
+        for _ in range(3):
+            runner.submit([delivery()])
+        together.wait(60)
 
 
 def test_runner_takes_back_only_jobs_that_have_not_started() -> None:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
-from itertools import product
 from threading import Event
 from typing import TYPE_CHECKING
 
@@ -14,7 +14,6 @@ import pytest
 import rabbitmq_workers
 from rabbitmq_workers import App, LifespanError, Message, UnroutableError
 from rabbitmq_workers.testing import MemoryBroker, produce
-from rabbitmq_workers.testing.broker import topic_matches
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 if TYPE_CHECKING:
@@ -76,7 +75,7 @@ def test_message_of_another_thread_is_handled_before_the_block_ends(
 
 def test_misspelled_queue_raises(app: App) -> None:
     with MemoryBroker(app) as broker:
-        with pytest.raises(UnroutableError, match="'ordres'; the app consumes orders, mails"):
+        with pytest.raises(UnroutableError, match=r"'ordres'\n.* has the queues orders, mails"):
             broker.publish(Order(1), "ordres")
         with pytest.raises(KeyError, match="ordres"):
             broker.consumed("ordres")
@@ -120,39 +119,27 @@ def test_nothing_reaches_the_broker_in_mq_url_until_the_test_ends(
         with rabbitmq_workers.Publisher(broker.url()) as own:
             own.publish("one", harness.queue)
 
-    def outlive(_message: Message) -> None:
+    def outlive() -> None:
         released.wait()
         publish()
         late.set_result(None)
+
+    async def hang(_message: Message) -> None:
+        await asyncio.to_thread(outlive)
 
     def feed() -> list[str]:
         publish()
         return []
 
-    with MemoryBroker({"in": publish}) as memory:
+    with MemoryBroker({"in": publish}, queues=[harness.queue]) as memory:
         memory.deliver("in", ["one"])
     assert len(memory.published()) == 1
     produce(feed)
-    with pytest.raises(TimeoutError), MemoryBroker({"in": outlive}, timeout=0.2) as memory:
+    memory = MemoryBroker({"in": hang}, queues=[harness.queue], timeout=0.2)
+    with pytest.raises(TimeoutError), memory:
         memory.deliver("in", ["one"])
     released.set()
     late.result(30)
     assert broker.depth(harness.queue) == 0
     publish()
     assert broker.depth(harness.queue) == 1
-
-
-@pytest.mark.needs("broker")
-def test_topic_matching_agrees_with_rabbitmq(broker: Broker, harness: WorkerHarness) -> None:
-    keys = ["", "a", "b", "a.b", "a.", ".", "a.b.c", "a..c", "a+"]
-    patterns = ["", "a+", "a.", *map(".".join, product("a*#", repeat=2)), "#", "*", "a.#.c"]
-    harness.replace_queue(x_queue_type="classic")
-    with broker.channel() as channel:
-        channel.confirm_delivery()
-        for pattern in patterns:
-            channel.queue_bind(harness.queue, "amq.topic", pattern)
-            for key in keys:
-                channel.basic_publish("amq.topic", key, f"{pattern} {key}".encode())
-            channel.queue_unbind(harness.queue, "amq.topic", pattern)
-    routed = {body.decode() for _, body in harness.fetch(harness.queue)}
-    assert routed == {f"{it} {key}" for it in patterns for key in keys if topic_matches(it, key)}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
@@ -19,15 +19,34 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.testing import MemoryBroker, MessageResult, SourceFailedError, produce
+from rabbitmq_workers.testing.callers import Caller, Returned
 
 SHOWN_BYTES = 40
+
+
+class TrialCaller(Caller):
+    """Lends no thread, so that it can abandon a stuck handler."""
+
+    def pass_on(self, error: BaseException) -> None:
+        """Let it fail the message: it can only be the handler's own."""
+
+
+class TrialBroker(MemoryBroker):
+    """Accepts any route, since other services' queues are unknown."""
+
+    def __init__(self, app: App, timeout: float) -> None:
+        super().__init__(app, timeout=timeout)
+        self._capture.topology = None
+
+    def _wait_for(self, work: Callable[[Caller], Returned]) -> Returned:
+        return work(TrialCaller(self._loop))
 
 
 def try_consumer(app: App, spec: ConsumerSpec, messages: Sequence[Message], seconds: float) -> bool:
     """Run a handler once per message, with a timeout. Returns True if all are acknowledged."""
     trial_app = _create_trial_app(app, spec, len(messages), seconds)
     try:
-        with MemoryBroker(trial_app, timeout=2 * seconds + 1) as broker:
+        with TrialBroker(trial_app, timeout=2 * seconds + 1) as broker:
             results = broker.deliver(spec.queue, messages).results
     except TimeoutError:
         print(f"it is still running after {2 * seconds:g} s, and cannot be interrupted")

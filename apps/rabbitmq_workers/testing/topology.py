@@ -1,0 +1,140 @@
+"""The queues, exchanges and bindings of a MemoryBroker, and RabbitMQ's rules for routing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import TypeAlias
+
+from rabbitmq_workers import delays
+from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable
+from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
+from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
+
+OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
+"""Names, or for each name its routing keys by exchange."""
+
+MAX_BODY_BYTES = 16 * 1024 * 1024
+"""RabbitMQ's default max_message_size."""
+HEADERS_EXCHANGES = ("amq.headers", "amq.match")
+"""Every virtual host has them, but an app can't bind them."""
+
+
+class Topology:
+    """What `workers definitions` prints for an app, and other services' queues.
+
+    Raises ConfigError.
+    """
+
+    def __init__(self, app: App, others: OtherQueues = ()) -> None:
+        other_bindings = _read_bindings(others)
+        self._named = list(dict.fromkeys([*app.queues, *other_bindings]))
+        self._queues = set(self._named)
+        self._bindings = list(app.bindings)
+        self._exchanges: dict[str, str] = dict.fromkeys(HEADERS_EXCHANGES, "headers")
+        self._exchanges |= {**BUILT_IN_EXCHANGES, **app.exchanges}
+
+        for queue in self._named:
+            if queue.endswith(".dead") and queue.removesuffix(".dead") in self._named:
+                continue
+            dead = f"{queue}.dead"
+            self._queues.add(dead)
+            self._exchanges[dead] = "fanout"
+            self._bindings.append(Binding(dead, "", dead))
+
+        for queue in [*app.consumers, *other_bindings]:
+            self._queues.update(delays.delay_queues(queue))
+
+        for bindings in other_bindings.values():
+            self._bindings += bindings
+            for binding in bindings:
+                self._exchanges.setdefault(binding.exchange, "topic")
+
+    def route(self, publication: Publication) -> list[str]:
+        """Return the queues that get a message. Raises PublishError as a publisher would."""
+        exchange = publication.exchange
+        if exchange and exchange not in self._exchanges:
+            raise self._add_hint(RefusedError(f"NOT_FOUND - no exchange '{exchange}' in vhost '/'"))
+
+        size = len(publication.message.body)
+        if size > MAX_BODY_BYTES:
+            raise RefusedError(
+                f"PRECONDITION_FAILED - message size {size} is larger than configured max size"
+                f" {MAX_BODY_BYTES}"
+            )
+
+        queues = [queue for key in _read_keys(publication) for queue in self._find(exchange, key)]
+        if publication.mandatory and not queues:
+            reason = describe_unroutable(exchange, publication.routing_key)
+            raise self._add_hint(UnroutableError(reason))
+        return list(dict.fromkeys(queues))
+
+    def _find(self, exchange: str, key: str) -> list[str]:
+        if not exchange:
+            return [key] if key in self._queues else []
+
+        bindings = [binding for binding in self._bindings if binding.exchange == exchange]
+        return [binding.queue for binding in bindings if self._matches(binding, key)]
+
+    def _matches(self, binding: Binding, key: str) -> bool:
+        match self._exchanges[binding.exchange]:
+            case "direct":
+                return binding.routing_key == key
+            case "topic":
+                return topic_matches(binding.routing_key, key)
+            case _:
+                return True
+
+    def _add_hint(self, error: PublishError) -> PublishError:
+        error.add_note(
+            f"MemoryBroker has the queues {', '.join(self._named)}. If another service has the"
+            ' queue or the binding, pass queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}'
+        )
+        return error
+
+
+def _read_bindings(others: OtherQueues) -> dict[str, list[Binding]]:
+    """Return the bindings of each queue. Raises ConfigError."""
+    expected = 'expected ["NAME"] or {"NAME": {"EXCHANGE": ["KEY"]}}'
+    error = ConfigError(f"MemoryBroker got queues={others!r}; {expected}")
+    if isinstance(others, str):
+        raise error
+    if not isinstance(others, Mapping):
+        return {queue: [] for queue in others}
+
+    bindings: dict[str, list[Binding]] = {}
+    for queue, keys_by_exchange in others.items():
+        if not isinstance(keys_by_exchange, Mapping):
+            raise error
+
+        bindings[queue] = []
+        for exchange, keys in keys_by_exchange.items():
+            if isinstance(keys, str):
+                raise error
+            bindings[queue] += [Binding(exchange, key, queue) for key in keys]
+    return bindings
+
+
+def _read_keys(publication: Publication) -> list[str]:
+    """Return the routing key, and those in the headers CC and BCC. Raises RefusedError."""
+    keys = [publication.routing_key]
+    headers = publication.message.properties.headers or {}
+    for name in ("CC", "BCC"):
+        more = headers.get(name, [])
+        if not isinstance(more, list):
+            raise RefusedError(f"PRECONDITION_FAILED - invalid message: {name} is not a list")
+        keys += [key for key in more if isinstance(key, str)]
+    return keys
+
+
+def topic_matches(pattern: str, routing_key: str) -> bool:
+    """Match as a topic exchange does: `*` stands for one word, and `#` for any number."""
+    # With a dot before every word, `#` can also match none.
+    wildcards = {"*": r"\.[^.]*", "#": r"(\.[^.]*)*"}
+    expression = "".join(wildcards.get(word) or re.escape(f".{word}") for word in _words(pattern))
+    dotted_key = "".join(f".{word}" for word in _words(routing_key))
+    return re.fullmatch(expression, dotted_key) is not None
+
+
+def _words(key: str) -> list[str]:
+    return key.split(".") if key else []
