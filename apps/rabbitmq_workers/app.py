@@ -382,7 +382,7 @@ def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
         return None
 
     first = parameters[0]
-    if first.annotation is not first.empty or first.kind is first.VAR_POSITIONAL:
+    if first.annotation is not first.empty:
         return None
     if first.name.lstrip("_") in ("", "message"):
         return None

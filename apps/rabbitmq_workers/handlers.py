@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from inspect import Parameter
-from typing import Any, get_args, get_origin
+from typing import Any, TypeVar, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
@@ -22,6 +23,9 @@ VARIABLE = "MQ_HANDLER"
 LOGGED_BYTES = 1000
 SHAPE = "expected a payload, and optionally message: Message"
 TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
+USE_WRAPS = (
+    "put @functools.wraps on the decorator's wrapper, or annotate the wrapper's first parameter"
+)
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 
@@ -106,6 +110,7 @@ def find_problem(spec: HandlerSpec) -> str | None:
     """Return why a callable can't be a handler, with its location."""
     function, context = spec.function, spec.context
     try:
+        _check_decorators(function)
         spec.read_signature()
     except ConfigError as error:
         return f"{error}{loader.defined_at(function)}"
@@ -126,10 +131,11 @@ def is_async(handler: Callable[..., Any]) -> bool:
 
 def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
-    annotation = loader.type_hints(function).get(parameter.name, parameter.annotation)
-    if annotation is parameter.empty or isinstance(annotation, str):
-        return parameter.name in ("message", "messages")
-    return Message in (annotation, *get_args(annotation))
+    if parameter.annotation is not parameter.empty:
+        with suppress(ConfigError):  # It may name what only type checkers import.
+            annotation = _resolve_annotation(function, parameter)
+            return Message in (annotation, *get_args(annotation))
+    return parameter.name in ("message", "messages")
 
 
 def _check_callable(handler: Callable[..., Any]) -> None:
@@ -140,6 +146,53 @@ def _check_callable(handler: Callable[..., Any]) -> None:
     # Their messages would be acknowledged without being handled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise ConfigError("it is a generator, so its body would never run")
+
+
+def _check_decorators(handler: Callable[..., Any]) -> None:
+    """Refuse a wrapper that hides the annotation: the function inside would get a Message."""
+    function = inspect.unwrap(loader.unwrap_callable(handler))
+    parameters = loader.parameters(handler)
+    if not (parameters and inspect.isfunction(getattr(function, "__func__", function))):
+        return
+
+    first = parameters[0]
+    if first.kind is first.VAR_POSITIONAL:
+        raise ConfigError(f"it takes *{first.name}, so its payload has no type; {USE_WRAPS}")
+
+    annotation = _resolve_annotation(handler, first)
+    is_explicit = first.annotation is not first.empty and annotation not in (Any, object)
+    if is_explicit and not isinstance(annotation, TypeVar):
+        return
+
+    for inner in _find_wrapped(inspect.unwrap(handler)):
+        if _asks_for_payload(inner):
+            raise ConfigError(f"it hides the annotations of {loader.name(inner)}; {USE_WRAPS}")
+
+
+def _find_wrapped(wrapper: Callable[..., Any]) -> Iterator[Callable[..., Any]]:
+    """Yield the functions that a closure or an object holds, and those that they hold."""
+    waiting: list[Any] = [wrapper]
+    seen = {id(wrapper)}
+    while waiting:
+        holder = waiting.pop()
+        held = list(getattr(holder, "__dict__", {}).values())
+        for cell in getattr(holder, "__closure__", None) or ():
+            with suppress(ValueError):  # It is still empty.
+                held.append(cell.cell_contents)
+
+        for each in held:
+            if inspect.isfunction(each) and id(each) not in seen:
+                seen.add(id(each))
+                waiting.append(each)
+                yield each
+
+
+def _asks_for_payload(function: Callable[..., Any]) -> bool:
+    try:
+        signature = Signature.from_handler(function)
+    except ConfigError:
+        return False
+    return signature.decode is not None or signature.takes_batches
 
 
 def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bool) -> bool:
@@ -165,7 +218,8 @@ def _resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> An
     try:
         return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
     except Exception as error:
+        written = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)
         raise ConfigError(
-            f"its parameter {parameter.name!r} is annotated {parameter.annotation}, but {error};"
+            f"its parameter {parameter.name!r} is annotated {written}, but {error};"
             " define or import it at the top of the module, outside of TYPE_CHECKING"
         ) from None

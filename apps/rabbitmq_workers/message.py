@@ -156,7 +156,8 @@ class Dataclass(Protocol):
 
 
 Payload: TypeAlias = bytes | str | BaseModel | Dataclass | Mapping[str, Any] | list[Any] | Message
-"""What can be published. Models, dataclasses, dicts and lists become JSON.
+"""What can be published. Models, dataclasses, dicts and lists become JSON, unless a handler
+would not get them back unchanged: that raises BadMessageError.
 
 A Message is forwarded with its body, content type, content encoding and type.
 """

@@ -128,7 +128,6 @@ def takes_an_object(message: object) -> None:
         print,
         max,  # written in C, it does not say what it takes
         partial(lambda _other, _message: None, 1),
-        lambda *messages: messages,
         lambda message=None: message,
         lambda message, *, strict=False: (message, strict),
         takes_a_protocol,

@@ -222,7 +222,7 @@ def test_wrong_annotation_is_one_line_with_its_place(handler: Any, error: str) -
     [
         (ORDER, "application/json", "Order", b'{"id":1,"items":[{"unitPrice":"0.10"}]}'),
         (Placed(1), "application/json", "Placed", b'{"id":1}'),
-        ({"at": SHIPPED.at}, "application/json", None, b'{"at":"2026-01-01T00:00:00Z"}'),
+        ({"id": 1}, "application/json", None, b'{"id":1}'),
         ([1], "application/json", None, b"[1]"),
         ("one", "text/plain", None, b"one"),
         (b"one", "application/octet-stream", None, b"one"),

@@ -10,13 +10,13 @@ from typing import Any, NamedTuple
 from pika import BasicProperties, spec
 from pika.exceptions import UnsupportedAMQPFieldException
 from pydantic import BaseModel
-from pydantic_core import PydanticSerializationError, to_json
 
 from rabbitmq_workers.delays import encode_due_time, to_seconds
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
 from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
 from rabbitmq_workers.message_types import names_of
+from rabbitmq_workers.serialization import serialize
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for several."""
@@ -117,21 +117,14 @@ def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
-        return _Encoded(_encode_json(payload), JSON, names_of(type(payload))[0])
+        return _Encoded(serialize(payload), JSON, names_of(type(payload))[0])
     if isinstance(payload, Mapping):
-        return _Encoded(_encode_json(dict(payload)), JSON)
+        return _Encoded(serialize(dict(payload)), JSON)
     if isinstance(payload, list):
-        return _Encoded(_encode_json(payload), JSON)
+        return _Encoded(serialize(payload), JSON)
     raise BadMessageError(
         f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
     )
-
-
-def _encode_json(payload: object) -> bytes:
-    try:
-        return to_json(payload, by_alias=True, round_trip=True)
-    except (PydanticSerializationError, ValueError) as error:
-        raise BadMessageError(f"the body can't be written as JSON: {error}") from None
 
 
 def _check_properties(message: Publishing) -> None:

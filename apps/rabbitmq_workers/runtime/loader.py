@@ -7,6 +7,7 @@ import difflib
 import importlib
 import inspect
 import pkgutil
+import sys
 import traceback
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
@@ -15,6 +16,9 @@ from types import SimpleNamespace
 from typing import Any, get_type_hints
 
 from rabbitmq_workers.errors import ConfigError
+
+if sys.version_info >= (3, 14):
+    import annotationlib
 
 INTERNAL_PATHS = (
     f"{Path(__file__).parents[1]}/",
@@ -87,9 +91,16 @@ def call(variable: str, spec: str, function: Callable[..., Any], **arguments: An
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
     """Return a function's parameters, or None for a C function without a signature."""
     try:
-        return list(inspect.signature(function).parameters.values())
+        return list(_signature(function).parameters.values())
     except (TypeError, ValueError):
         return None
+
+
+def _signature(function: Callable[..., Any]) -> inspect.Signature:
+    if sys.version_info >= (3, 14):
+        # By default it evaluates all annotations, also names that only type checkers import.
+        return inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF)
+    return inspect.signature(function)
 
 
 def unwrap_callable(function: Callable[..., Any]) -> Any:
@@ -128,7 +139,7 @@ def name(function: Callable[..., Any]) -> str:
 def describe_mismatch(function: Callable[..., Any], arguments: int = 1) -> str | None:
     """Describe a function's parameters, unless it can be called with this many arguments."""
     try:
-        inspect.signature(function).bind(*[None] * arguments)
+        _signature(function).bind(*[None] * arguments)
     except TypeError:
         names = [parameter.name for parameter in parameters(function) or []]
         return f"takes ({', '.join(names)})"
