@@ -252,6 +252,18 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         worker("consumed_total", growing(0.1), "consumer", queue="quiet", result="timeout"),
         {"ConsumerFails"},
     ),
+    "a quiet handler always fails beside a busy one": (
+        worker("consumed_total", growing(0.1), "consumer", handler="digest", result="failed"),
+        {"ConsumerFails"},
+    ),
+    "a quiet handler is slow beside a busy one": (
+        {
+            **worker("handler_seconds_bucket", constant(0), "consumer", handler="pdf", le="10"),
+            **worker("handler_seconds_bucket", growing(0.1), "consumer", handler="pdf", le="30"),
+            **worker("handler_seconds_bucket", growing(0.1), "consumer", handler="pdf", le="+Inf"),
+        },
+        {"ConsumerSlow"},
+    ),
     "a quiet queue is slow beside a busy one": (
         {
             **worker("handler_seconds_bucket", constant(0), "consumer", queue="quiet", le="10"),

@@ -49,7 +49,8 @@ def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Bro
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
-    assert check_page(GUIDE, tmp_path) == [1, 0]  # `workers check` exits with 1 on a dead letter.
+    # `workers check` exits with 1 on a dead letter.
+    assert check_page(GUIDE, tmp_path) == [0, 1, 0]
 
 
 def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

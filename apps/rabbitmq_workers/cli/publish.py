@@ -75,7 +75,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument("body", metavar="BODY", help="the body, or - for standard input")
     command.add_argument("--exchange", default="", help="publish to this exchange")
     command.add_argument("--id", help="the message's id; default: a random one")
-    command.add_argument("--type", help="the message's type, such as a class name in a union")
+    command.add_argument("--type", help="the message's type, which selects its handler")
     command.add_argument(
         "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"
     )

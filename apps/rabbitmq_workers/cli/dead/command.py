@@ -240,6 +240,9 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
     action.add_argument(
         "--cause", action="append", help="only this type, or TYPE@file.py:line as `list` shows it"
     )
+    action.add_argument(
+        "--handler", metavar="NAME", action="append", help="only those that this handler failed"
+    )
     action.add_argument("--id", nargs="+", action="extend", default=[], help="only these ids")
     action.add_argument(
         "--body",

@@ -31,6 +31,8 @@ class DeadLetter:
     time: datetime | None
     attempts: int | None
     redrives: int
+    message_type: str | None = None
+    handler: str | None = None
     message: str | None = None
     location: str | None = None
     worker: str | None = None
@@ -63,6 +65,7 @@ class DeadLetter:
                 time=_time(death.get("time")),
                 attempts=None,
                 redrives=redrives,
+                message_type=message.type,
                 message=EXPLANATIONS.get(read_text(death, "reason") or UNKNOWN),
                 exchange=read_text(death, "exchange"),
                 routing_key=_first_text(death.get("routing-keys")),
@@ -75,6 +78,8 @@ class DeadLetter:
             time=_time(table.get(headers.FAILED_AT)),
             attempts=read_count(table, headers.ATTEMPTS) or None,
             redrives=redrives,
+            message_type=message.type,
+            handler=read_text(table, headers.FAILED_HANDLER) or None,
             message=read_text(table, headers.EXCEPTION_MESSAGE),
             location=read_text(table, headers.EXCEPTION_LOCATION),
             worker=read_text(table, headers.FAILED_BY),

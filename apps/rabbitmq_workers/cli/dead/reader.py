@@ -84,6 +84,8 @@ class LetterReader:
             return False
         if causes and not any(map(letter.has_cause, causes)):
             return False
+        if self.arguments.handler and letter.handler not in self.arguments.handler:
+            return False
         if not all(_contains(received.body, text) for text in self.arguments.body):
             return False
         return self._has_selected_age(letter)

@@ -26,19 +26,21 @@ HIDDEN = (*headers.CAUSE, *headers.COUNTS, *headers.DEATHS)
 
 
 def group(letters: Iterable[DeadLetter]) -> list[Row]:
-    """Return a row per cause, the most frequent first."""
-    groups: dict[str, Row] = {}
+    """Return a row per cause and handler, the most frequent first."""
+    groups: dict[tuple[str, str | None], Row] = {}
     for letter in letters:
-        if letter.cause not in groups:
-            groups[letter.cause] = {
+        key = letter.cause, letter.handler
+        if key not in groups:
+            groups[key] = {
                 "cause": letter.cause,
                 "count": 0,
+                "handler": letter.handler,
                 "first": None,
                 "last": None,
                 "message": letter.message,
             }
 
-        row = groups[letter.cause]
+        row = groups[key]
         row["count"] += 1
         if letter.time is not None:
             row["first"] = min(row["first"] or letter.time, letter.time)
@@ -65,12 +67,13 @@ def contents(message: Message) -> Row:
 
 def cause_table(groups: list[Row]) -> list[str]:
     """Return the lines of `list`."""
-    return _table(groups, ("cause", "count", "first", "last", "message"))
+    return _table(groups, ("cause", "count", "handler", "first", "last", "message"))
 
 
 def letter_table(letters: list[Row]) -> list[str]:
     """Return the lines of `list --each`."""
-    return _table(letters, ("id", "cause", "attempts", "time", "redrives", "queue", "message"))
+    columns = ("id", "cause", "handler", "attempts", "time", "redrives", "queue", "message")
+    return _table(letters, columns)
 
 
 def detail_lines(details: Row) -> list[str]:

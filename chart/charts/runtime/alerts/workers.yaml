@@ -63,20 +63,20 @@
 - alert: ConsumerFails
   to: workers
   expr: |
-    100 * sum by (worker, queue) (rate(workers_consumed_total{$workers,result=~"failed|timeout|rejected"}[10m]))
-    / sum by (worker, queue) (rate(workers_consumed_total{$workers}[10m]))
+    100 * sum by (worker, queue, handler) (rate(workers_consumed_total{$workers,result=~"failed|timeout|rejected"}[10m]))
+    / sum by (worker, queue, handler) (rate(workers_consumed_total{$workers}[10m]))
     > $threshold
   for: 10m
   threshold: 5
   severity: warning
   summary: Handlers are failing
-  description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
+  description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'
 - alert: ConsumerSlow
   to: workers
   expr: |
-    histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{$workers}[10m]))) > $threshold
+    histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{$workers}[10m]))) > $threshold
   for: 15m
   threshold: 10
   severity: warning
   summary: Handlers are slow
-  description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
+  description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'

@@ -73,7 +73,7 @@ def ids(harness: WorkerHarness, queue: str) -> list[str | None]:
 def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: WorkerHarness) -> None:
     fail(harness, b"bad 1", b"reject", b"bad 2")
     heading, first, second, total = dead(harness, "list").stdout.splitlines()
-    assert heading.split() == ["CAUSE", "COUNT", "FIRST", "LAST", "MESSAGE"]
+    assert heading.split() == ["CAUSE", "COUNT", "HANDLER", "FIRST", "LAST", "MESSAGE"]
     cause, count, *_ = first.split()
     assert (cause.partition(":")[0], count) == ("KeyError@scripted.py", "2")
     assert second.endswith("no such shop")
@@ -88,6 +88,23 @@ def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: Wor
     letters = json.loads(dead(harness, "list", "--each", "--json").stdout)["letters"]
     found = [(each["type"], each["redrives"], each["attempts"]) for each in letters]
     assert found == [("Reject", 0, 1), ("Reject", 1, 1), ("Reject", 1, 1)]
+
+
+def test_letters_of_one_cause_are_listed_and_redriven_by_handler(harness: WorkerHarness) -> None:
+    plant(harness, ["w1", "w2"], x_failed_handler="welcome")
+    plant(harness, ["r1"], x_failed_handler="remind")
+    plant_raw(harness, BasicProperties(message_id="new", type="Digest"))
+
+    rows = [line.split()[:3] for line in dead(harness, "list").stdout.splitlines()[1:-1]]
+    assert rows == [
+        ["KeyError", "2", "welcome"],
+        ["KeyError", "1", "remind"],
+        ["unknown", "1", "-"],
+    ]
+    assert "Digest" in dead(harness, "show", "--id", "new").stdout
+
+    assert dead(harness, "redrive", "--handler", "remind").returncode == Exit.DRAINED
+    assert ids(harness, harness.queue) == ["r1"]
 
 
 def test_redriven_letter_gets_all_its_retries_again(harness: WorkerHarness) -> None:
