@@ -9,6 +9,7 @@ from pathlib import Path
 _LIBC = ctypes.CDLL(None, use_errno=True)
 _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 _MNT_DETACH = 2  # sys/mount.h
+_SYS_PIDFD_OPEN = 434  # asm/unistd.h, the same on amd64 and arm64
 
 
 class Namespace(enum.IntFlag):
@@ -35,6 +36,16 @@ class _Mount(enum.IntFlag):
 def unshare(namespaces: Namespace) -> None:
     """Enter new namespaces; a PID namespace applies only to children. Raises OSError."""
     _check(_LIBC.unshare(int(namespaces)), "unshare")
+
+
+def open_process(pid: int) -> int:
+    """Return a descriptor that is readable once a process has ended. Raises OSError.
+
+    conda's Pythons lack os.pidfd_open.
+    """
+    descriptor: int = _LIBC.syscall(_SYS_PIDFD_OPEN, pid, 0)
+    _check(min(descriptor, 0), "pidfd_open")
+    return descriptor
 
 
 def join(namespace: Path) -> None:

@@ -139,7 +139,7 @@ def isolated(
         signal.signal(received, lambda *_, sent=sent: os.kill(child, sent))
 
     # Use select, because a process can't start threads after unsharing its PID namespace.
-    ended = os.pidfd_open(child)
+    ended = linux.open_process(child)
     watched = [ended, *([lifeline.fileno()] if lifeline else [])]
     if ended not in select.select(watched, [], [])[0]:
         os.kill(child, signal.SIGKILL)

@@ -80,7 +80,9 @@ def _leading_imports(tree: ast.Module) -> Iterator[tuple[str, int]]:
 
 def _global_names(table: symtable.SymbolTable) -> Iterator[str]:
     for symbol in table.get_symbols():
-        if symbol.is_global() and (symbol.is_assigned() or symbol.is_imported()):
+        # Since Python 3.12, `:=` in a module's comprehension counts only as declared.
+        is_bound = symbol.is_assigned() or symbol.is_imported() or symbol.is_declared_global()
+        if symbol.is_global() and is_bound:
             yield symbol.get_name()
     for child in table.get_children():
         yield from _global_names(child)

@@ -10,7 +10,7 @@ from rabbitmq_workers import Message
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consume.runners.processes import EXIT_TIMEOUT, Process, ProcessCrashError
+from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
 from rabbitmq_workers.settings import load_settings
 
 APP = """\
@@ -60,5 +60,4 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
         assert process.handle(invocation, [Message(b"good")]) == {}
         assert process.has_lost_lifespan
     finally:
-        process.disconnect()
-        process.wait(EXIT_TIMEOUT)
+        process._clean_up()
