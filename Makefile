@@ -124,7 +124,7 @@ docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/chartproof docs chart
 	$(BIN)/python -m scripts.rules_page
 
-vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews its pinned dependencies
+vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages
 	$(BIN)/python -m scripts.vendor $(ARGS)
 
 screenshot: .venv/ready ## run the README's service and draw its output

@@ -1,4 +1,4 @@
-# The base may be any image with Python 3.11+ as `python3`, its venv module, and pip 22.3+.
+# The base may be any image with Python 3.11 to 3.14 as `python3`, its venv module, and pip 22.3+.
 ARG PYTHON_IMAGE=docker.io/library/python:3.13-slim
 
 FROM ${PYTHON_IMAGE} AS build
@@ -6,12 +6,19 @@ FROM ${PYTHON_IMAGE} AS build
 ARG PIP_INDEX_URL
 ARG PIP_EXTRA_INDEX_URL
 ARG PIP_TRUSTED_HOST
+ENV PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1
+# Every download is checked against a hash in these files, which `make vendor` generates.
+COPY build.lock image.lock /source/
+RUN python3 -m venv --without-pip /opt/build \
+ && python3 -m pip --python /opt/build install --no-compile --require-hashes -r /source/build.lock \
+ && python3 -m venv --without-pip /opt/workers \
+ && python3 -m pip --python /opt/workers install --no-compile --require-hashes -r /source/image.lock
 COPY pyproject.toml _workers_launcher.py /source/
 COPY rabbitmq_workers /source/rabbitmq_workers
 # Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
 # because image builders may round file timestamps.
-RUN python3 -m venv --without-pip /opt/workers \
- && python3 -m pip --python /opt/workers install --no-compile --no-cache-dir --disable-pip-version-check /source \
+RUN python3 -m pip --python /opt/build wheel --no-index --no-deps --no-build-isolation --wheel-dir /wheels /source \
+ && python3 -m pip --python /opt/workers install --no-compile --no-index /wheels/*.whl \
  && /opt/workers/bin/python3 -m compileall -q -f --invalidation-mode checked-hash /opt/workers/lib
 
 FROM ${PYTHON_IMAGE}

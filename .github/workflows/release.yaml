@@ -44,9 +44,15 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.13"
+      # This job can sign and publish, so every download is checked against a committed hash.
       - name: Build the wheels
-        run: python -m pip wheel --no-deps --wheel-dir dist . ./apps
-      - run: python -m pip install dist/chartproof-*.whl
+        run: |
+          python -m pip install --require-hashes -r apps/build.lock
+          python -m pip wheel --no-index --no-deps --no-build-isolation --wheel-dir dist . ./apps
+      - name: Install chartproof
+        run: |
+          python -m pip install --require-hashes -r .github/release.lock
+          python -m pip install --no-index dist/chartproof-*.whl
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
         with:
           cosign-release: v3.0.4 # the version that the tests run

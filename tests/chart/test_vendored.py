@@ -1,15 +1,19 @@
-"""The chart's copy of `workers` matches apps/."""
+"""The chart's copy of `workers` matches apps/, and the pins match the declared dependencies."""
 
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
+import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
+from devcluster import REPOSITORY
 from scripts import vendor
 
-STALE = "chart/charts/runtime/installer is stale: run `make vendor`"
+STALE = "a generated file is stale: run `make vendor`"
+each_file = pytest.mark.parametrize("file", vendor.pinned_requirements(), ids=lambda it: it.name)
 
 
 def test_archive_has_the_files_of_apps() -> None:
@@ -18,18 +22,29 @@ def test_archive_has_the_files_of_apps() -> None:
     assert not different, STALE
 
 
-def test_pins_satisfy_the_dependencies_of_apps() -> None:
-    assert vendor.PINS.read_text().startswith(vendor.pins_header()), STALE
-    versions = vendor.pinned_versions()
-    for requirement in map(Requirement, vendor.dependencies()):
+@each_file
+def test_pins_satisfy_the_declared_dependencies(file: Path) -> None:
+    requirements = vendor.pinned_requirements()[file]
+    assert not vendor.is_stale(file, requirements), STALE
+    versions = vendor.pinned_versions(file)
+    for requirement in map(Requirement, requirements):
         assert versions[canonicalize_name(requirement.name)] in requirement.specifier
 
 
-def test_pins_have_hashes_and_no_addresses() -> None:
-    _, *lines = vendor.PINS.read_text().replace("\\\n", "").splitlines()
-    assert len(lines) == len(vendor.pinned_versions())
+@each_file
+def test_pins_have_hashes_and_no_addresses(file: Path) -> None:
+    _, *lines = file.read_text().replace("\\\n", "").splitlines()
+    assert len(lines) == len(vendor.pinned_versions(file))
     for line in lines:
         assert re.fullmatch(r"[\w-]+==[\w.]+( +--hash=sha256:[0-9a-f]{64})+", line)
+
+
+@pytest.mark.parametrize("path", ["apps/Dockerfile", ".github/workflows/release.yaml"])
+def test_what_we_publish_is_built_only_from_packages_with_hashes(path: str) -> None:
+    commands = re.findall(r"^[^#\n]* pip3? .*", (REPOSITORY / path).read_text(), re.M)
+    assert commands
+    for command in commands:
+        assert "--require-hashes" in command or "--no-index" in command
 
 
 def test_archive_does_not_depend_on_the_order_of_files() -> None:

@@ -3,12 +3,14 @@
 import re
 import shutil
 import subprocess
+import venv
 from pathlib import Path
 
 import pytest
 
 from chartproof import Chart, render, yamlio
 from tests.chartproof.ci.release_job import ROOT, TAG, VERSION, run_step, write_script
+from tests.support.clones import clone_project
 
 REGISTRY = "example.com/shop"
 DIGEST = "sha256:" + "ab" * 32
@@ -49,6 +51,21 @@ def test_tag_must_match_the_versions_of_chart_and_wheels(tmp_path: Path) -> None
     assert (wrong.returncode, right.returncode) == (1, 0), right.stdout
     assert f"chart/Chart.yaml has version {VERSION}, expected 0.0.1" in wrong.stdout
     assert (tmp_path / "env").read_text() == f"VERSION={VERSION}\nREGISTRY=ghcr.io/owner/repo\n"
+
+
+@pytest.mark.slow
+@pytest.mark.needs("packages")
+def test_pinned_packages_are_enough_to_build_the_wheels_and_run_chartproof(tmp_path: Path) -> None:
+    clone = clone_project(tmp_path / "clone")
+    venv.create(tmp_path / "venv", with_pip=True)
+    variables = {"PATH": f"{tmp_path}/venv/bin:/usr/bin:/bin", "PIP_NO_COMPILE": "0"}
+
+    for step in ("Build the wheels", "Install chartproof"):
+        result = run_step(step, clone, **variables)
+        assert result.returncode == 0, result.stderr
+
+    assert len(list(clone.glob(f"dist/*-{VERSION}-*.whl"))) == 2
+    subprocess.run([tmp_path / "venv/bin/chartproof", "docs", "chart"], cwd=clone, check=True)
 
 
 def test_published_chart_pulls_the_published_image_by_digest(published: Path) -> None:
