@@ -98,16 +98,24 @@ def test_check_finds_a_changed_dependency_and_a_lost_python_path(root: Path) -> 
     ]
 
 
-def test_app_that_imports_a_library_without_a_dependency_list_gets_a_warning(
-    root: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(
+    ("files", "folder", "sign"),
+    [
+        ({}, "src", "there is ../pyproject.toml"),
+        ({"src/shop/prices.py": "import semver\nCENTS = 450"}, ".", "the app imports semver"),
+        ({"setup.py": ""}, ".", "there is setup.py"),
+        ({"requirements/base.txt": "httpx"}, ".", "there is requirements/base.txt"),
+    ],
+)
+def test_app_whose_pods_would_silently_get_no_packages_gets_a_warning(
+    root: Path, monkeypatch: pytest.MonkeyPatch, files: dict[str, str], folder: str, sign: str
 ) -> None:
-    write(root, LAYOUTS["src"])
-    monkeypatch.chdir(root / "src")
+    write(root, LAYOUTS["src"] | {"pyproject.toml": PYPROJECT.replace("httpx", "rabbitmq-workers")})
     values("shop:app")
 
-    write(root, {"src/shop/prices.py": "import semver\nCENTS = 450"})
-    warned = program.run("values", "shop:app").stderr
-    assert "the app imports semver, but pods install nothing" in warned
+    write(root, files)
+    monkeypatch.chdir(root / folder)
+    assert f"{sign}, but pods install nothing" in program.run("values", "shop:app").stderr
 
 
 def test_installed_copy_that_hides_the_folders_code_gets_a_warning(root: Path) -> None:

@@ -6,6 +6,7 @@ import argparse
 import os
 import shlex
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 from rabbitmq_workers.app import App
@@ -21,7 +22,13 @@ from rabbitmq_workers.cli.values.compare import (
 )
 from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.cli.values.imports import Imports
-from rabbitmq_workers.cli.values.requirements import PYPROJECT, REQUIREMENTS
+from rabbitmq_workers.cli.values.requirements import (
+    LOCK_FILES,
+    PYPROJECT,
+    REQUIREMENTS,
+    is_dependency_list,
+    lists_packages,
+)
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
@@ -120,6 +127,7 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
         why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
 
+    libraries = imports.libraries()  # Before we import more of our own.
     outputs = [os.fstat(sys.stdout.fileno())]
     if arguments.check:
         outputs.append(arguments.check.stat())
@@ -128,19 +136,33 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
         print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     warn(code.warnings)
     warn(imports.find_stale_copy(module, sources))
-
-    libraries = imports.libraries()
-    if libraries and REQUIREMENTS not in code.files:
-        warning = (
-            f"the app imports {', '.join(libraries)}, but pods install nothing: no {REQUIREMENTS}"
-            f" ships, and no {PYPROJECT} has a project. Add one, or run this in the project's root"
-        )
-        warn([warning])
+    if not lists_packages(code.files.get(REQUIREMENTS, "")):
+        warn(_find_missed_dependencies(code, libraries))
 
     if not code.files.keys() & sources:
         why = f"{sources[0]} is left out of the code; see whether git ignores it"
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
     return code.files
+
+
+def _find_missed_dependencies(code: bundle.Bundle, libraries: list[str]) -> Iterator[str]:
+    """Yield a warning if an app for which pods install nothing seems to need packages."""
+    lists = sorted(filter(is_dependency_list, {*code.files, *code.left_out}))
+    unread = [path for path in lists if path not in (PYPROJECT, REQUIREMENTS, *LOCK_FILES)]
+    if Path.cwd().name == "src" and Path("..", PYPROJECT).is_file():
+        unread.append(f"../{PYPROJECT}")
+
+    if libraries:
+        sign = f"the app imports {', '.join(libraries)}"
+    elif unread:
+        sign = f"there is {unread[0]}"
+    else:
+        return
+
+    yield (
+        f"{sign}, but pods install nothing; run this in the project's root, and list the packages"
+        f" in {REQUIREMENTS} or in project.dependencies of {PYPROJECT}"
+    )
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:

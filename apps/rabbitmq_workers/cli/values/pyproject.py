@@ -14,14 +14,13 @@ from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
 from rabbitmq_workers.cli.values import poetry
-from rabbitmq_workers.cli.values.requirements import PYPROJECT, REQUIREMENTS, check_line
+from rabbitmq_workers.cli.values.requirements import LOCK_FILES, PYPROJECT, REQUIREMENTS, check_line
 from rabbitmq_workers.errors import ConfigError
 
 OUR_NAME = "rabbitmq-workers"
 PYTHONS = ("3.11", "3.12", "3.13", "3.14")
 DEFAULT_PYTHON = "3.13"
 """That of the chart's Python image, and of the worker image."""
-LOCK_FILES = ("uv.lock", "poetry.lock", "pdm.lock", "pylock.toml")
 WRITE_A_LIST = f"list the packages in {REQUIREMENTS}, which pods then install instead"
 
 

@@ -11,6 +11,7 @@ from rabbitmq_workers.errors import ConfigError
 REQUIREMENTS = "requirements.txt"
 """The list that pods install."""
 PYPROJECT = "pyproject.toml"
+LOCK_FILES = ("uv.lock", "poetry.lock", "pdm.lock", "pylock.toml")
 OTHER_LISTS = (
     "*requirements*.txt",
     "*requirements*.in",
@@ -62,6 +63,11 @@ CREDENTIALS = re.compile(
 def is_dependency_list(path: str) -> bool:
     """Return whether a file has the usual name of one."""
     return any(map(PurePosixPath(path).match, OTHER_LISTS))
+
+
+def lists_packages(text: str) -> bool:
+    """Return whether a requirements file has more than comments and rabbitmq-workers."""
+    return bool(re.search(r"^\s*(?!#|rabbitmq[-_]workers\b)\S", text, re.MULTILINE))
 
 
 def referenced_files(path: str, text: str) -> list[str]:
