@@ -19,6 +19,9 @@ from rabbitmq_workers.payloads import format_errors
 
 SCALARS = {str, int, float, bool, type(None)}
 ARRAYS = (list, tuple, deque)
+MAPPINGS = (dict, Mapping)
+EXTRA = "model_extra"
+"""Where a model has the fields that it doesn't declare."""
 ANNOTATE = "convert it, or give it a field with its exact type in a model or dataclass"
 
 
@@ -83,21 +86,35 @@ def _create_adapter(annotation: Any) -> TypeAdapter[object]:
 
 def _find_change(sent: Any, arrived: Any) -> Change | None:
     """Compare field by field: a class's own `==` may leave some out."""
-    kind = type(sent)
-    if kind in SCALARS and sent == arrived:
-        return None
+    kind: Any = type(sent)
+    names = _find_field_names(kind)
+    if names is not None:
+        if kind is not type(arrived):
+            return Change(_describe(sent, arrived))
+        return _compare_records(names, sent, arrived)
 
     if isinstance(sent, ARRAYS) and isinstance(arrived, ARRAYS) and len(sent) == len(arrived):
         return _find_first_change(zip(range(len(sent)), sent, arrived, strict=True))
-    if isinstance(sent, Mapping) and isinstance(arrived, Mapping):
+    if isinstance(sent, MAPPINGS) and isinstance(arrived, MAPPINGS):
         return _compare_mappings(sent, arrived)
+    return None if _is_equal(sent, arrived) else Change(_describe(sent, arrived))
 
-    has_fields = isinstance(sent, BaseModel) or is_dataclass(kind)
-    if has_fields and kind is type(arrived):
-        return _compare_mappings(_read_fields(sent), _read_fields(arrived))
-    if not has_fields and _is_equal(sent, arrived):
-        return None
-    return Change(_describe(sent, arrived))
+
+@lru_cache(maxsize=1024)  # Asking pydantic for each object took half of the comparison's time.
+def _find_field_names(kind: type) -> tuple[str, ...] | None:
+    """Return the fields of a model or dataclass, or None for another class."""
+    if issubclass(kind, BaseModel):
+        has_extra = kind.model_config.get("extra") == "allow"
+        return (*kind.model_fields, EXTRA) if has_extra else tuple(kind.model_fields)
+    if is_dataclass(kind):
+        return tuple(field.name for field in fields(kind))
+    return None
+
+
+def _compare_records(names: tuple[str, ...], sent: object, arrived: object) -> Change | None:
+    return _find_first_change(
+        [(name, getattr(sent, name, None), getattr(arrived, name, None)) for name in names]
+    )
 
 
 def _compare_mappings(sent: Mapping[Any, Any], arrived: Mapping[Any, Any]) -> Change | None:
@@ -117,16 +134,11 @@ def _compare_mappings(sent: Mapping[Any, Any], arrived: Mapping[Any, Any]) -> Ch
 
 def _find_first_change(items: Iterable[tuple[object, Any, Any]]) -> Change | None:
     for key, sent, arrived in items:
+        if type(sent) in SCALARS and sent == arrived:
+            continue
         if change := _find_change(sent, arrived):
-            return change._replace(path=(key, *change.path))
+            return change if key == EXTRA else change._replace(path=(key, *change.path))
     return None
-
-
-def _read_fields(record: Any) -> dict[str, Any]:
-    if isinstance(record, BaseModel):
-        declared = {name: getattr(record, name, None) for name in type(record).model_fields}
-        return declared | (record.model_extra or {})
-    return {field.name: getattr(record, field.name, None) for field in fields(record)}
 
 
 def _is_equal(sent: Any, arrived: Any) -> bool:

@@ -75,22 +75,14 @@ def target(cluster: NodeCluster) -> Iterator[Target]:
 
 
 def deploy(target: Target, file: Path, *, publisher: str, workers: str) -> None:
+    """Install or upgrade the release, with the version that each side runs."""
     values = {
         "audit": True,
         "tests": {"enabled": False},
         "broker": {"resources": {"requests": {"cpu": "100m"}}},
-        "producer": {
-            "queue": "mail",
-            "source": "mail:feed",
-            "rate": GENTLE_RATE,
-            "code": {"files": {"mail.py": publisher}},
-        },
-        "consumer": {
-            "replicas": 2,
-            "handler": "mail:app",
-            "queues": ["mail"],
-            "code": {"files": {"mail.py": workers}},
-        },
+        "workerDefaults": {"code": {"files": {"old.py": OLD, "new.py": NEW}}},
+        "producer": {"queue": "mail", "source": f"{publisher}:feed", "rate": GENTLE_RATE},
+        "consumer": {"replicas": 2, "handler": f"{workers}:app", "queues": ["mail"]},
     }
     file.write_text(yaml.safe_dump(values))
 
@@ -116,16 +108,16 @@ def test_type_that_is_published_before_its_handler_is_deployed_makes_no_dead_let
 ) -> None:
     file = tmp_path / "values.yaml"
     watch = Watch(target)
-    deploy(target, file, publisher=OLD, workers=OLD)
+    deploy(target, file, publisher="old", workers="old")
 
     with loses_nothing(target):
-        deploy(target, file, publisher=NEW, workers=OLD)
+        deploy(target, file, publisher="new", workers="old")
         wait_for(lambda: any(line["attempt"] == 4 for line in find(watch, "failed")))
         failures = find(watch, "failed")
         early = {line["id"] for line in failures}
         assert {line["detail"].partition(":")[0] for line in failures} == {"UnknownTypeError"}
 
-        deploy(target, file, publisher=NEW, workers=NEW)
+        deploy(target, file, publisher="new", workers="new")
         wait_for(lambda: early <= {line["id"] for line in find(watch, "got")})
 
     pod = watch.pods(CONSUMERS)[0]
