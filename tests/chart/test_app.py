@@ -205,6 +205,21 @@ def test_check_reports_a_worker_wide_value_that_a_decorator_overrides(
     assert [line.split()[0] for line in lines] == ([path] if path else [])
 
 
+def test_shared_queue_gets_its_longest_timeout_and_check_names_each_overriding_handler() -> None:
+    def quick() -> None: ...
+    def slow() -> None: ...
+
+    app = App()
+    app.consumer("jobs", type="quick", timeout=5)(quick)
+    app.consumer("jobs", type="slow", timeout=7200)(slow)
+
+    values = chart_values(app, "shop:app")
+    lines = find_overridden(app, values, {"consumer": {"handlerTimeoutSeconds": 5}})
+
+    assert values["queues"] == {"jobs": {"consumerTimeoutSeconds": 14_700}}
+    assert [line.split(", ")[1] for line in lines] == ["but the decorator of slow sets 7200"]
+
+
 @pytest.mark.parametrize("per_queue", [False, True])
 def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
     app = shop()

@@ -8,7 +8,8 @@ from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
 import pytest
 from pydantic import BaseModel, Field
 
-from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
+from rabbitmq_workers import App, ConfigError, Message, Publishing, UnknownTypeError, message_type
+from rabbitmq_workers.cli.dev.worker import _with_quick_retries
 from rabbitmq_workers.testing import MemoryBroker
 
 Item = TypeVar("Item")
@@ -237,7 +238,7 @@ def test_published_refuses_to_read_a_message_as_another_class() -> None:
     with MemoryBroker(Mail(delete=DeleteAccount).app) as broker:
         broker.publish(DeleteAccount(1), "mail")
 
-    with pytest.raises(Exception, match="type is 'DeleteAccount'; expected Welcome"):
+    with pytest.raises(UnknownTypeError, match="type is 'DeleteAccount'; expected Welcome"):
         broker.published("mail", Welcome)
 
 
@@ -330,3 +331,14 @@ def test_option_type_on_a_handler_of_a_class_is_refused() -> None:
 def test_invalid_message_type_is_refused(name: Any, aliases: Any, target: type, error: str) -> None:
     with pytest.raises(ConfigError, match=error):
         message_type(name, aliases=aliases)(target)
+
+
+def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
+    mail = Mail()
+    mail.add("failing_once", Welcome, retries=0)
+    mail.add("failing_forever", DeleteAccount, retries=-1)
+    mail.app.consumers["mail"] = _with_quick_retries(mail.app.consumers["mail"])
+
+    letters = mail.deliver(Welcome(1), DeleteAccount(1), Remind(text=""))
+    attempts = {letter["x-failed-handler"]: letter["x-attempts"] for letter in letters}
+    assert attempts == {"failing_once": 1, "failing_forever": 4, "": 4}
