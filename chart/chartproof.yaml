@@ -18,7 +18,6 @@ masks:
       - /spec/template/metadata/annotations/checksum~1configmap
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
-      - /spec/jobTemplate/spec/template/metadata/annotations/checksum~1installer
   - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/1/value]}
   - {object: Job/await-*, paths: [/spec/template/spec/containers/0/env/0/value, /spec/template/spec/containers/0/command/7]}
 

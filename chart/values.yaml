@@ -379,7 +379,7 @@ reconciler:
   # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
   # the values. Keep it 30 seconds or more below Helm's --timeout, so that Helm can print the reason
   timeoutSeconds: 240
-  # -- Requests and limits, also of the hooks that check the brokers
+  # -- Requests and limits, also of the hooks that check the brokers, and of `schedules`
   resources:
     requests:
       cpu: 10m
@@ -444,6 +444,10 @@ consumer:
 
 # -- More workers by name. Each sets its `role`, producer or consumer, and any key of workerDefaults
 workers: {}
+
+# -- The app's periodic handlers by name, as `workers values` prints them: `schedule`, `timeZone`
+# (UTC by default) and `queue`. Each is a CronJob that publishes one message
+schedules: {}
 
 # What every worker gets unless it sets its own.
 workerDefaults:
@@ -540,13 +544,9 @@ workerDefaults:
   source: counter
   # -- Messages per second per pod; 0 for as fast as the broker confirms
   rate: 1
-  # -- Deployment, or Job or CronJob for a finite source. A Job runs once, and again after an
-  # upgrade that changes its pods
+  # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that
+  # changes its pods
   kind: Deployment
-  # -- When a CronJob runs, such as "0 6 * * *". A run waits while the previous one is active
-  schedule: ""
-  # -- Time zone of the schedule
-  timeZone: Etc/UTC
   # Save a checkpoint of confirmed messages and continue from it after a restart. The source must be
   # counter, a file, or a function that takes `start`.
   resume:

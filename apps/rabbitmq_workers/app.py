@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import difflib
 import inspect
+import re
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
 
 from rabbitmq_workers import handlers, message_types, payloads
 from rabbitmq_workers.amqp.encoding import check_text
+from rabbitmq_workers.cron import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.delays import Duration
 from rabbitmq_workers.dispatch import HandlerTable
 from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.handlers import HandlerSpec
+from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
 from rabbitmq_workers.settings import FOR_EACH_HANDLER, invalid_fields, parse_backoff
@@ -36,6 +40,14 @@ class Binding(NamedTuple):
     exchange: str
     routing_key: str
     queue: str
+
+
+class Periodic(NamedTuple):
+    """A handler that runs on a schedule."""
+
+    function: Callable[..., Any]
+    queue: str
+    schedule: Schedule
 
 
 @dataclass(frozen=True)
@@ -104,6 +116,8 @@ class App:
         self.lifespan = lifespan
         self.consumers: dict[str, ConsumerSpec] = {}
         """By queue, in the order of their definitions."""
+        self.schedules: dict[str, Periodic] = {}
+        """By name, which is the type of their messages."""
         self._message_context = message_context
         self._queues: list[str] = []
         self._exchanges: dict[str, ExchangeType] = {}
@@ -210,6 +224,71 @@ class App:
 
         return register
 
+    def periodic(
+        self,
+        schedule: str,
+        *,
+        queue: str,
+        time_zone: str = DEFAULT_TIME_ZONE,
+        name: str | None = None,
+        timeout: float | None = None,
+        retries: int | None = None,
+        backoff: Duration | Sequence[Duration] | None = None,
+        single_active_consumer: bool | None = None,
+        message_context: MessageContext | None = None,
+    ) -> Callable[[Function], Function]:
+        """Return a decorator that runs a function on a schedule, and leaves it as it is.
+
+        `workers values` turns it into a CronJob, which publishes a message for each run. A run
+        that hasn't succeeded when the next is due is skipped, unless it is under way. The function
+        takes nothing, or the Message. The options that aren't listed here are those of `consumer`.
+
+        Args:
+            schedule: Five cron fields, or a macro such as `@daily`.
+            queue: The queue of its messages, which other handlers may share.
+            time_zone: The schedule's time zone, such as `Europe/Berlin`.
+            name: Names its messages and its CronJob. Default: the function's name.
+            timeout: Interrupt a run after this many seconds. Default: the worker's, or 25 minutes.
+
+        Raises:
+            ConfigError: The schedule or an option is invalid, or the name is taken.
+
+        Example:
+            ```python
+            from rabbitmq_workers import App
+
+            app = App()
+
+            @app.periodic("0 3 * * *", queue="mails", timeout=600)
+            def send_digest() -> None:
+                print("good morning")
+            ```
+        """
+        parsed = Schedule.parse(schedule, time_zone)
+
+        def register(function: Function) -> Function:
+            own_name = loader.name(function) if name is None else name
+            _check_periodic_name(own_name, self.schedules)
+
+            add_handler = self.consumer(
+                queue,
+                type=own_name,
+                timeout=timeout,
+                retries=retries,
+                backoff=backoff,
+                single_active_consumer=single_active_consumer,
+                message_context=message_context,
+            )
+            add_handler(function)
+
+            spec = self.consumers[queue]
+            handler = replace(spec.handlers[-1], is_periodic=True)
+            self.consumers[queue] = replace(spec, handlers=(*spec.handlers[:-1], handler))
+            self.schedules[own_name] = Periodic(function, queue, parsed)
+            return function
+
+        return register
+
     def declare_queue(self, name: str) -> None:
         """Add a queue that the app publishes to, for `workers dev` and `workers values`."""
         _check_queue(name)
@@ -293,6 +372,8 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
         raise loader.config_error(variable, name, reason)
 
     try:
+        for periodic in app.schedules.values():
+            _check_periodic_parameters(periodic.function)
         for spec in app.consumers.values():
             _check_consumer(spec, needs_annotations=not isinstance(app, FunctionApp))
         _check_class_names(app)
@@ -359,6 +440,40 @@ def _check_consumer(spec: ConsumerSpec, needs_annotations: bool) -> None:
             f"{handler.name}: {given[0]} is set, but it takes one message; annotate its parameter"
             f" list[...]{loader.defined_at(handler.function)}"
         )
+
+
+def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
+    """The name becomes part of a CronJob's, which has only lower-case letters and dashes."""
+    if not (isinstance(name, str) and re.fullmatch(r"[-_]*[A-Za-z0-9][-\w]*", name, re.ASCII)):
+        raise ConfigError(
+            f"periodic handler {name!r}: expected ASCII letters, digits, _ and -; pass such a name="
+        )
+
+    def simplify(text: str) -> str:
+        return text.lower().replace("_", "-").strip("-")
+
+    for other, periodic in taken.items():
+        if simplify(other) == simplify(name):
+            raise ConfigError(
+                f"periodic handler {name!r}: {other}{loader.defined_at(periodic.function)} has"
+                " that name too; pass another name="
+            )
+
+
+def _check_periodic_parameters(function: Callable[..., Any]) -> None:
+    parameters = loader.parameters(function) or []
+    if not parameters:
+        return
+
+    with suppress(ConfigError):
+        signature = handlers.Signature.from_handler(function)
+        if signature.payload is Message and not signature.takes_batches:
+            return
+
+    raise ConfigError(
+        f"{loader.name(function)}: it is periodic, but takes {parameters[0].name!r}; expected no"
+        f" parameter, or message: Message{loader.defined_at(function)}"
+    )
 
 
 def _check_class_names(app: App) -> None:

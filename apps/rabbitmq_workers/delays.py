@@ -99,7 +99,12 @@ def encode_due_time(timestamp: float) -> int:
 
 def read_due_time(headers: Mapping[str, Any]) -> float:
     """Return when a message is due, in seconds since 1970, or 0 if it was not delayed."""
-    milliseconds = headers.get(DUE_AT)
+    return read_time(headers, DUE_AT)
+
+
+def read_time(headers: Mapping[str, Any], name: str) -> float:
+    """Return a header that holds a time, in seconds since 1970, or 0 if it has none."""
+    milliseconds = headers.get(name)
     if isinstance(milliseconds, int) and 0 < milliseconds < 2**47:  # Publishers can set anything.
         return milliseconds / 1000
     return 0.0

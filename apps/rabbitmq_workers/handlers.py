@@ -85,6 +85,7 @@ class HandlerSpec:
     context: MessageContext | None = None
     types: tuple[str, ...] = ()
     """The only message types that it takes. Without them, its annotation decides."""
+    is_periodic: bool = False
 
     @property
     def name(self) -> str:

@@ -140,6 +140,8 @@ class Result(Enum):
     """It raised Retry, which counts as a failure."""
     INTERRUPTED = "interrupted"
     """It raised an exception during a shutdown, which costs no attempt."""
+    SKIPPED = "skipped"
+    """It was a periodic run, and the next was due."""
     DUPLICATE = "duplicate"
     """The deduplication store has seen it, so the handler was skipped."""
 

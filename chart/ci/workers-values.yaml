@@ -120,11 +120,8 @@ workers:
     queues: [orders, receipts]
     autoscaling:
       type: keda
-  report:
-    role: producer
-    kind: CronJob
+schedules:
+  daily_report:
     schedule: 0 6 * * 1-5
     timeZone: Europe/Berlin
-    queue: mails
-    source: reports:daily
-    rate: 0
+    queue: orders

@@ -8,21 +8,25 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from pika.exceptions import ChannelClosedByBroker
 
 from admin.topology import delay_queue_names
 from chartproof import Chart, Release
 from chartproof import render as render_chart
+from rabbitmq_workers import Publisher, RefusedError
 from rabbitmq_workers.address import Address
 from rabbitmq_workers.settings import load_settings
 from tests.chart.pods import helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
 from tests.chart.workers import pod, queue_settings, settings
+from tests.docs.guide import read_files
 from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
 
+WEB_USER = yaml.safe_load(read_files("workers/web-app.md")["values-web.yaml"])["users"]["web"]
 VALUES: dict[str, Any] = {
     "broker": {"auth": {"password": "admin", "workerPassword": "worker"}},
     "vhosts": ["shop"],
@@ -39,6 +43,8 @@ VALUES: dict[str, Any] = {
     "users": {
         "mailer": {"password": "mailer", "permissions": {"/": {"read": "^reports$"}}},
         "till": {"password": "till"},
+        "web": WEB_USER | {"password": "web"},
+        "narrow": {"password": "narrow", "permissions": {"/": {"write": "^mails$"}}},
     },
     "workers": {
         "dotted": {"role": "consumer", "queues": ["a.b"]},
@@ -84,6 +90,7 @@ def may(broker: ChartBroker, user: str, method: str, *arguments: object) -> bool
     [
         ("worker", {"test", "test.dead", "test.helm-test", "a.b", "graveyard", "feed.dead"}),
         ("mailer", {"mails", "mails.dead", "reports"}),
+        ("web", set()),
     ],
 )
 def test_login_reads_and_purges_only_its_workers_queues(
@@ -100,7 +107,7 @@ def test_login_reads_and_purges_only_its_workers_queues(
 
 
 @pytest.mark.needs("broker")
-@pytest.mark.parametrize("user", ["worker", "mailer"])
+@pytest.mark.parametrize("user", ["worker", "mailer", "web"])
 def test_login_cannot_remove_any_binding(broker: ChartBroker, user: str) -> None:
     listed: Any = broker.answer_to("admin", "admin", "bindings/%2F")[1]
     bindings = [(it["destination"], it["source"], it["routing_key"]) for it in listed]
@@ -171,6 +178,46 @@ def test_consumer_annotates_lists_redrives_and_purges_dead_letters(
     }
     fail_once()
     assert "purged 1" in run("dead", "purge", *dead.split(), "--yes")
+
+
+@pytest.mark.needs("broker")
+def test_web_apps_user_publishes_now_later_and_to_an_exchange_but_declares_nothing(
+    broker: ChartBroker,
+) -> None:
+    with Publisher(broker.url("web", "web")) as publisher:
+        publisher.publish("now", "reports")
+        publisher.publish("later", "mails", delay=86_400)
+        publisher.publish("routed", "pay", "events")
+
+    assert not may(broker, "web", "queue_declare", "mine", False, True)
+    assert not may(broker, "web", "queue_delete", "mails")
+
+
+@pytest.mark.needs("broker")
+def test_user_that_may_only_write_to_a_queue_is_warned_of_and_told_why_it_is_refused(
+    broker: ChartBroker, installed: Release
+) -> None:
+    [warning] = [line for line in installed.notes.splitlines() if "WARNING: users." in line]
+    assert "users.narrow.permissions./.write matches the queue mails" in warning
+
+    with (
+        Publisher(broker.url("narrow", "narrow")) as publisher,
+        pytest.raises(RefusedError, match=r"needs write permission on amq\.default"),
+    ):
+        publisher.publish("now", "mails")
+
+
+@pytest.mark.parametrize(
+    "permissions",
+    [{"write": r"^test$|^amq\.default$"}, {"write": "^te"}, {"write": "^test$", "configure": ".*"}],
+    ids=["the warning's advice", "also an exchange", "binds its queue"],
+)
+def test_write_permission_that_has_a_use_is_not_warned_of(
+    render: Render, permissions: dict[str, str]
+) -> None:
+    users = {"web": {"permissions": {"/": permissions}}}
+    release = render({"users": users, "exchanges": {"tests": {"type": "topic"}}})
+    assert "WARNING: users." not in release.notes
 
 
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:

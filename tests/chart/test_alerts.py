@@ -27,6 +27,7 @@ RUNBOOK = Path(__file__).parents[2] / "docs/chart/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
     "queues": {"theirs.v1": {"delayedRetry": {"type": "all", "minSeconds": 1, "maxSeconds": 60}}},
+    "schedules": {"digest": {"schedule": "@daily", "queue": "test"}},
     "monitoring": {
         "prometheusRule": {
             "enabled": True,
@@ -69,6 +70,12 @@ def worker(metric: str, values: str, name: str = "producer", **labels: str) -> S
     if metric != "ready":
         labels.setdefault("queue", "test")
     return {series(f"workers_{metric}", job="workers", worker=name, **labels): values}
+
+
+def cron_job(**metrics: str) -> Series:
+    """What kube-state-metrics says about the schedule's CronJob. The alerts start at time 0."""
+    labels = {"namespace": "default", "cronjob": "release-name-rabbitmq-workers-digest"}
+    return {series(f"kube_cronjob_{name}", **labels): values for name, values in metrics.items()}
 
 
 def holding(name: str, *, ready: int = 0, unacked: int = 0, others: int = 0) -> Series:
@@ -115,6 +122,13 @@ WELL: Series = {
     **holding("test", ready=10000, unacked=5),
     **queue("consumers", constant(1)),
     **holding("test.dead"),
+    **cron_job(
+        created=constant(0),
+        next_schedule_time=constant(86_400),
+        status_last_schedule_time=constant(600),
+        status_last_successful_time=constant(605),
+    ),
+    **worker("consumed_total", constant(2), "consumer", handler="digest", result="skipped"),
     **worker("ready", constant(1)),
     **worker("ready", constant(1), "consumer"),
     **worker("blocked", constant(0)),
@@ -271,6 +285,42 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
             **worker("handler_seconds_bucket", growing(0.1), "consumer", queue="quiet", le="+Inf"),
         },
         {"ConsumerSlow"},
+    ),
+    "a CronJob can't create its Job": (
+        cron_job(next_schedule_time=constant(5400)),
+        {"PeriodicRunMissed"},
+    ),
+    "a CronJob's latest Job fails": (
+        cron_job(status_last_schedule_time=constant(5400)),
+        {"PeriodicRunMissed"},
+    ),
+    "a CronJob has never succeeded": (
+        cron_job(status_last_successful_time=GONE),
+        {"PeriodicRunMissed"},
+    ),
+    "a CronJob has not been due yet": (
+        cron_job(status_last_schedule_time=GONE, status_last_successful_time=GONE),
+        set(),
+    ),
+    "a CronJob's Job is under way at each scrape": (
+        cron_job(
+            next_schedule_time=f"60+60x{MINUTES}",
+            status_last_schedule_time=growing(60),
+            status_last_successful_time=f"-50+60x{MINUTES}",
+        ),
+        set(),
+    ),
+    "a worker skips a run": (
+        worker("consumed_total", "2x110 3x10", "consumer", handler="digest", result="skipped"),
+        {"PeriodicRunSkipped"},
+    ),
+    "a new pod has skipped runs before its first scrape": (
+        worker("consumed_total", "_x110 2x10", "consumer", pod="new", result="skipped"),
+        {"PeriodicRunSkipped"},
+    ),
+    "kube-state-metrics is missing": (
+        {name: GONE for name in WELL if name.startswith("kube_")},
+        {"PeriodicRunsUnwatched"},
     ),
     "handlers are slow": (
         {

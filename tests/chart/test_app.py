@@ -89,24 +89,9 @@ def test_keda_scales_each_deployment_by_its_queues(
             {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"vhost": "v"}}, "vhosts": ["v"]},
             "its queue b is in the virtual host v",
         ),
-        ({"producer": {"kind": "CronJob", "source": "a:b"}}, "producer.schedule is not set"),
-        ({"producer": {"schedule": "@daily"}}, "but producer.kind is Deployment"),
-        ({"producer": {"kind": "CronJob", "schedule": "@daily"}}, "counter, which never ends"),
-        ({"producer": {"kind": "CronJob", "schedule": "daily"}}, "producer.schedule"),
-        (
-            {
-                "fullnameOverride": "x" * 40,
-                "workers": {
-                    "daily-reports": {"role": "producer", "kind": "CronJob", "schedule": "@daily"}
-                },
-            },
-            "has 54 characters, but the limit is 52",
-        ),
     ],
 )
-def test_invalid_queues_or_schedule_fail_the_render(
-    chart: Chart, values: dict[str, Any], error: str
-) -> None:
+def test_invalid_queues_fail_the_render(chart: Chart, values: dict[str, Any], error: str) -> None:
     with pytest.raises(ChartproofError) as caught:
         render(chart, values)
     assert error in str(caught.value)

@@ -42,12 +42,9 @@ def checksums(release: Release) -> list[dict[str, str]]:
 
 def test_every_kind_of_worker_pod_installs_once_on_the_python_image(render: Render) -> None:
     job = {"role": "producer", "kind": "Job", "source": "lines:/a"}
-    nightly = job | {"kind": "CronJob", "schedule": "0 0 * * *"}
-    release = render({"workers": {"once": job, "nightly": nightly}})
+    release = render({"workers": {"once": job}})
     specs = [spec for _, spec in pod_specs(release) if "wait-for-broker" in init_names(spec)]
-    cron_job = release.get("CronJob", "nightly").body
-    specs.append(cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"])
-    assert len(specs) == 5  # with `helm test`
+    assert len(specs) == 4  # with `helm test`
     python = pod(release, "reconciler")["containers"][0]["image"]
     for spec in specs:
         assert init_names(spec)[:2] == ["install", "wait-for-broker"]

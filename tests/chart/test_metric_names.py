@@ -15,16 +15,24 @@ ON = {"enabled": True}
 EVERYTHING = {"serviceMonitor": ON, "podMonitor": ON, "prometheusRule": ON, "dashboards": ON}
 # What the Prometheus operator and the PodMonitor add to every metric.
 SCRAPED = {"namespace", "service", "pod", "job", "worker"}
+# From its documentation, since the tests don't run it.
+KUBE_STATE_METRICS = {
+    "kube_cronjob_created": {"cronjob"},
+    "kube_cronjob_next_schedule_time": {"cronjob"},
+    "kube_cronjob_status_last_schedule_time": {"cronjob"},
+    "kube_cronjob_status_last_successful_time": {"cronjob"},
+}
 
 
 @pytest.fixture(scope="module")
 def watched() -> Release:
-    return render(Chart.load(CHART), {"monitoring": EVERYTHING})
+    schedules = {"digest": {"schedule": "@daily", "queue": "test"}}
+    return render(Chart.load(CHART), {"monitoring": EVERYTHING, "schedules": schedules})
 
 
 @pytest.fixture(scope="module")
 def shown(watched: Release) -> metrics.Shown:
-    return metrics.shown(metrics.scraped_paths(watched))
+    return {**metrics.shown(metrics.scraped_paths(watched)), **KUBE_STATE_METRICS}
 
 
 @pytest.mark.needs("broker")

@@ -25,6 +25,7 @@ SUCCESSORS = {
     "consumer.retryQueue": "backoffSeconds",
     "queueDefaults.retry": "backoffSeconds",
     "queues.test.retry": "delayedRetry",
+    "producer.schedule": "@app.periodic",
     "workerDefaults.requireKeda": "removed",
 }
 

@@ -164,18 +164,15 @@ def test_own_choice_replaces_the_shared_alternative(
     assert inheriting.body == render_with(*sets).get("Deployment", "consumer").body
 
 
-def test_job_ignores_the_shared_autoscaler_budget_and_schedule(render: Render) -> None:
+def test_job_ignores_the_shared_autoscaler_and_budget(render: Render) -> None:
     defaults = {
         "autoscaling": {"type": "hpa"},
         "podDisruptionBudget": {"enabled": True},
-        "kind": "CronJob",
-        "schedule": "0 6 * * *",
     }
     release = render(layered("producer", defaults, {"kind": "Job", "source": "shop:read"}))
 
     scalers = release.of_kind("HorizontalPodAutoscaler", "PodDisruptionBudget")
     assert {each.short_name for each in scalers} == {"consumer", "mails"}
-    assert not release.of_kind("CronJob")
 
 
 def test_default_for_one_role_leaves_the_other_alone(render_with: Render) -> None:

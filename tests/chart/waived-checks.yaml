@@ -60,6 +60,3 @@
   says: Deployment update strategy
   about: [reconciler]
   reason: In a rolling update, the old and the new reconciler would undo each other's changes.
-- check: cronjob-has-deadline
-  says: The CronJob should have startingDeadlineSeconds configured
-  reason: A run that misses its deadline never publishes. Late is better than never.

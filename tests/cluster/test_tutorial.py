@@ -1,4 +1,4 @@
-"""The tutorial from step 5, on one release: without an image, and then with its Dockerfile."""
+"""The tutorial from step 5, on one release: without an image, with one, and with a web app."""
 
 from __future__ import annotations
 
@@ -35,14 +35,7 @@ def read(name: str) -> str:
 def write_files(text: str, folder: Path) -> None:
     for step in steps(text):
         if isinstance(step, File):
-            (folder / step.name).write_text(step.text)
-
-
-def cron_job() -> dict[str, object]:
-    """Return the values of the chart guide's CronJob, which runs every minute here."""
-    guide = section(read("chart/workers.md"), "Publish on a schedule")
-    (text,) = re.findall(r"```yaml\n(.*?)```", guide, re.S)
-    return dict(yaml.safe_load(re.sub(r"schedule: .*", "schedule: '* * * * *'", text)))
+            step.write(folder)
 
 
 @contextmanager
@@ -57,9 +50,8 @@ def port_forward(user: Reader, arguments: str) -> Iterator[None]:
             process.kill()
 
 
-def wait_for_receipt(user: Reader, cents: int) -> None:
-    logs = f"kubectl logs deploy/{FULLNAME}-consumer"
-    wait_for(lambda: f"mailed a receipt for {cents} cents" in user.runs(logs))
+def wait_for_log(user: Reader, line: str) -> None:
+    wait_for(lambda: line in user.runs(f"kubectl logs deploy/{FULLNAME}-consumer"))
 
 
 @pytest.fixture
@@ -78,9 +70,10 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     cluster: NodeCluster, user: Reader, tmp_path: Path
 ) -> None:
     page = read("workers/README.md") + read("workers/tutorial.md")
+    page += "## Web\n" + section(read("workers/web-app.md"), "Deploy it")
     context = tmp_path / "context"
     context.mkdir()
-    write_files(page, context)  # Without this run's port, so that the image is built only once.
+    write_files(page, context)
     requirements = (context / "requirements.txt").read_text().split()
     local = {
         "workerDefaults": {"packageIndex": {"url": package_index(cluster, *requirements)}},
@@ -88,36 +81,40 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     }
     (tmp_path / "local.yaml").write_text(yaml.safe_dump(local))
     page = page.replace("/chart -f", "/chart -f ../local.yaml -f")
-    page = page.replace("8000", str(free_ports(1)[0]))
+    port = free_ports(1)[0]
+    page = page.replace("8000:", f"{port}:").replace("localhost:8000", f"localhost:{port}")
     write_files(page.partition("## 5.")[0], user.folder)
 
     user.types(section(page, "5. Deploy it"))
-    wait_for_receipt(user, 450)
+    wait_for_log(user, "mailed a receipt for 450 cents")
 
-    web = section(page, "6. Add a web API and a database")
-    deploying, forwarding, ordering = PORT_FORWARD.split(web)
-    user.types(deploying)
-    with port_forward(user, forwarding):
-        user.types(ordering)
+    user.types(section(page, "6. Add a database and a nightly job"))
+    wait_for_log(user, "cents in all")
 
     shop = user.folder / "shop.py"
     shop.write_text(shop.read_text().replace('"cup": 450', '"cup": 500'))
-    deploying, ordering = section(page, "7. Change it").split("start it again")
-    user.types(deploying)
-    with port_forward(user, forwarding):
-        user.types(ordering)
+    user.types(section(page, "7. Change it"))
+    order = """'{"id": 5, "item": "cup", "quantity": 2}'"""
+    user.runs(f"kubectl exec deploy/{FULLNAME}-consumer -- workers publish orders {order}")
+    wait_for_log(user, "mailed a receipt for 1000 cents")
 
     production = section(page, "8. Build an image for production")
     image = extend_worker_image(build_worker_image(Progress()), context, Progress())
     cluster.load([image])
     (pushed,) = re.findall(r"^docker build --push --tag (\S+) ", production, re.M)
     tag(cluster, image.reference, pushed)
-    # The CronJob comes along, since a release of its own would cost a minute. Its values go
-    # last, or --no-code would remove its source.
-    (tmp_path / "local.yaml").write_text(yaml.safe_dump(local | cron_job()))
-    user.types(production.replace(" --wait", " -f ../local.yaml --wait"))
+    user.types(production)
     deployment = yaml.safe_load(user.runs(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
     pod = deployment["spec"]["template"]["spec"]
     assert [each["image"] for each in pod["containers"]] == [pushed]
     assert [each["name"] for each in pod["initContainers"]] == ["wait-for-broker"]
-    wait_for_receipt(user, 1999)
+
+    user.runs(f"kubectl create job --from=cronjob/{FULLNAME}-total by-hand")
+    wait_for_log(user, "cents in all")
+
+    tag(cluster, image.reference, pushed.replace(":v1", ":v2"))
+    deploying, forwarding, ordering = PORT_FORWARD.split(section(page, "Web"))
+    user.types(deploying)
+    with port_forward(user, forwarding):
+        user.types(ordering)
+    wait_for_log(user, "mailed a receipt for 3998 cents")

@@ -68,6 +68,12 @@ def steps(page: str) -> Iterator[Command | File]:
             yield from _commands(fence["text"])
 
 
+def read_files(name: str) -> dict[str, str]:
+    """Return the files on a page, such as workers/guide.md, by name."""
+    page = (Path(__file__).parents[2] / "docs" / name).read_text("utf-8")
+    return {step.name: step.text for step in steps(page) if isinstance(step, File)}
+
+
 def section(page: str, heading: str) -> str:
     """Return the text under a heading, including its subsections."""
     found = re.search(rf"^(#+) {re.escape(heading)}$", page, re.M)

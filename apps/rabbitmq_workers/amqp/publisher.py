@@ -184,7 +184,7 @@ class ConfirmingPublisher:
         for publication in sent:
             publication.error = None
             if len(sent) == 1 or _is_blamed(publication, error.reply_text):
-                publication.error = RefusedError(error.reply_text)
+                publication.error = RefusedError(_explain_refusal(error.reply_text))
 
         refused = [publication for publication in sent if publication.error]
         self.resend(publication for publication in sent if not publication.error)
@@ -202,6 +202,12 @@ def describe_unroutable(exchange: str, routing_key: str) -> str:
     if owner := delays.find_owner(routing_key):
         reason += f", so messages for {owner!r} can't be delayed"
     return reason
+
+
+def _explain_refusal(reply: str) -> str:
+    if "access to exchange 'amq.default'" in reply:
+        return f"{reply}; to publish to a queue, a user needs write permission on amq.default"
+    return reply
 
 
 def _is_blamed(publication: Publication, reply: str) -> bool:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from functools import partial
 from importlib import metadata
 
-from rabbitmq_workers.cli import definitions, epilogs, produce, publish, run, wait
+from rabbitmq_workers.cli import definitions, epilogs, produce, publish, run, tick, trigger, wait
 from rabbitmq_workers.cli.check import command as check
 from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
@@ -28,7 +28,6 @@ def _create_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="workers",
         description="Publish to RabbitMQ and consume from it without losing a message.",
-        epilog="`workers COMMAND --help` shows a command's arguments and settings.",
     )
     parser.add_argument(
         "-V",
@@ -37,7 +36,9 @@ def _create_parser() -> argparse.ArgumentParser:
         version=f"workers {_version()}",
         help="show the version",
     )
-    commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
+    commands = parser.add_subparsers(
+        title="commands (each has its own --help)", required=True, metavar="COMMAND"
+    )
 
     def add(function: Callable[..., Exit], epilog: str | None = None) -> argparse.ArgumentParser:
         description = inspect.getdoc(function) or ""
@@ -55,10 +56,12 @@ def _create_parser() -> argparse.ArgumentParser:
     dev.add_arguments(add(dev.dev, "The app runs with the settings of `workers run --help`."))
     run.add_arguments(add(run.run, epilogs.for_worker("run")))
     publish.add_arguments(add(publish.publish, client_settings))
+    trigger.add_arguments(add(trigger.trigger, client_settings))
     values.add_arguments(add(values.values))
     definitions.add_arguments(add(definitions.definitions))
     add(produce.produce, epilogs.for_worker("produce"))
     add(wait.wait, epilogs.for_worker("wait"))
+    tick.add_arguments(add(tick.tick, client_settings))
     check.add_arguments(add(check.check))
     dead.add_arguments(add(dead.dead, client_settings))
     move.add_arguments(add(move.move))

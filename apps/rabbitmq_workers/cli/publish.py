@@ -12,6 +12,7 @@ from rabbitmq_workers.amqp.encoding import BINARY, JSON, TEXT
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.broker import DEFAULT_URL
 from rabbitmq_workers.errors import BadMessageError, ConfigError, PublishError, UnconfirmedError
+from rabbitmq_workers.message import Publishing
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import SECRETS_DIR, publisher_settings
@@ -26,26 +27,27 @@ def publish(arguments: argparse.Namespace) -> Exit:
 
     Example: workers publish orders '{"id": 1}'
     """
+    body = sys.stdin.buffer.read() if arguments.body == "-" else os.fsencode(arguments.body)
+    message = Publishing(
+        body,
+        id=arguments.id or uuid4().hex,
+        type=arguments.type,
+        headers=dict(map(terminal.header, arguments.header)),
+        content_type=_guess_content_type(body),
+        delay=arguments.delay,
+    )
+    return publish_one(message, arguments.queue, arguments.exchange, timeout=arguments.timeout)
+
+
+def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout: float) -> Exit:
+    """Publish a message that has an id, and print the result. Raises ConfigError."""
     is_configured = os.environ.get("MQ_URL") or os.environ.get(SECRETS_DIR)
     url = None if is_configured else DEFAULT_URL
     broker = publisher_settings(url).broker
 
-    body = sys.stdin.buffer.read() if arguments.body == "-" else os.fsencode(arguments.body)
-    message_id = arguments.id or uuid4().hex
-
     try:
         with Publisher(url) as publisher:
-            publisher.publish(
-                body,
-                arguments.queue,
-                arguments.exchange,
-                id=message_id,
-                type=arguments.type,
-                headers=dict(map(terminal.header, arguments.header)),
-                content_type=_guess_content_type(body),
-                delay=arguments.delay,
-                timeout=arguments.timeout,
-            )
+            publisher.publish_many([message], queue, exchange, timeout=timeout)
     except BadMessageError as error:
         raise ConfigError(str(error)) from None
     except PublishError as error:
@@ -53,9 +55,9 @@ def publish(arguments: argparse.Namespace) -> Exit:
         print(logs.printable(f"{broker.at(broker.hosts[0])}: {error}{hint}"), file=sys.stderr)
         return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
 
-    target = " on ".join(filter(None, [arguments.queue, arguments.exchange]))
-    due = f", due in {arguments.delay:g} s" if arguments.delay else ""
-    print(logs.printable(f"published {message_id} to {target}{due}"))
+    target = " on ".join(filter(None, [queue, exchange]))
+    due = f", due in {message.delay:g} s" if message.delay else ""
+    print(logs.printable(f"published {message.id} to {target}{due}"))
     return Exit.DRAINED
 
 

@@ -160,7 +160,7 @@ class Consumer(Role):
 
         if delivery.session is not self._acks.session:
             self._metrics.stale.inc()  # Its channel is closed, so the broker redelivers it.
-        elif failure is None:
+        elif failure is None or result is Result.SKIPPED:
             self._acks.ack(delivery)
             if result is Result.HANDLED:
                 self._handled += 1

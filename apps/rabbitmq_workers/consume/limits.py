@@ -17,6 +17,8 @@ DEFAULT_CONSUMER_TIMEOUT = 1800
 """Seconds after which RabbitMQ takes an unacknowledged message back."""
 SETTLE_SECONDS = 300
 """Allowed for stopping an overdue handler, and for the confirm of a failed message's copy."""
+PERIODIC_TIMEOUT = DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS
+"""Seconds for a periodic handler without a timeout: one hung run must not block all later ones."""
 
 
 class Limits(NamedTuple):

@@ -74,6 +74,13 @@ class Reporter:
 
         return failures
 
+    def report_skipped(self, tick: Message) -> Failures:
+        """Return the result of a periodic run whose successor is due."""
+        detail = "the next run is due"
+        fields = {**self._origin, **logs.message_fields(tick), "attempt": tick.attempt}
+        logs.event("skipped", logging.WARNING, **fields, detail=detail)
+        return {tick: Failure(Result.SKIPPED, "Skipped", detail, "", "", handler=self._handler)}
+
     def remember(self, failure: Failure) -> None:
         """Note that a cause has been logged with its traceback."""
         if len(self.causes) >= MAX_CAUSES:

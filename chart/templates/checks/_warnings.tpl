@@ -1,7 +1,7 @@
 {{/* Warnings for NOTES.txt, one per line. Each names the value, the risk and a safer choice. Usage: root */}}
 {{- define "rabbitmq-workers.warnings" -}}
 {{- if .Values.broker.enabled }}
-{{- range list "messages" "queues" "policies" "deadLetters" "cluster" "secrets" "network" }}
+{{- range list "messages" "queues" "policies" "deadLetters" "users" "cluster" "secrets" "network" }}
 {{- include (printf "rabbitmq-workers.warnings.%s" .) $ }}
 {{- end }}
 {{- else if hasPrefix "amqp://" .Values.externalBroker.url }}
@@ -125,6 +125,25 @@ WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name
 {{- $limited := and (eq ($target.type | default "quorum") "quorum") (ne (int $target.deliveryLimit) -1) -}}
 {{- if and (hasKey $.Values.queues .) $target $limited (not (or $its.enabled $its.exchange $its.queue)) }}
 WARNING: queues.{{ . }} receives the dead letters of {{ $from }} and drops them if they fail again: set queues.{{ . }}.deliveryLimit to -1.
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* RabbitMQ checks a publish against the exchange's name. A worker's user gets amq.default anyway. */}}
+{{- define "rabbitmq-workers.warnings.users" -}}
+{{- $users := omit .Values.users "" }}
+{{- range .facts.workers }}{{ $_ := unset $users .user }}{{ end }}
+{{- range $name, $user := $users }}
+{{- range $vhost, $permissions := .permissions }}
+{{- /* With `configure`, a user may need `write` on a queue to bind it. */}}
+{{- $isUseful := or (not .write) .configure }}
+{{- range append (keys $.Values.exchanges) "amq.default" }}{{ $isUseful = or $isUseful (regexMatch $permissions.write .) }}{{ end }}
+{{- range $queue, $_ := $.facts.queues }}
+{{- if and (not $isUseful) (eq .vhost $vhost) (regexMatch $permissions.write $queue) }}
+{{- $isUseful = true }}
+WARNING: users.{{ $name }}.permissions.{{ $vhost }}.write matches the queue {{ $queue }}, but the user cannot publish to it: RabbitMQ checks the exchange. Add |^amq\.default$, which reaches every queue.
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -9,8 +9,26 @@
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
+{{- include "rabbitmq-workers.checks.schedules" . }}
 {{- if not (or .Values.broker.enabled .facts.workers) }}
 - broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers is enabled: there is nothing to install
+{{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.schedules" -}}
+{{- $keys := dict }}
+{{- range $key, $schedule := .Values.schedules }}
+{{- $name := include "rabbitmq-workers.schedule.name" (list $ $key) }}
+{{- if not (regexMatch "^[-_]*[A-Za-z0-9][-\\w]*$" $key) }}
+- schedules.{{ $key }}: use a name of letters, digits, dashes and underscores
+{{- else if hasKey $keys $name }}
+- schedules.{{ $key }} and schedules.{{ get $keys $name }} would both be the CronJob {{ $name }}: rename one
+{{- else if not (and .schedule .queue) }}
+- schedules.{{ $key }} needs both a schedule and a queue: add the missing one, or set schedules.{{ $key }} to null
+{{- else if not (hasKey $.facts.consumers .queue) }}
+- schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues: correct it, or set schedules.{{ $key }} to null
+{{- end }}
+{{- $_ := set $keys $name $key }}
 {{- end }}
 {{- end -}}
 
@@ -52,18 +70,16 @@
 
 {{- define "rabbitmq-workers.checks.workerName" -}}
 {{- $name := include "rabbitmq-workers.componentName" . }}
-{{- if eq .kind "Job" }}{{ $name = printf "%s-12345678" $name }}{{ end }}
-{{- /* Kubernetes adds 11 characters to the name of a CronJob. */}}
-{{- $longest := eq .kind "CronJob" | ternary 52 63 }}
+{{- if .isJob }}{{ $name = printf "%s-12345678" $name }}{{ end }}
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
 - $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
-{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*|.*-resume)$" .component }}
+{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*|.*-resume)$" .component }}
 - $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}
-{{- if gt (len $name) $longest }}
-- $worker: {{ $name }} has {{ len $name }} characters, but the limit is {{ $longest }}: shorten the name or set fullnameOverride
+{{- if gt (len $name) 63 }}
+- $worker: {{ $name }} has {{ len $name }} characters, but the limit is 63: shorten the name or set fullnameOverride
 {{- end }}
 {{- end -}}
 
@@ -142,24 +158,16 @@
 {{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
 {{- if eq .source "counter" }}
-- $worker.kind is {{ $.kind }}, but $worker.source is counter, which never ends: use Deployment, or a finite source
+- $worker.kind is Job, but $worker.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- if $isScaled }}
-- $worker.kind is {{ $.kind }}, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
+- $worker.kind is Job, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
 {{- end }}
 {{- if .podDisruptionBudget.enabled }}
-- $worker.kind is {{ $.kind }}, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
+- $worker.kind is Job, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
 {{- end }}
-{{- end }}
-{{- if and (eq $.kind "CronJob") (not .schedule) }}
-- $worker.kind is CronJob, but $worker.schedule is not set: set it, such as "0 6 * * *" for every day at 6:00
-{{- else if and .schedule (ne $.kind "CronJob") }}
-- $worker.schedule is {{ .schedule }}, but $worker.kind is {{ $.kind }}: set it to CronJob, or remove the schedule
 {{- end }}
 {{- if eq $.resume "volume" }}
-{{- if and (eq $.kind "CronJob") (not .resume.existingClaim) }}
-- $worker.kind is CronJob, and $worker.resume.type is volume: `helm --wait` would wait for the first run to bind a new claim; set $worker.resume.existingClaim
-{{- end }}
 {{- if $isScaled }}
 - $worker.resume.type is volume, but $worker.autoscaling.type is {{ .autoscaling.type }}: pods cannot share a checkpoint volume; use pod, or turn off autoscaling
 {{- else if gt (int .replicas) 1 }}

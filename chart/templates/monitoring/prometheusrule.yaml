@@ -13,12 +13,15 @@
 {{- range $name, $queue := .Values.queues -}}
 {{- if and $queue $queue.delayedRetry }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
 {{- end -}}
+{{- $cronJobs := list -}}
+{{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
       "broker" $broker
       "workers" $workers
       "reconciler" $reconciler
+      "cronJobs" (printf "namespace=%q,cronjob=~%q" .Release.Namespace (join "|" $cronJobs))
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
       "delayedRetryQueues" (join "|" $delayedRetry | quote)
@@ -29,6 +32,7 @@
       "queues" (and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled)
       "reconciler" (and .Values.broker.enabled (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler))
       "workers" .facts.workers
+      "schedules" $cronJobs
       "constant workers" $absent -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -33,7 +33,7 @@ volumes:
   {{- /* A finished pod would keep a claim from being deleted, and a claim on another node would keep it from starting. */}}
   {{- range include "rabbitmq-workers.worker.volumes" . | fromYamlArray }}
   {{- $isClaim := or .persistentVolumeClaim .ephemeral }}
-  {{- if and $isClaim (not (include "rabbitmq-workers.test.needsVolume" (dict "worker" $ "name" .name))) }}
+  {{- if and $isClaim (not (include "rabbitmq-workers.worker.needsVolume" (dict "worker" $ "name" .name))) }}
   - name: {{ quote .name }}
     emptyDir: {}
   {{- else }}
@@ -65,15 +65,4 @@ MQ_DEDUP: ""
 {{ $name }}: {{ quote $value }}
 {{- end }}
 {{- end }}
-{{- end -}}
-
-{{/* Prints something if the worker's env names a certificate or a login on this volume. Usage: dict "worker" SCOPE "name" NAME */}}
-{{- define "rabbitmq-workers.test.needsVolume" -}}
-{{- $values := .worker.values -}}
-{{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" -}}
-{{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
-{{- range $path := $paths -}}
-{{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
-{{- end -}}
-{{- end -}}
 {{- end -}}

@@ -116,3 +116,14 @@ Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the
 {{- if $serverName }}{{ $_ := set $env "MQ_TLS_SERVER_NAME" $serverName }}{{ end -}}
 {{- $_ := set .facts "clientTls" (dict "env" $env "sources" $sources) -}}
 {{- end -}}
+
+{{/* Prints something if the worker's env names a certificate or a login on this volume. Usage: dict "worker" SCOPE "name" NAME */}}
+{{- define "rabbitmq-workers.worker.needsVolume" -}}
+{{- $values := .worker.values -}}
+{{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
+{{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
+{{- range $path := $paths -}}
+{{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -3,7 +3,7 @@
 {{- if eq . "consumer" -}}
 handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds dedup retries backoffSeconds maxMessagesPerProcess
 {{- else -}}
-queue source rate kind schedule timeZone resume maxUnconfirmed maxBody
+queue source rate kind resume maxUnconfirmed maxBody
 {{- end -}}
 {{- end -}}
 
@@ -35,9 +35,8 @@ handlers of one probe, so the worker's choice first removes the shared one. Usag
 {{- if $own.user }}{{ $_ := set $defaults "existingSecret" "" }}{{ end -}}
 {{- if $own.existingSecret }}{{ $_ := set $defaults "user" "" }}{{ end -}}
 
-{{- /* Only a CronJob has a schedule, and only a Deployment scales. */ -}}
-{{- if has $own.kind (list "Deployment" "Job") }}{{ $_ := set $defaults "schedule" "" }}{{ end -}}
-{{- if has ($own.kind | default $defaults.kind) (list "Job" "CronJob") -}}
+{{- /* Only a Deployment scales. */ -}}
+{{- if eq ($own.kind | default $defaults.kind) "Job" -}}
 {{- $_ := set $defaults.autoscaling "type" "none" -}}
 {{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
 {{- end -}}

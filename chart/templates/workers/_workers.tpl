@@ -10,7 +10,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   image, pullPolicy   its container image
   hasImage            whether that has `workers`; if not, it is the Python image
   installs            whether an init container installs packages
-  kind                Deployment, Job or CronJob
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
 */}}
@@ -48,7 +47,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
 {{- end -}}
 
-{{- $kind := .values.kind | default "Deployment" -}}
 {{- $_ := merge . (dict
       "queues" (.values.queues | default (list .values.queue))
       "user" (.values.user | default "worker")
@@ -56,8 +54,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage
       "installs" (or (not $hasImage) (hasKey .root.facts.codeFiles "requirements.txt"))
-      "kind" $kind
-      "isJob" (ne $kind "Deployment")
+      "isJob" (eq (.values.kind | default "") "Job")
       "resume" (dig "resume" "type" "" .values | replace "none" "")) -}}
 {{- end -}}
 

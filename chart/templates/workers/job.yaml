@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range .facts.workers }}
-{{- if eq .kind "Job" }}
+{{- if .isJob }}
 {{- $template := include "rabbitmq-workers.worker.template" . }}
 {{- /* Jobs are immutable, so the name includes a hash of the pods. A change creates a new Job. */}}
 {{- $suffix := list (fromYaml $template) .values.replicas | toJson | sha256sum | trunc 8 }}

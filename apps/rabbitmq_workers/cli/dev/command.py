@@ -40,6 +40,8 @@ def dev(arguments: argparse.Namespace) -> Exit:
     another broker. It declares what `workers definitions` prints, and retries a failed message
     three times within a second. `Retry(after=)` and `delay=` take their time. Stop it with Ctrl-C.
 
+    Periodic handlers run only when you call `workers trigger`.
+
     Example: workers dev shop:app
     """
     loader.split("", arguments.app)  # Refuse a malformed name before the broker starts.

@@ -88,6 +88,9 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
         f"a failed message is retried up to {RETRIES} times within a second, unlike in production"
     )
     logs.event("declared", queues=", ".join(app.queues), detail=detail)
+    for periodic in app.schedules:
+        detail = f"it has no schedule here; run it with `workers trigger {name} {periodic}`"
+        logs.event("periodic", handler=periodic, detail=detail)
     return serve(settings, app, specs)
 
 

@@ -50,6 +50,7 @@ def drift(app: App, expected: Values, saved: Values) -> Iterator[str]:
     yield from _short_consumer_timeouts(app, expected, saved)
     yield from _binding_drift(app, saved)
     yield from _leftover_workers(expected, saved)
+    yield from _leftover_schedules(app, saved)
     yield from _wrong_switches(app, expected, saved)
 
 
@@ -221,6 +222,17 @@ def _leftover_workers(expected: Values, saved: Values) -> Iterator[str]:
         is_ours = isinstance(worker, dict) and worker.get("handler", shared_handler) == handler
         if is_ours and worker.get("queues") and name not in expected.get("workers", {}):
             yield f"workers.{name} runs {handler} on {_show(worker['queues'])}; the app has none"
+
+
+def _leftover_schedules(app: App, saved: Values) -> Iterator[str]:
+    """Find CronJobs that would send the app a message that none of its handlers takes."""
+    schedules = saved.get("schedules")
+    if not isinstance(schedules, dict):
+        return
+
+    for name, schedule in schedules.items():
+        if name not in app.schedules and get_value(schedule, ("queue",)) in list(app.consumers):
+            yield f"schedules.{name} is set; the app has no such periodic handler"
 
 
 def _wrong_switches(app: App, expected: Values, saved: Values) -> Iterator[str]:

@@ -42,6 +42,10 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
         "producer": {"enabled": False},
         "consumer": consumer,
         "workers": workers,
+        "schedules": {
+            key: {"schedule": schedule.text, "timeZone": schedule.time_zone, "queue": queue}
+            for key, (_, queue, schedule) in app.schedules.items()
+        },
     }
     return {section: content for section, content in sections.items() if content}
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume import limits
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
@@ -33,6 +34,9 @@ class Dispatcher:
         """By the handler's name."""
         for handler in self.table.handlers:
             own = for_handler(settings, handler.spec.options)
+            if handler.spec.is_periodic and own.handler_timeout is None:
+                own = own.model_copy(update={"handler_timeout": limits.PERIODIC_TIMEOUT})
+
             awaiter = Awaiter(loop, own.handler_timeout)
             self.invocations[handler.name] = Invocation(own, handler, awaiter)
 

@@ -22,6 +22,7 @@ from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.runtime.shutdown import end_fork
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry.tracing import Spans
+from rabbitmq_workers.ticks import is_stale
 
 NO_SPAN = nullcontext()
 
@@ -44,6 +45,7 @@ class Invocation:
         self._handler = spec.function
         self._signature = handler.signature
         self._is_async = is_async(spec.function)
+        self._is_periodic = spec.is_periodic
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter
         self._spans = Spans(settings.queue) if settings.trace else None
@@ -93,6 +95,10 @@ class Invocation:
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
         """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
+        # Only now, since a tick may have waited in this worker.
+        if self._is_periodic and is_stale(messages[0]):
+            return Call([], []), self.reporter.report_skipped(messages[0])
+
         decode = self._signature.decode
         if decode is None:
             return Call(messages, messages), {}

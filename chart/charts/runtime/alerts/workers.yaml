@@ -80,3 +80,38 @@
   severity: warning
   summary: Handlers are slow
   description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
+# A Job that is always under way when Prometheus looks has still succeeded recently.
+- alert: PeriodicRunMissed
+  to: schedules
+  expr: |
+    max by (cronjob) (
+      kube_cronjob_next_schedule_time{$cronJobs} < time() - 60
+      or kube_cronjob_status_last_schedule_time{$cronJobs} unless (
+        kube_cronjob_status_last_successful_time{$cronJobs} >= kube_cronjob_status_last_schedule_time{$cronJobs}
+        or kube_cronjob_status_last_successful_time{$cronJobs} > time() - 300
+      )
+    )
+  for: 15m
+  severity: warning
+  summary: A periodic run was not published
+  description: 'The CronJob {{ $labels.cronjob }} is late, or its Job fails.'
+# A new pod skips before its first scrape, which increase() can't see.
+- alert: PeriodicRunSkipped
+  to: schedules
+  expr: |
+    max by (worker, queue, handler) (
+      increase(workers_consumed_total{$workers,result="skipped"}[30m]) > 0
+      or workers_consumed_total{$workers,result="skipped"} > 0
+      unless workers_consumed_total{$workers,result="skipped"} offset 30m
+    )
+  for: 0m
+  severity: warning
+  summary: A periodic run was skipped
+  description: '{{ $labels.handler }} on {{ $labels.queue }} had not succeeded when its next run was due.'
+- alert: PeriodicRunsUnwatched
+  to: schedules
+  expr: absent(kube_cronjob_created{$cronJobs})
+  for: 30m
+  severity: warning
+  summary: Missed periodic runs would go unnoticed
+  description: kube-state-metrics reports none of the release's CronJobs.

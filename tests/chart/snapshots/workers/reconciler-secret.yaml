@@ -38,7 +38,6 @@ stringData:
         {"queues":["invoices"],"role":"producer","user":"worker","vhost":"/"},
         {"queues":["invoices"],"role":"consumer","user":"worker","vhost":"/"},
         {"queues":["mails"],"role":"consumer","user":"mailer","vhost":"/"},
-        {"queues":["mails"],"role":"producer","user":"worker","vhost":"/"},
         {"queues":["orders","receipts"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [

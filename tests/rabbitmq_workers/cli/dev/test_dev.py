@@ -18,6 +18,7 @@ from uuid import uuid4
 import pytest
 
 from tests.benchmarks.measure import descendants
+from tests.docs.guide import read_files
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.worker_process import WORKERS
 from tests.support.waiting import wait_until
@@ -304,3 +305,17 @@ def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -
     [line] = done.stderr.splitlines()
     assert line.endswith("there is no queue 'nope'")
     assert "guest" not in line
+
+
+def test_periodic_page_runs_its_handler_under_dev_by_trigger(tmp_path: Path, url: str) -> None:
+    source = read_files("workers/periodic.md")["shop.py"]
+    elsewhere = "import os\nos.environ['MQ_URL'] = 'amqp://production.invalid'\n"  # as .env would
+    (tmp_path / "shop.py").write_text(source + elsewhere)
+
+    with dev(tmp_path, "--url", url) as terminal:
+        words = terminal.expect("`workers (trigger .*)`")[1].split()
+        terminal.expect("connected")
+
+        done = program.run(*words, MQ_URL=url, PYTHONPATH=tmp_path)
+        assert done.returncode == 0, done.stderr
+        terminal.expect("sent the digest")

@@ -1,9 +1,9 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: release-name-rabbitmq-workers-report
+  name: release-name-rabbitmq-workers-daily-report
   labels:
-    app.kubernetes.io/component: report
+    app.kubernetes.io/component: schedule
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
@@ -12,86 +12,72 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 spec:
-  concurrencyPolicy: Forbid
+  concurrencyPolicy: Replace
   jobTemplate:
     spec:
-      completions: 1
-      parallelism: 1
+      activeDeadlineSeconds: 86400
+      backoffLimit: 1000
       template:
         metadata:
           annotations:
-            checksum/address: d1e8a8b7e34d2948d672c0c3657c7378d5dc7e9a59e1ebb62ec4c2230762087c
-            checksum/code-files: d5d9008b9b95e680dabf33575de8310701f42289a7ef730ab3951d2a14b2e728
-            checksum/configmap: 2162ebf38a9705de3f103fe9f9513361505853056265bbf5e7dc8b48c472566c
-            checksum/installer: '<masked>'
             config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
             sidecar.istio.io/nativeSidecar: 'true'
           labels:
-            app.kubernetes.io/component: report
+            app.kubernetes.io/component: schedule
             app.kubernetes.io/instance: release-name
             app.kubernetes.io/name: rabbitmq-workers
         spec:
           automountServiceAccountToken: false
           containers:
-            - name: report
+            - name: tick
+              args:
+                - --job=$(JOB_NAME)
+                - '--schedule=0 6 * * 1-5'
+                - --time-zone=Europe/Berlin
+                - '--'
+                - orders
+                - daily_report
               command:
                 - workers
-                - produce
+                - tick
               env:
+                - name: JOB_NAME
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: 'metadata.labels[''job-name'']'
+                - name: MQ_APP_ID
+                  value: release-name
+                - name: MQ_CONNECT_TIMEOUT
+                  value: '10'
+                - name: MQ_SECRETS_DIR
+                  value: /run/secrets/rabbitmq
                 - name: PATH
                   value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
                 - name: PYTHONPATH
-                  value: /src:/app
+                  value: /app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
-              envFrom:
-                - configMapRef:
-                    name: release-name-rabbitmq-workers-report
               image: docker.io/library/python:3.13-slim
               imagePullPolicy: IfNotPresent
-              livenessProbe:
-                httpGet:
-                  path: /livez
-                  port: metrics
-                periodSeconds: 10
-                timeoutSeconds: 5
-              ports:
-                - name: metrics
-                  containerPort: 8080
-              readinessProbe:
-                httpGet:
-                  path: /readyz
-                  port: metrics
-                periodSeconds: 5
-                timeoutSeconds: 2
               resources:
                 limits:
                   memory: 256Mi
                 requests:
-                  cpu: 50m
-                  memory: 64Mi
+                  cpu: 10m
+                  memory: 48Mi
               securityContext:
                 allowPrivilegeEscalation: false
                 capabilities:
                   drop:
                     - ALL
                 readOnlyRootFilesystem: true
-              startupProbe:
-                failureThreshold: 300
-                httpGet:
-                  path: /livez
-                  port: metrics
-                periodSeconds: 1
               volumeMounts:
                 - name: login
                   mountPath: /run/secrets/rabbitmq
-                - name: code-files
-                  mountPath: /src
                 - name: packages
                   mountPath: /opt/packages
                 - name: temporary
                   mountPath: /tmp
-              workingDir: /src
           enableServiceLinks: false
           initContainers:
             - name: install
@@ -101,7 +87,6 @@ spec:
                 - /installer/install.py
                 - /opt/packages
                 - --workers
-                - --requirements=/src/requirements.txt
               env:
                 - name: INDEX_PASSWORD
                   valueFrom:
@@ -113,12 +98,18 @@ spec:
                     secretKeyRef:
                       name: package-index
                       key: username
+                - name: MQ_APP_ID
+                  value: release-name
+                - name: MQ_CONNECT_TIMEOUT
+                  value: '10'
+                - name: MQ_SECRETS_DIR
+                  value: /run/secrets/rabbitmq
                 - name: PATH
                   value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
                 - name: PIP_INDEX_URL
                   value: https://packages.example.com/simple
                 - name: PYTHONPATH
-                  value: /src:/app
+                  value: /app
                 - name: PYTHONPYCACHEPREFIX
                   value: /opt/packages/bytecode
               image: docker.io/library/python:3.13-slim
@@ -127,8 +118,8 @@ spec:
                 limits:
                   memory: 256Mi
                 requests:
-                  cpu: 50m
-                  memory: 64Mi
+                  cpu: 10m
+                  memory: 48Mi
               securityContext:
                 allowPrivilegeEscalation: false
                 capabilities:
@@ -139,53 +130,12 @@ spec:
               volumeMounts:
                 - name: login
                   mountPath: /run/secrets/rabbitmq
-                - name: code-files
-                  mountPath: /src
                 - name: packages
                   mountPath: /opt/packages
                 - name: installer
                   mountPath: /installer
                 - name: temporary
                   mountPath: /tmp
-              workingDir: /src
-            - name: wait-for-broker
-              command:
-                - workers
-                - wait
-              env:
-                - name: PATH
-                  value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-                - name: PYTHONPATH
-                  value: /src:/app
-                - name: PYTHONPYCACHEPREFIX
-                  value: /opt/packages/bytecode
-              envFrom:
-                - configMapRef:
-                    name: release-name-rabbitmq-workers-report
-              image: docker.io/library/python:3.13-slim
-              imagePullPolicy: IfNotPresent
-              resources:
-                limits:
-                  memory: 256Mi
-                requests:
-                  cpu: 50m
-                  memory: 64Mi
-              securityContext:
-                allowPrivilegeEscalation: false
-                capabilities:
-                  drop:
-                    - ALL
-                readOnlyRootFilesystem: true
-              volumeMounts:
-                - name: login
-                  mountPath: /run/secrets/rabbitmq
-                - name: code-files
-                  mountPath: /src
-                - name: packages
-                  mountPath: /opt/packages
-                - name: temporary
-                  mountPath: /tmp
-              workingDir: /src
           restartPolicy: OnFailure
           securityContext:
             runAsGroup: 10001
@@ -193,29 +143,17 @@ spec:
             runAsUser: 10001
             seccompProfile:
               type: RuntimeDefault
-          serviceAccountName: release-name-rabbitmq-workers-report
+          serviceAccountName: release-name-rabbitmq-workers-shop
           terminationGracePeriodSeconds: 30
           volumes:
             - name: login
               projected:
                 sources:
                   - secret:
-                      name: release-name-rabbitmq-workers-report
+                      name: release-name-rabbitmq-workers-shop
                       items:
                         - key: MQ_URL
                           path: MQ_URL
-            - name: code-files
-              configMap:
-                name: release-name-rabbitmq-workers-worker-code
-                items:
-                  - key: 74a11579-invoices.py
-                    path: invoices.py
-                  - key: ebdc0efe-models___init__.py
-                    path: models/__init__.py
-                  - key: 3e318cd8-models_orders.py
-                    path: models/orders.py
-                  - key: 4d7c51b1-requirements.txt
-                    path: requirements.txt
             - name: installer
               configMap:
                 name: release-name-rabbitmq-workers-worker-installer
@@ -224,4 +162,6 @@ spec:
             - name: temporary
               emptyDir: {}
   schedule: '0 6 * * 1-5'
+  startingDeadlineSeconds: 3600
+  successfulJobsHistoryLimit: 1
   timeZone: Europe/Berlin

@@ -1,0 +1,61 @@
+"""The `workers tick` command."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from datetime import UTC, datetime, timedelta
+
+from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.cli.publish import publish_one
+from rabbitmq_workers.cron import DEFAULT_TIME_ZONE, Schedule
+from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.ticks import create_tick
+
+TIMEOUT_SECONDS = 30.0
+LONGEST_WAIT = timedelta(days=30)
+"""Longer than a Job's deadlines. A name with a time before that is a coincidence."""
+CLOCK_SKEW = timedelta(minutes=10)
+
+
+def tick(arguments: argparse.Namespace) -> Exit:
+    """Publish a scheduled run, as the chart's CronJobs do.
+
+    It doesn't import the app. Workers skip the message once the next run is due. To start a run by
+    hand, use `workers trigger`.
+    """
+    schedule = Schedule.parse(arguments.schedule, arguments.time_zone)
+    now = datetime.now(UTC)
+
+    scheduled_at = read_scheduled_time(arguments.job, now)
+    if scheduled_at:
+        next_at = schedule.next_after(scheduled_at)
+    else:
+        scheduled_at, next_at = now, None
+
+    message = create_tick(arguments.name, arguments.job, scheduled_at, next_at)
+    return publish_one(message, arguments.queue, timeout=TIMEOUT_SECONDS)
+
+
+def read_scheduled_time(job: str, now: datetime) -> datetime | None:
+    """Return when a Job was due, or None if somebody has created it by hand.
+
+    Kubernetes ends its name with that time, in minutes since 1970.
+    """
+    found = re.search(r"-([0-9]{8})$", job)
+    if not found:
+        return None
+
+    scheduled_at = datetime.fromtimestamp(int(found[1]) * 60, UTC)
+    if now - LONGEST_WAIT < scheduled_at < now + CLOCK_SKEW:
+        return scheduled_at
+    return None
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    """Add the arguments of `tick`."""
+    command.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, help="its queue")
+    command.add_argument("name", metavar="NAME", help="the handler's name")
+    command.add_argument("--job", required=True, help="the Job's name, which is the message's id")
+    command.add_argument("--schedule", required=True, help="the CronJob's schedule")
+    command.add_argument("--time-zone", default=DEFAULT_TIME_ZONE, help="default: %(default)s")

@@ -1,0 +1,188 @@
+"""A cron schedule, read as Kubernetes reads it: with github.com/robfig/cron/v3."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta, tzinfo
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
+
+from rabbitmq_workers.errors import ConfigError
+
+DEFAULT_TIME_ZONE = "Etc/UTC"
+MACROS = {
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+    "@monthly": "0 0 1 * *",
+    "@weekly": "0 0 * * 0",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@hourly": "0 * * * *",
+}
+MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+WEEKDAYS = ("sun", "mon", "tue", "wed", "thu", "fri", "sat")
+LONGEST_MONTHS = (31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
+HORIZON = timedelta(days=5 * 366)
+"""Kubernetes looks no further for the next run."""
+
+
+class Allowed(NamedTuple):
+    """The numbers that one field allows."""
+
+    numbers: frozenset[int]
+    has_star: bool
+
+
+class Field(NamedTuple):
+    """One of the five fields. `names` stand for the numbers from `low` on."""
+
+    name: str
+    low: int
+    high: int
+    names: tuple[str, ...] = ()
+
+    def parse(self, text: str) -> Allowed:
+        """Read a list such as `1-5/2,7`. Raises ValueError with what was expected."""
+        try:
+            items = [self._parse_item(item) for item in text.split(",") if item]
+        except ValueError:
+            items = []
+
+        if not items:
+            expected = f"{self.low} to {self.high}, as in *, */2, 1-5 or 1,3"
+            raise ValueError(f"the {self.name} is {text!r}; expected {expected}")
+
+        numbers = frozenset(number for item in items for number in item.numbers)
+        return Allowed(numbers, any(item.has_star for item in items))
+
+    def _parse_item(self, item: str) -> Allowed:
+        span, has_step, step_text = item.partition("/")
+        step = _parse_number(step_text) if has_step else 1
+        start, has_end, end = span.partition("-")
+        if start in ("*", "?"):
+            return Allowed(frozenset(range(self.low, self.high + 1, step)), has_star=step == 1)
+
+        first = last = self._parse_value(start)
+        if has_end:
+            last = self._parse_value(end)
+        elif has_step:
+            last = self.high
+
+        if not self.low <= first <= last <= self.high:
+            raise ValueError(item)
+        return Allowed(frozenset(range(first, last + 1, step)), has_star=False)
+
+    def _parse_value(self, text: str) -> int:
+        if text.lower() in self.names:
+            return self.low + self.names.index(text.lower())
+        return _parse_number(text)
+
+
+FIELDS = (
+    Field("minute", 0, 59),
+    Field("hour", 0, 23),
+    Field("day of the month", 1, 31),
+    Field("month", 1, 12, MONTHS),
+    Field("day of the week", 0, 6, WEEKDAYS),
+)
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """When something runs."""
+
+    text: str
+    time_zone: str
+    zone: tzinfo
+    minutes: Allowed
+    hours: Allowed
+    days: Allowed
+    months: Allowed
+    weekdays: Allowed
+
+    @classmethod
+    def parse(cls, text: str, time_zone: str = DEFAULT_TIME_ZONE) -> Schedule:
+        """Read a schedule such as `0 3 * * *`. Raises ConfigError, in one line.
+
+        It refuses what Kubernetes refuses, and also `@every` and a schedule that is never due.
+        """
+        zone = _load_zone(time_zone)
+        try:
+            fields = _parse_fields(text)
+        except ValueError as error:
+            raise ConfigError(f"schedule {text!r}: {error}") from None
+
+        schedule = cls(" ".join(text.split()), time_zone, zone, *fields)
+        if not schedule._has_a_day():
+            raise ConfigError(f"schedule {text!r}: it would never run; expected a date that exists")
+        return schedule
+
+    def next_after(self, moment: datetime) -> datetime | None:
+        """Return the first run after an aware time, in UTC, or None if there is none in five years.
+
+        A local time that a clock change leaves out has no run. One that it repeats has two.
+        """
+        candidate = moment.astimezone(UTC).replace(second=0, microsecond=0) + timedelta(minutes=1)
+        while candidate < moment + HORIZON:
+            local = candidate.astimezone(self.zone)
+            if not (self._matches_day(local) and local.hour in self.hours.numbers):
+                candidate += timedelta(minutes=60 - local.minute)
+            elif local.minute not in self.minutes.numbers:
+                candidate += timedelta(minutes=1)
+            else:
+                return candidate
+        return None
+
+    def _matches_day(self, local: datetime) -> bool:
+        if local.month not in self.months.numbers:
+            return False
+
+        is_day = local.day in self.days.numbers
+        is_weekday = local.isoweekday() % 7 in self.weekdays.numbers
+        if self.days.has_star or self.weekdays.has_star:
+            return is_day and is_weekday
+        return is_day or is_weekday
+
+    def _has_a_day(self) -> bool:
+        longest = max(LONGEST_MONTHS[month - 1] for month in self.months.numbers)
+        return min(self.days.numbers) <= longest or not self.weekdays.has_star
+
+
+def _parse_fields(text: object) -> list[Allowed]:
+    if not isinstance(text, str):
+        raise ValueError('expected a cron expression, such as "*/5 * * * *"')
+    if "TZ" in text:
+        raise ValueError("it names a time zone; pass that as time_zone")
+    if text.startswith("@every"):
+        raise ValueError('@every has no fixed times; expected five fields, such as "*/5 * * * *"')
+
+    parts = MACROS.get(text, text).split()
+    if len(parts) != len(FIELDS):
+        raise ValueError(
+            'expected minute, hour, day of the month, month and day of the week, as in "0 3 * * *",'
+            " or a macro such as @daily"
+        )
+    return [field.parse(part) for field, part in zip(FIELDS, parts, strict=True)]
+
+
+def _parse_number(text: str) -> int:
+    if not re.fullmatch(r"\+?[0-9]{1,18}", text):
+        raise ValueError(text)
+    return int(text)
+
+
+def _load_zone(name: object) -> tzinfo:
+    if name in (DEFAULT_TIME_ZONE, "UTC"):
+        return UTC  # An image may lack the time zone database.
+
+    # The database's folder also has files such as `localtime`, which a cluster may lack.
+    if isinstance(name, str) and name[:1].isupper():
+        try:
+            return ZoneInfo(name)
+        except (KeyError, ValueError, OSError):
+            pass
+
+    raise ConfigError(
+        f"time_zone={name!r}: expected a name such as Europe/Berlin; if it is one, install tzdata"
+    )

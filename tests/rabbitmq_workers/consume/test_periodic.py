@@ -1,0 +1,177 @@
+"""A periodic handler runs for each tick that isn't stale, with the usual retries."""
+
+from __future__ import annotations
+
+import time
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import pytest
+
+from rabbitmq_workers import Publisher, Publishing
+from rabbitmq_workers.ticks import create_tick
+from tests.rabbitmq_workers import program
+from tests.rabbitmq_workers.consume.conftest import AppHarness, events
+
+APP = """
+app = App()
+
+@app.periodic("@yearly", queue=FIRST)
+{kind} digest(message: Message) -> None:
+    say("ran", id=message.id, timestamp=message.properties.timestamp, repeated=message.repeated)
+"""
+PLAIN_APP = APP.format(kind="def")
+MINUTES_PER_DAY = 24 * 60
+
+
+def tick(shop: AppHarness, job: str, schedule: str) -> None:
+    words = ("tick", f"--job={job}", f"--schedule={schedule}", "--", shop.first.queue, "digest")
+    done = program.run(*words, MQ_URL=shop.first.broker.url())
+    assert done.returncode == 0, done.stderr
+
+
+def publish(shop: AppHarness, *messages: Publishing) -> None:
+    with Publisher(shop.first.broker.url()) as publisher:
+        publisher.publish_many(messages, shop.first.queue)
+
+
+def stale_after(seconds: float, name: str = "digest") -> Publishing:
+    now = datetime.now(UTC)
+    return create_tick(name, name, now - timedelta(days=1), now + timedelta(seconds=seconds))
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(
+    ("kind", "pool"), [("def", "threads"), ("def", "processes"), ("async def", "threads")]
+)
+def test_only_the_latest_of_three_waiting_ticks_runs(
+    shop: AppHarness, kind: str, pool: str
+) -> None:
+    now = datetime.now(UTC)
+    minute = int(now.timestamp()) // 60
+    jobs = [f"digest-{minute - days * MINUTES_PER_DAY}" for days in (2, 1, 0)]
+    for job in jobs:
+        tick(shop, job, f"{now.minute} {now.hour} * * *")
+
+    worker = shop.run(APP.format(kind=kind), pool=pool, count=1)
+
+    assert worker.exit_code() == 0
+    [ran] = worker.find("ran")
+    assert (ran["id"], ran["timestamp"]) == (jobs[2], minute * 60)
+    assert [line["id"] for line in worker.find("skipped", handler="digest")] == jobs[:2]
+    assert (shop.first.broker.depth(shop.first.queue), shop.first.dead_letters) == (0, 0)
+
+
+@pytest.mark.needs("broker")
+def test_job_that_ran_twice_is_one_run_with_a_deduplication_store(shop: AppHarness) -> None:
+    job = f"digest-{int(time.time()) // 60}"
+    for name in (job, job, "by-hand"):
+        tick(shop, name, "0 0 29 2 *")
+
+    worker = shop.run(PLAIN_APP, dedup="rabbitmq_workers.dedup:Recent")
+
+    worker.wait_for("ran", id="by-hand")
+    assert [line["id"] for line in worker.find("ran")] == [job, "by-hand"]
+
+
+@pytest.mark.needs("broker")
+def test_tick_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
+    source = f"""{PLAIN_APP}
+@app.consumer(FIRST, type="long")
+def long(message: Message) -> None:
+    time.sleep(max(0, message.headers["x-stale-at"] / 1000 + 0.1 - time.time()))
+    say("waited")
+"""
+    worker = shop.run(source)
+    worker.wait_for("connected")
+    publish(shop, stale_after(-1, "long"))  # Only a periodic handler's message is skipped.
+    worker.wait_for("waited")
+
+    publish(shop, stale_after(1, "long"), stale_after(1))
+
+    worker.until(lambda: worker.find("skipped"), "a skip")
+    assert events(worker, "waited", "ran", "skipped") == ["waited", "waited", "skipped"]
+    worker.until(lambda: worker.metric("consumed_total", result="skipped") == 1, "its count")
+
+
+@pytest.mark.needs("broker")
+def test_failing_run_is_retried_and_dead_lettered_and_its_late_redrive_runs(
+    shop: AppHarness,
+) -> None:
+    source = """
+    app = App()
+
+    @app.periodic("@daily", queue=FIRST, retries=1)
+    def digest() -> None:
+        raise ValueError("no mail server")
+    """
+    broken = shop.run(source)
+    broken.wait_for("connected")
+    message = stale_after(3)
+    publish(shop, message)
+    assert broken.wait_for("dead_lettered")["attempts"] == 2
+    assert broken.stop() == 0
+
+    assert message.headers
+    time.sleep(max(0, message.headers["x-stale-at"] / 1000 - time.time()))
+    program.run("dead", "redrive", shop.first.queue, MQ_URL=shop.first.broker.url())
+    shop.run(PLAIN_APP).wait_for("ran")
+
+
+@pytest.mark.needs("broker")
+def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
+    shop: AppHarness,
+) -> None:
+    source = """
+    from rabbitmq_workers.consume import limits
+    limits.PERIODIC_TIMEOUT = 0.5
+    app = App()
+
+    @app.periodic("@daily", queue=FIRST, retries=0)
+    def digest(message: Message) -> None:
+        while message.id == "monday":
+            time.sleep(0.01)
+        say("ran")
+    """
+    publish(shop, *(create_tick("digest", day, datetime.now(UTC)) for day in ("monday", "tuesday")))
+
+    worker = shop.run(source)
+
+    worker.wait_for("timeout", id="monday")
+    worker.wait_for("ran")
+
+
+@pytest.mark.parametrize(
+    ("source", "error"),
+    [
+        (
+            '@app.periodic("0 3 * * 7", queue="a")\ndef digest(): ...',
+            "schedule '0 3 * * 7': the day of the week is '7'; expected 0 to 6",
+        ),
+        (
+            '@app.periodic("@daily", queue="a", time_zone="Berlin")\ndef digest(): ...',
+            "time_zone='Berlin': expected a name such as Europe/Berlin",
+        ),
+        (
+            '@app.periodic("@daily", queue="a")\ndef digest(day: str): ...',
+            "digest: it is periodic, but takes 'day'",
+        ),
+        (
+            '@app.periodic("@daily", queue="a")\n@app.periodic("@hourly", queue="b")\ndef a(): ...',
+            "has that name too; pass another name=",
+        ),
+        ('app.periodic("@daily", queue="a")(lambda: None)', "'<lambda>': expected ASCII"),
+        ('@app.periodic("@daily", queue="a")\ndef other(): ...', "'digest'; expected other"),
+    ],
+    ids=["schedule", "time zone", "parameter", "same name", "no name", "unknown name"],
+)
+def test_mistake_fails_in_one_line_before_anything_is_published(
+    tmp_path: Path, source: str, error: str
+) -> None:
+    (tmp_path / "shop.py").write_text(f"from rabbitmq_workers import App\napp = App()\n{source}")
+
+    done = program.run("trigger", "shop:app", "digest", PYTHONPATH=tmp_path)
+
+    [line] = done.stderr.splitlines()
+    assert done.returncode == 2
+    assert error in line

@@ -1,0 +1,89 @@
+"""Schedules are read as Kubernetes reads them. tests/cluster/periodic_drills.py asks a real one."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from chartproof.kubernetes.cron import schedule_problem
+from rabbitmq_workers import ConfigError
+from rabbitmq_workers.cli.tick import read_scheduled_time
+from rabbitmq_workers.cron import MACROS, Schedule
+
+ACCEPTED = [
+    *MACROS,
+    *("0 3 * * *", " 0  3 * * *\n", "*/15 9-17 ? JAN-mar mon-Fri", "5/10 * * * *", "+5 03 * * 0"),
+    *("1,,2, * * * *", "*/90 * * * *", "*-5 * * * *", "0 0 29 2 *", "0 0 30 2 mon"),
+]
+REFUSED = [
+    *("", "daily", "@Daily", "@reboot", "* * * *", "0 0 3 * * *", "TZ=UTC 0 3 * * *"),
+    *("60 * * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 7", "0 0 * * fri-sun"),
+    *("0 0 L * *", "0 0 * * 1#2", "0 0 * * monday", "*/0 * * * *", "1/2/3 * * * *"),
+    *("1-2-3 * * * *", "-1 * * * *", "1_0 * * * *", "\u0663 * * * *", "H * * * *", "/5 * * * *"),
+]
+USELESS = ["@every 90s", "0 0 30 2 *", "0 0 31 4,6 ?", ", * * * *"]
+"""Kubernetes accepts these."""
+NOW = datetime(2026, 12, 29, 3, 0, 20, tzinfo=UTC)
+
+
+def is_accepted(text: str, time_zone: str = "Etc/UTC") -> bool:
+    try:
+        Schedule.parse(text, time_zone)
+    except ConfigError:
+        return False
+    return True
+
+
+@pytest.mark.parametrize("text", ACCEPTED)
+def test_valid_schedule_has_a_next_run(text: str) -> None:
+    assert Schedule.parse(text).next_after(NOW)
+
+
+@pytest.mark.parametrize("text", [*REFUSED, *USELESS, 300, None, timedelta(hours=1)], ids=repr)
+def test_invalid_schedule_is_refused_in_one_line(text: str) -> None:
+    with pytest.raises(ConfigError, match=r"\Aschedule .+: .+\Z"):
+        Schedule.parse(text)
+
+
+@given(st.sampled_from([0, 1, 4]), st.text("0167*?-/,+mon", min_size=1, max_size=6))
+def test_any_field_is_judged_as_chartproof_judges_a_cron_job(position: int, field: str) -> None:
+    text = " ".join(field if index == position else "*" for index in range(5))
+    assert is_accepted(text) == (schedule_problem(text) is None and bool(field.strip(",")))
+
+
+@pytest.mark.parametrize("zone", ["", "Local", "localtime", "Europe", "CEST", "../x", "A\0", None])
+def test_unknown_time_zone_is_refused(zone: str) -> None:
+    assert not is_accepted("@daily", zone)
+
+
+@pytest.mark.parametrize(
+    ("text", "zone", "after", "expected"),
+    [
+        ("* * * * *", "UTC", "2026-12-31 23:59", "2027-01-01 00:00"),
+        ("5/20 * * * *", "UTC", "2026-01-01 00:25", "2026-01-01 00:45"),
+        ("0 0 29 2 *", "UTC", "2026-01-01 00:00", "2028-02-29 00:00"),
+        ("@weekly", "UTC", "2026-12-29 00:00", "2027-01-03 00:00"),
+        ("0 0 13 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),  # either day
+        ("0 0 */10 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),  # a step is no star
+        ("0 9 * * *", "Asia/Kathmandu", "2026-01-01 00:00", "2026-01-01 03:15"),
+        ("30 2 * * *", "Europe/Berlin", "2026-03-28 01:30", "2026-03-30 00:30"),  # left out
+        ("30 2 * * *", "Europe/Berlin", "2026-10-25 00:30", "2026-10-25 01:30"),  # repeated
+    ],
+)
+def test_next_run_follows_the_fields_and_the_local_clock(
+    text: str, zone: str, after: str, expected: str
+) -> None:
+    found = Schedule.parse(text, zone).next_after(datetime.fromisoformat(f"{after}Z"))
+    assert found == datetime.fromisoformat(f"{expected}Z")
+
+
+def test_job_of_a_cron_job_was_due_at_the_minute_in_its_name() -> None:
+    assert read_scheduled_time("shop-digest-29975220", NOW) == NOW.replace(second=0)
+
+
+@pytest.mark.parametrize("job", ["catch-up", "digest-20261229", "a-1798513200", "a-99999999"])
+def test_job_that_was_created_by_hand_has_no_scheduled_time(job: str) -> None:
+    assert read_scheduled_time(job, NOW) is None
