@@ -22,6 +22,8 @@ Render = Callable[..., Release]
 
 # Helm's Secrets are up to 4% above the estimate: see tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96
+CODE_BYTES = 445 * KIB
+"""What the most code that is accepted adds to the Secret, and 10 KiB for other values."""
 FILE_CHARACTERS = 8000
 
 
@@ -58,9 +60,9 @@ def command_refuses(text: str, kind: str) -> bool:
     return False
 
 
-def test_defaults_leave_half_of_the_secret_free(release: Release) -> None:
+def test_defaults_leave_room_for_the_code_that_is_accepted(release: Release) -> None:
     print(f"\ndefaults: Secret of {secret_size(release) // KIB} KiB")
-    assert secret_size(release) < 512 * KIB
+    assert secret_size(release) < SECRET_BYTES - CODE_BYTES
 
 
 @pytest.mark.parametrize("kind", CONTENTS)
