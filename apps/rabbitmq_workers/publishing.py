@@ -8,7 +8,6 @@ import os
 import threading
 import weakref
 from collections.abc import Iterable
-from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache, partial
@@ -16,6 +15,7 @@ from random import Random
 from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
 from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
@@ -86,8 +86,9 @@ class Publisher:
             publish({"id": 1}, "order.placed", exchange="shop", id="order-1")
             ```
         """
-        messages = [Publishing(body, **properties)]
-        self.publish_many(messages, routing_key, exchange, mandatory=mandatory, timeout=timeout)
+        self._publish(
+            [_with_properties(body, properties)], routing_key, exchange, mandatory, timeout
+        )
 
     def publish_many(
         self,
@@ -113,19 +114,7 @@ class Publisher:
         if isinstance(messages, ITERABLE_PAYLOADS):
             raise TypeError("expected an iterable of messages; use publish() for a single one")
 
-        bodies = list(messages)
-        publications = _encode(bodies, routing_key, exchange, mandatory)
-        confirms = self._sender.send(publications)
-        try:
-            self._wait(confirms, timeout)
-        except PublishError as shared:
-            error = copy.copy(shared)  # A refused login gives every caller the same exception.
-            error.unconfirmed = [
-                _with_id(body, publication)
-                for body, publication, confirm in zip(bodies, publications, confirms, strict=True)
-                if confirm.cancelled() or confirm.exception()
-            ]
-            raise error from None
+        self._publish(list(messages), routing_key, exchange, mandatory, timeout)
 
     async def publish_async(
         self,
@@ -148,7 +137,7 @@ class Publisher:
             asyncio.run(publish_async({"id": 1}, "orders"))
             ```
         """
-        message = Publishing(body, **properties)
+        message = _with_properties(body, properties)
         [publication] = _encode([message], routing_key, exchange, mandatory)
         [confirm] = self._sender.send([publication])
         try:
@@ -179,26 +168,67 @@ class Publisher:
                 weakref.finalize(self, created.close)
         return self._by_process[key]
 
-    def _wait(self, confirms: list[Future[None]], timeout: float) -> None:
+    def _publish(
+        self, bodies: list[Body], routing_key: str, exchange: str, mandatory: bool, timeout: float
+    ) -> None:
+        publications = _encode(bodies, routing_key, exchange, mandatory)
+        confirms = self._sender.send(publications)
+        try:
+            self._wait(confirms, timeout)
+        except PublishError as shared:
+            error = copy.copy(shared)  # A refused login gives every caller the same exception.
+            error.unconfirmed = [
+                _with_id(body, publication)
+                for body, publication, confirm in zip(bodies, publications, confirms, strict=True)
+                if confirm.is_cancelled or confirm.error
+            ]
+            raise error from None
+
+    def _wait(self, confirms: list[Confirm], timeout: float) -> None:
         try:
             for confirm in confirms:
-                confirm.result(timeout)
-        except TimeoutError:
-            raise self._timeout_error(timeout) from None
-        finally:
+                if not confirm.wait(timeout):
+                    raise self._timeout_error(timeout)
+                if confirm.error:
+                    raise confirm.error
+        except BaseException:
             # Don't send after the caller has given up. Backwards, so that no message is skipped.
             for confirm in reversed(confirms):
                 confirm.cancel()
+            raise
 
-    async def _wait_async(self, confirm: Future[None], timeout: float) -> None:
+    async def _wait_async(self, confirm: Confirm, timeout: float) -> None:
+        """Wait with one plain future: `asyncio.timeout` and `wrap_future` cost much more."""
+        loop = asyncio.get_running_loop()
+        woken: asyncio.Future[None] = loop.create_future()
+
+        def wake() -> None:
+            if not woken.done():
+                woken.set_result(None)
+
+        timer = None if timeout is None else loop.call_later(timeout, wake)
         try:
-            async with asyncio.timeout(timeout):
-                await asyncio.wrap_future(confirm)
-        except TimeoutError:
-            raise self._timeout_error(timeout) from None
+            confirm.when_answered(partial(loop.call_soon_threadsafe, wake))
+            await woken
+        finally:
+            is_late = confirm.cancel()
+            if timer:
+                timer.cancel()
+
+        if is_late:
+            raise self._timeout_error(timeout)
+        if confirm.error:
+            raise confirm.error
 
     def _timeout_error(self, timeout: float) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
+
+
+def _with_properties(body: Payload, properties: Properties) -> Body:
+    """Leave a bare payload as it is, which is much cheaper to encode."""
+    if properties or isinstance(body, Publishing):  # The encoder refuses one within another.
+        return Publishing(body, **properties)
+    return body
 
 
 def _encode(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import multiprocessing
+import os
 import subprocess
 import sys
 import threading
@@ -129,8 +130,9 @@ def test_refused_message_in_batch_fails_alone(
     bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
     messages = [encode_message(body, f"{number}") for number, body in enumerate(bodies)]
     confirms = background.send(Publication(each, harness.queue) for each in messages)
-    assert isinstance(confirms.pop(10).exception(TIMEOUT), rabbitmq_workers.RefusedError)
-    assert [each.result(TIMEOUT) for each in confirms] == [None] * 20
+    assert all(each.wait(TIMEOUT) for each in confirms)
+    assert isinstance(confirms.pop(10).error, rabbitmq_workers.RefusedError)
+    assert [each.error for each in confirms] == [None] * 20
     background.close()
 
 
@@ -303,6 +305,65 @@ def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:
         publisher.publish("hello", "orders", timeout=0.5)
     with pytest.raises(TimeoutError):
         asyncio.run(publisher.publish_async("hello", "orders", timeout=0.1))
+
+
+@pytest.mark.parametrize("how", ["timeout", "async timeout", "cancel"])
+def test_message_is_not_sent_after_its_caller_has_given_up(
+    harness: WorkerHarness, how: str
+) -> None:
+    has_given_up = threading.Event()
+
+    def connect_late(client: Conversation) -> None:
+        has_given_up.wait(60)
+        client.pass_on(harness.broker.amqp_port)
+
+    with (
+        FakeBroker(connect_late) as slow,
+        Publisher(f"amqp://guest:guest@127.0.0.1:{slow.port}/") as publisher,
+    ):
+        send = partial(publisher.publish_async, "abandoned", harness.queue)
+        attempts = {
+            "timeout": lambda: publisher.publish("abandoned", harness.queue, timeout=-1),
+            "async timeout": lambda: asyncio.run(send(timeout=0.05)),
+            "cancel": lambda: asyncio.run(asyncio.wait_for(send(), 0.05)),
+        }
+        with pytest.raises(TimeoutError):
+            attempts[how]()
+
+        has_given_up.set()
+        publisher.publish("wanted", harness.queue)
+
+    assert [body for _, body in harness.fetch(harness.queue)] == [b"wanted"]
+
+
+def test_confirm_for_a_closed_event_loop_does_not_stop_the_publisher(
+    harness: WorkerHarness,
+) -> None:
+    loop = asyncio.new_event_loop()
+    loop.close()
+    background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
+    messages = [encode_message("x", f"{number}") for number in range(3)]
+
+    first, *others = background.send(Publication(each, harness.queue) for each in messages)
+    first.when_answered(partial(loop.call_soon_threadsafe, print))
+
+    assert all(each.wait(TIMEOUT) and not each.error for each in others)
+    background.close()
+
+
+@pytest.mark.parametrize("has_tls", [False, True])
+def test_body_that_overfills_the_socket_arrives_whole(
+    harness: WorkerHarness, has_tls: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    settings = harness.broker.tls() if has_tls else {"url": harness.broker.url()}
+    for name, value in settings.items():
+        monkeypatch.setenv(f"MQ_{name.upper()}", str(value))
+    bodies = [b"first", os.urandom(15_000_000), b"last"]
+
+    with Publisher() as publisher:
+        publisher.publish_many(bodies, harness.queue, timeout=60)
+
+    assert [body for _, body in harness.fetch(harness.queue)] == bodies
 
 
 def test_forked_child_opens_separate_connection(

@@ -9,10 +9,10 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterable
-from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 
 from rabbitmq_workers.amqp import failures
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.connection import Disconnect, reconnect
 from rabbitmq_workers.amqp.failures import Reconnect
 from rabbitmq_workers.amqp.forks import Forked
@@ -55,20 +55,19 @@ class BackgroundPublisher(Role):
         session = self._session
         return session is not None and session.blocked
 
-    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Queue messages, and return a future for each confirm. Cancel one to give up.
+    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
+        """Queue messages, and return the confirm of each.
 
-        A future fails with PublishError or ConfigError. Raises PublishError in the publisher's own
-        thread, where waiting would deadlock.
+        Raises PublishError in the publisher's own thread, where waiting would deadlock.
         """
         if threading.current_thread() is self._thread:
             raise PublishError("a logging handler can't publish the publisher's own log records")
 
-        futures: list[Future[None]] = []
+        confirms = []
         queued = list(publications)
         for publication in queued:
-            publication.future = Future()
-            futures.append(publication.future)
+            publication.confirm = Confirm()
+            confirms.append(publication.confirm)
 
         with self._lock:
             self._publisher.waiting.extend(queued)
@@ -82,7 +81,7 @@ class BackgroundPublisher(Role):
             self._is_woken = True
             session.call_threadsafe(self.tick)
 
-        return futures
+        return confirms
 
     def close(self) -> None:
         """Close the connection, if this process has one."""
@@ -171,15 +170,10 @@ class BackgroundPublisher(Role):
     def _on_answered(self, publications: list[Publication]) -> None:
         for publication in publications:
             _resolve(publication, publication.error)
-        self.tick()
+        if self._publisher.waiting:
+            self.tick()
 
 
 def _resolve(publication: Publication, error: Exception | None) -> None:
-    if publication.future is None:
-        return
-
-    with suppress(InvalidStateError):  # The caller has given up.
-        if error is None:
-            publication.future.set_result(None)
-        else:
-            publication.future.set_exception(error)
+    if publication.confirm:
+        publication.confirm.answer(error)

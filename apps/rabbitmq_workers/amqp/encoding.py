@@ -43,6 +43,9 @@ SHORT_STRING_FIELDS = (
     "user_id",
 )
 """The fields of Publishing that are short strings."""
+DEFAULTS = Publishing(b"")
+"""The properties of a bare payload."""
+BINARY_PAYLOADS = (bytes, bytearray, memoryview)
 
 
 def encode_message(
@@ -53,10 +56,12 @@ def encode_message(
     bytes_type: str = BINARY,
 ) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
-    message = item if isinstance(item, Publishing) else Publishing(item)  # type: ignore[arg-type]
-    _check_properties(message)
+    message, payload = DEFAULTS, item
+    if isinstance(item, Publishing):
+        message, payload = item, item.body
+        _check_properties(message)
 
-    body, content_type, kind, content_encoding = _encode_payload(message.body, bytes_type)
+    body, content_type, kind, content_encoding = _encode_payload(payload, bytes_type)
     properties = BasicProperties(
         content_type=message.content_type or content_type,
         headers=_encode_headers(message),
@@ -106,12 +111,11 @@ class _Encoded(NamedTuple):
 
 
 def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
-    kind = type(payload).__name__
     if isinstance(payload, Publishing):
         raise BadMessageError("the body is a Publishing; pass it to publish_many()")
     if isinstance(payload, str):
         return _Encoded(_encode_text("body", payload), TEXT)
-    if isinstance(payload, bytes | bytearray | memoryview):
+    if isinstance(payload, BINARY_PAYLOADS):
         return _Encoded(bytes(payload), bytes_type)
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
@@ -122,6 +126,8 @@ def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
         return _Encoded(serialize(dict(payload)), JSON)
     if isinstance(payload, list):
         return _Encoded(serialize(payload), JSON)
+
+    kind = type(payload).__name__
     raise BadMessageError(
         f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
     )
@@ -182,7 +188,7 @@ def check_text(what: str, text: object, least: int = 1) -> None:
     if not isinstance(text, str):
         raise BadMessageError(f"the {what} is of type {type(text).__name__}; expected str")
 
-    size = len(_encode_text(what, text))
+    size = len(text) if text.isascii() else len(_encode_text(what, text))
     if not least <= size <= LONGEST_SHORT_STRING:
         expected = f"expected {least} to {LONGEST_SHORT_STRING}"
         raise BadMessageError(f"the {what} takes {size} bytes; {expected}: {text[:40]!r}")

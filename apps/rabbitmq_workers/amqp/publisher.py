@@ -5,7 +5,6 @@ from __future__ import annotations
 import copy
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import Future
 from dataclasses import dataclass
 from itertools import takewhile
 from time import monotonic, time
@@ -16,6 +15,7 @@ from pika.exceptions import ChannelClosedByBroker
 from pika.spec import Basic
 
 from rabbitmq_workers import delays
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.message import Outgoing
@@ -36,8 +36,8 @@ class Publication:
     exchange: str = ""
     mandatory: bool = True
     """False lets the broker drop a message that reaches no queue."""
-    future: Future[None] | None = None
-    """For a caller in another thread. Once it is done or cancelled, the message isn't sent."""
+    confirm: Confirm | None = None
+    """For a caller in another thread. Once it is done, the message isn't sent."""
     sent_at: float = 0.0
     error: PublishError | None = None
     """Why the broker didn't take it; None after a confirm."""
@@ -45,7 +45,7 @@ class Publication:
     @property
     def is_abandoned(self) -> bool:
         """True if nobody waits for the answer any longer."""
-        return self.future is not None and self.future.done()
+        return self.confirm is not None and self.confirm.is_done
 
 
 def route_to_queue(message: Outgoing, queue: str, mandatory: bool = True) -> Publication:
@@ -72,8 +72,8 @@ class Sender(Protocol):
     def blocked(self) -> bool:
         """True during a resource alarm."""
 
-    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
-        """Return a future for each confirm."""
+    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
+        """Return the confirm of each message."""
 
 
 class ConfirmingPublisher:

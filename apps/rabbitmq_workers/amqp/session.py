@@ -17,7 +17,7 @@ from pika.channel import Channel
 from rabbitmq_workers.address import Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.failures import ConnectionFailure
-from rabbitmq_workers.amqp.forks import ForkSafeLoop
+from rabbitmq_workers.amqp.loop import SessionLoop
 from rabbitmq_workers.amqp.pika_internals import abort_connection
 from rabbitmq_workers.settings import NO_QUEUE, Settings
 from rabbitmq_workers.telemetry import logs
@@ -86,7 +86,7 @@ class Session:
         """What the broker has to answer next, for logs."""
 
         parameters = connection_parameters(settings, host)
-        self._loop = loop or ForkSafeLoop()
+        self._loop = loop or SessionLoop()
         self._connection = pika.SelectConnection(
             parameters,
             on_open_callback=self._on_open,

@@ -119,16 +119,16 @@ class Scan:
 
     def publish(self, publications: list[Publication]) -> list[BaseException | None]:
         """Publish, and return each error, or None for a confirm."""
-        futures = self._publisher.send(publications)
-        for future in futures:
-            future.add_done_callback(self._wake_link)
-        self.link.wait(lambda: all(future.done() for future in futures), self.link.timeout)
+        confirms = self._publisher.send(publications)
+        for confirm in confirms:
+            confirm.when_answered(self._wake_link)
+        self.link.wait(lambda: all(confirm.is_done for confirm in confirms), self.link.timeout)
 
         timeout = TimeoutError(f"no confirm: {self._publisher.stall_reason}")
-        return [timeout if future.cancel() else future.exception() for future in futures]
+        return [timeout if confirm.cancel() else confirm.error for confirm in confirms]
 
-    def _wake_link(self, _future: object) -> None:
-        """Make `link.wait` check its condition. Futures complete on the publisher's thread."""
+    def _wake_link(self) -> None:
+        """Make `link.wait` check its condition. Confirms arrive on the publisher's thread."""
         self.link.session.call_threadsafe(lambda: None)
 
     def _can_stop_after(self, last: Received) -> bool:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from concurrent.futures import Future
 from functools import partial
 from time import monotonic
 from typing import NamedTuple
 
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import FRAME_RESERVE, LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.properties import VerbatimProperties
 from rabbitmq_workers.amqp.publisher import Publication, Sender
@@ -34,8 +34,8 @@ class Copies:
     """The unconfirmed copies of one session. Call its methods from the I/O thread."""
 
     def __init__(self, sender: Sender, acks: Acks) -> None:
-        self.pending: dict[Future[None], Copy] = {}
-        self.stalled: dict[Future[None], Copy] = {}
+        self.pending: dict[Confirm, Copy] = {}
+        self.stalled: dict[Confirm, Copy] = {}
         """Those that are late, or blocked by an alarm. They may still be confirmed."""
         self._sender = sender
         self._acks = acks
@@ -57,42 +57,42 @@ class Copies:
             return
 
         message = Outgoing(delivery.body, copy, delivery.tag)
-        [future] = self._sender.send([Publication(message, key, exchange)])
-        self.pending[future] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
+        [confirm] = self._sender.send([Publication(message, key, exchange)])
+        self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
 
-        answered = partial(self._on_answered, future)
-        future.add_done_callback(lambda _: delivery.session.call_threadsafe(answered))
+        answered = partial(self._on_answered, confirm)
+        confirm.when_answered(partial(delivery.session.call_threadsafe, answered))
 
     def find_stalled(self) -> bool:
         """Move late and blocked copies to `stalled`. Returns True if there were any."""
         now = monotonic()
         late = [
-            future
-            for future, copy in self.pending.items()
+            confirm
+            for confirm, copy in self.pending.items()
             if self._sender.blocked or now >= copy.deadline
         ]
-        for future in late:
-            self.stalled[future] = self.pending.pop(future)
+        for confirm in late:
+            self.stalled[confirm] = self.pending.pop(confirm)
         return bool(late)
 
     def cancel_stalled(self) -> list[Copy]:
         """Stop waiting for the stalled copies, and return them. They may arrive all the same."""
-        cancelled = [future for future in self.stalled if future.cancel()]
-        return [self.stalled.pop(future) for future in cancelled]
+        cancelled = [confirm for confirm in self.stalled if confirm.cancel()]
+        return [self.stalled.pop(confirm) for confirm in cancelled]
 
     def end(self) -> None:
         """Cancel everything: the broker redelivers the originals."""
-        for future in (*self.pending, *self.stalled):
-            future.cancel()
+        for confirm in (*self.pending, *self.stalled):
+            confirm.cancel()
         self.pending.clear()
         self.stalled.clear()
 
-    def _on_answered(self, future: Future[None]) -> None:
-        copy = self.pending.pop(future, None) or self.stalled.pop(future, None)
+    def _on_answered(self, confirm: Confirm) -> None:
+        copy = self.pending.pop(confirm, None) or self.stalled.pop(confirm, None)
         if copy is None:
             return
 
-        error = future.exception()
+        error = confirm.error
         copy.then(None if error is None else str(error))
         self._acks.flush()
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import copy
 from collections import deque
 from collections.abc import Callable, Iterable
-from concurrent.futures import Future
 from contextvars import copy_context
 from typing import ParamSpec, Self, TypeVar
 
 from pika import BasicProperties, spec
 
 from rabbitmq_workers import delays, publishing
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.errors import PublishError
@@ -53,9 +53,9 @@ class Capture:
         context.run(publishing.replacement.set, self)
         return context.run(function, *arguments, **options)
 
-    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
+    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
         """Keep the messages that a broker would take, and return their confirms."""
-        confirms: list[Future[None]] = []
+        confirms: list[Confirm] = []
         for publication in publications:
             try:
                 self._keep(publication)
@@ -89,11 +89,8 @@ def as_received(properties: BasicProperties) -> ReceivedProperties:
     return ReceivedProperties().decode(b"".join(properties.encode()))
 
 
-def make_confirm(error: PublishError | None = None) -> Future[None]:
+def make_confirm(error: PublishError | None = None) -> Confirm:
     """Return a confirm or a refusal that has arrived."""
-    confirm: Future[None] = Future()
-    if error is None:
-        confirm.set_result(None)
-    else:
-        confirm.set_exception(error)
+    confirm = Confirm()
+    confirm.answer(error)
     return confirm

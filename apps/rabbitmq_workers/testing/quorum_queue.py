@@ -8,7 +8,6 @@ from __future__ import annotations
 from asyncio import CancelledError
 from collections import deque
 from collections.abc import Callable, Iterable
-from concurrent.futures import Future
 from dataclasses import dataclass
 from functools import partial
 from time import time
@@ -16,6 +15,7 @@ from typing import Any
 
 from pika import spec
 
+from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
@@ -141,9 +141,9 @@ class Queue(FakeChannel):
                 self._lose_after = None
                 self.session.lost = True
 
-    def send(self, publications: Iterable[Publication]) -> list[Future[None]]:
+    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
         """Accept and confirm retries and dead letters."""
-        confirms: list[Future[None]] = []
+        confirms: list[Confirm] = []
         for publication in publications:
             body, properties, tag = publication.message
             method = spec.Basic.Deliver(TAG, 1, False, "", publication.routing_key)

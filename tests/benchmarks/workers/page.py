@@ -49,7 +49,8 @@ per CPU second and at least 1 per second, on every row; a row below that misses 
 - The workers run with metrics and health checks, and acknowledge in batches. The frameworks' logs
   are off.
 - A lone `publish()` hands its message to the connection's thread and back. That costs CPU, but
-  keeps heartbeats and reconnects going between calls.
+  keeps heartbeats and reconnects going between calls. It also reads its JSON back, to refuse
+  data that would arrive altered.
 
 {tables}{heading}{last_section}""")
 

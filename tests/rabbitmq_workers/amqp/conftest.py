@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from rabbitmq_workers.amqp.forks import ForkSafeLoop
+from rabbitmq_workers.amqp.loop import SessionLoop
 
 
 @pytest.fixture
@@ -18,7 +18,7 @@ def timers(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     """
     fired: list[float] = []
 
-    class Recording(ForkSafeLoop):
+    class Recording(SessionLoop):
         def call_later(self, delay: float, callback: Callable[[], None]) -> Any:
             def fire() -> None:
                 fired.append(delay)
@@ -26,5 +26,5 @@ def timers(monkeypatch: pytest.MonkeyPatch) -> list[float]:
 
             return super().call_later(delay, fire)
 
-    monkeypatch.setattr("rabbitmq_workers.amqp.session.ForkSafeLoop", Recording)
+    monkeypatch.setattr("rabbitmq_workers.amqp.session.SessionLoop", Recording)
     return fired

@@ -1,0 +1,70 @@
+"""The I/O loop of a session."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+
+from pika.adapters.select_connection import IOLoop
+
+from rabbitmq_workers.amqp import forks
+
+
+class SessionLoop(IOLoop):
+    """An I/O loop that shares its sockets with no fork, and writes without asking first.
+
+    pika has the poller say that a socket is writable, which it nearly always is. That costs three
+    system calls and a turn of the loop per message. So this loop tries each write at the end of
+    the turn, and watches the socket only if data is left.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._process_id = os.getpid()
+        self._socket_handlers: dict[int, Callable[[int, int], None]] = {}
+        self._watched_events: dict[int, int] = {}
+        self._wanted_events: dict[int, int] = {}
+        """What pika has asked for in this turn, by socket."""
+
+    def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
+        """Watch a socket."""
+
+        def handle(fd: int, events: int) -> None:
+            if os.getpid() != self._process_id:
+                raise forks.Forked
+            handler(fd, events)
+
+        forks.hide_from_forks(fd)
+        self._socket_handlers[fd] = handle
+        self._watched_events[fd] = events
+        super().add_handler(fd, handle, events)
+
+    def update_handler(self, fd: int, events: int) -> None:
+        """Change a socket's events at the end of this turn."""
+        self._wanted_events[fd] = events
+
+    def remove_handler(self, fd: int) -> None:
+        """Stop watching a socket."""
+        forks.stop_hiding(fd)
+        self._socket_handlers.pop(fd, None)
+        self._watched_events.pop(fd, None)
+        self._wanted_events.pop(fd, None)
+        super().remove_handler(fd)
+
+    def process_timeouts(self) -> None:
+        """End a turn: run the callbacks that are due, and write."""
+        if os.getpid() != self._process_id:
+            raise forks.Forked
+        super().process_timeouts()
+
+        while self._wanted_events:
+            self._apply_events(next(iter(self._wanted_events)))
+
+    def _apply_events(self, fd: int) -> None:
+        if self._wanted_events[fd] & ~self._watched_events[fd] & self.WRITE:
+            self._socket_handlers[fd](fd, self.WRITE)
+
+        events = self._wanted_events.pop(fd, None)  # A failed write has removed the socket.
+        if events is not None and events != self._watched_events[fd]:
+            self._watched_events[fd] = events
+            super().update_handler(fd, events)
