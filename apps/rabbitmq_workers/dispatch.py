@@ -15,6 +15,7 @@ from rabbitmq_workers.errors import (
     UnknownTypeError,
 )
 from rabbitmq_workers.handlers import HandlerSpec, Signature, is_async
+from rabbitmq_workers.headers import STALE_AT
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime import loader
 
@@ -54,8 +55,11 @@ class HandlerTable:
 
     def find(self, message: Message) -> Handler | None:
         """Return the handler if the message's type alone decides it. Runs no user code."""
-        if not self._by_type:
-            return self.handlers[0]  # It is alone, and asks for no class.
+        if not self._by_type:  # It is alone, and asks for no class.
+            [handler] = self.handlers
+            # A new schedule's tick may precede its handler, and would pass for an empty payload.
+            is_tick = STALE_AT in message.headers and message.type
+            return None if is_tick and handler.signature.decode else handler
         if message.type:
             return self._by_type.get(message.type)
         return self._for_untyped[0] if len(self._for_untyped) == 1 else None
@@ -100,6 +104,9 @@ class HandlerTable:
         return fitting
 
     def _describe_unknown(self, kind: str) -> str:
+        if not self._by_type:
+            return f"no periodic handler is named {kind!r}; deploy it, or remove its schedule"
+
         known = difflib.get_close_matches(kind, self._by_type, len(self._by_type), cutoff=0)
         return (
             f"no handler takes the type {kind!r}; expected {_list(known)}. Deploy its handler, or"

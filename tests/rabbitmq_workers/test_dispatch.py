@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, make_dataclass
+from datetime import UTC, datetime, timedelta
 from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
 
 import pytest
@@ -11,6 +12,7 @@ from pydantic import BaseModel, Field
 from rabbitmq_workers import App, ConfigError, Message, Publishing, UnknownTypeError, message_type
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
 from rabbitmq_workers.testing import MemoryBroker
+from rabbitmq_workers.ticks import create_tick
 
 Item = TypeVar("Item")
 
@@ -219,6 +221,15 @@ def test_handler_without_a_class_takes_every_type_only_if_it_is_alone() -> None:
     assert not alone.deliver(Welcome(1), {"user": 2})
     assert len(shared.deliver(Welcome(1), {"user": 2})) == 1
     assert shared.got == [("raw", {"user": 2})]
+
+
+def test_only_handler_of_dicts_does_not_get_the_tick_of_a_schedule_that_it_lacks() -> None:
+    mail = Mail(raw=dict)
+    now = datetime.now(UTC)
+    [letter] = mail.deliver(create_tick("digest", "job-1", now, now + timedelta(days=1)))
+
+    assert not mail.got
+    assert "no periodic handler is named 'digest'" in letter["x-exception-message"]
 
 
 def test_handler_with_the_option_type_gets_only_that_type_and_needs_no_parameter() -> None:
