@@ -3,6 +3,7 @@ masks:
   # The files of charts/runtime, which have their own tests.
   - {object: ConfigMap/reconciler, paths: [/data]}
   - {object: ConfigMap/upgrade-guard, paths: [/data]}
+  - {object: ConfigMap/admission, paths: [/data]}
   - {object: ConfigMap/preflight, paths: [/data/*]}
   - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
@@ -18,12 +19,14 @@ masks:
       - /spec/template/metadata/annotations/checksum~1configmap
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
-  - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/1/value]}
+  - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/0/value]}
+  - {object: Job/admission-*, paths: [/spec/template/spec/containers/0/env/0/value]}
   - {object: Job/await-*, paths: [/spec/template/spec/containers/0/env/0/value, /spec/template/spec/containers/0/command/7]}
 
   # Names that end with a checksum.
   - {object: ConfigMap/check-*, paths: [/metadata/name]}
   - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/0/configMap/name]}
+  - {object: Job/admission-*, paths: [/metadata/name]}
   - {object: Job/await-*, paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}
   - {object: Job/preflight-*, paths: [/metadata/name]}

@@ -38,11 +38,12 @@ queueDefaults:
     enabled: true
 
 # The reconciler keeps the broker as these say. `vhost` defaults to `/`. An entry that you remove
-# leaves the broker too, except for queues and virtual hosts, which may hold messages.
+# leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
 # -- Virtual hosts in addition to `/`
 vhosts: []
 # -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
-# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), the limits `maxLength`,
+# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
+# owner, false to use it as it is), the limits `maxLength`,
 # `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit` and
 # `consumerTimeoutSeconds`, `delayedRetry` for other consumers than the workers, and for the workers
 # `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
@@ -409,7 +410,23 @@ externalBroker:
     username: username
     # -- Key of the password
     password: password
-  # For amqps:// URLs.
+  # With a login for the management API, the release declares its queues there, in the virtual host
+  # of the URL above. See docs/chart/shared-broker.md.
+  management:
+    # -- Secret with the login of a user that has the tag policymaker; empty to declare nothing
+    existingSecret: ""
+    # -- URL of the management API, such as https://broker:15671; empty for the one in the Secret
+    url: ""
+    secretKeys:
+      # -- Key of the URL
+      url: management_url
+      # -- Key of the username
+      username: username
+      # -- Key of the password
+      password: password
+    # -- Priority of the queues' policies. A queue obeys only the highest policy that matches it
+    policyPriority: 100
+  # For amqps:// and https:// URLs.
   tls:
     # -- Secret with the broker's CA certificate, unless the CA is publicly trusted
     existingSecret: ""
@@ -784,6 +801,11 @@ networkPolicy:
     ports:
       - 5671
       - 5672
+    # -- Ports of its management API, which only the reconciler and its hooks may reach
+    managementPorts:
+      - 443
+      - 15671
+      - 15672
   # Additional outgoing traffic: lists of rules, like `egress` in a NetworkPolicy.
   egress:
     # -- Egress rules for brokers, such as for federation, LDAP or OAuth
@@ -816,5 +838,6 @@ httpRoute:
 tests:
   # -- Have `helm test` run `doctor` and send one message
   enabled: true
-  # -- Queue for that message, which no worker may use. On an external broker it must already exist
-  queue: test.helm-test
+  # -- Queue for that message, which no worker may use. Empty for test.helm-test, or with
+  # externalBroker.management for a name of the release's own
+  queue: ""

@@ -1,6 +1,9 @@
-# Only the workers, with an external RabbitMQ. The Secret's MQ_URL key holds the URL, such as
-# amqps://user:password@host:5671/vhost. The queues must already exist.
+# Only the workers and their queues, on an external RabbitMQ: see docs/chart/shared-broker.md.
 broker:
   enabled: false
 externalBroker:
+  # Its key MQ_URL holds the workers' URL, such as amqps://user:password@host:5671/vhost.
   existingSecret: rabbitmq
+  management:
+    # Its keys management_url, username and password hold a policymaker's login.
+    existingSecret: rabbitmq-management

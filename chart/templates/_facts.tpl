@@ -1,6 +1,9 @@
 {{/*
 Computes what the templates share, once per render, and stores it in the root context as `.facts`:
   fullname, broker        the prefix of every name; the name of the broker's objects
+  isShared                whether the release declares its queues on an external broker
+  hasReconciler           whether it declares them anywhere
+  owner                   its name in the marks on a broker's objects
   releaseLabels           the labels of every pod in the release, as YAML
   labels, labelsText      the other labels of every object, as a map and as YAML
   liveStatefulSet         the brokers' StatefulSet, if Helm can reach the cluster
@@ -15,7 +18,7 @@ Computes what the templates share, once per render, and stores it in the root co
   uiPort                  {name, number}: the management port for an Ingress or gateway
   version                 the RabbitMQ version to install; empty if unknown
   memory                  {limit, watermark}: bytes as strings; empty if unknown
-  workers, scaler         the enabled workers; whether KEDA needs the chart's monitoring user
+  workers, scaler         the enabled workers; whether the chart gives KEDA its login
   codeFiles               workerDefaults.code.files
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
   queuesWithNulls         `queues` as given: a null there removes a limit or an argument of `queueDefaults`
@@ -25,11 +28,12 @@ Computes what the templates share, once per render, and stores it in the root co
   connection              how the workers reach the broker, see below
   externalPorts           the unique ports in externalBroker.url, as strings
   clientTls               {env, sources}: the workers' TLS settings
-With broker.enabled, also:
-  users                   the broker's users
+With hasReconciler, also:
+  users                   the broker's users; none on an external broker
   queues                  every queue, in the format of `queues`
   bindings                those of `queues` and `exchanges`, as a list
   brokerPod               the brokers' pod template and its hash; loaded on demand
+  ca                      the generated CA; loaded on demand
   state, admin            what the reconciler reads, and the values of its pods; loaded on demand
   preHook                 `admin` for the hooks before an upgrade; loaded with it
 Every manifest template starts with: include "rabbitmq-workers.facts" .
@@ -41,6 +45,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- $_ := set .facts "queuesWithNulls" (deepCopy .Values.queues) -}}
 {{- include "rabbitmq-workers.values.dropNulls" . -}}
 {{- include "rabbitmq-workers.values.evaluateNames" . -}}
+{{- include "rabbitmq-workers.facts.owner" . -}}
 
 {{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
 {{- include "rabbitmq-workers.facts.replicas" . -}}
@@ -63,12 +68,22 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.externalPorts" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 
-{{- if .Values.broker.enabled -}}
-{{- include "rabbitmq-workers.facts.users" . -}}
+{{- if .Values.broker.enabled }}{{ include "rabbitmq-workers.facts.users" . }}{{ end -}}
+{{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.bindings" . -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Sets `.facts.isShared`, `hasReconciler` and `owner`, and fills in an empty tests.queue. See admin/marks.py. */}}
+{{- define "rabbitmq-workers.facts.owner" -}}
+{{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
+{{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
+{{- $_ := set .facts "isShared" $isShared -}}
+{{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
+{{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
+{{- $_ := set .Values.tests "queue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
 {{- end -}}
 
 {{/* Sets `.facts.liveStatefulSet` and `terminating`. One that is being deleted doesn't count as live. */}}
@@ -150,6 +165,15 @@ Sets `.facts.connection`:
 {{- $connection = dict "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
 {{- end -}}
 {{- $_ := set .facts "connection" $connection -}}
+{{- end -}}
+
+{{/* Prints the virtual host in externalBroker.url; nothing if the URL is in a Secret, or invalid. Usage: root */}}
+{{- define "rabbitmq-workers.externalVhost" -}}
+{{- $url := .Values.externalBroker.url -}}
+{{- if regexMatch "^[a-z]+://[^/]+(/([^/?#%[:cntrl:]]|%[0-9a-fA-F]{2})*)?$" $url -}}
+{{- $path := regexReplaceAll "^[a-z]+://[^/]+/?" $url "" -}}
+{{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "rabbitmq-workers.facts.externalPorts" -}}

@@ -32,6 +32,7 @@ until they have unset what it inherits. Usage: root
       "broker.service" .Values.broker.service
       "broker.tls" .Values.broker.tls
       "externalBroker" .Values.externalBroker
+      "externalBroker.management" .Values.externalBroker.management
       "externalBroker.tls" .Values.externalBroker.tls
       "workerDefaults" .Values.workerDefaults
       "workerDefaults.packageIndex" .Values.workerDefaults.packageIndex

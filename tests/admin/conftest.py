@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import pytest
 
 from chartproof import Chart
-from tests.admin.deployment import Deployment
+from tests.admin.deployment import OPERATOR, Deployment
+from tests.admin.services import Service, add_deployer
 
 
 @pytest.fixture(scope="session")
@@ -23,3 +24,18 @@ def deployment(reconciled_broker: Deployment) -> Iterator[Deployment]:
     """Provide a release with default values, and remove what the test leaves."""
     yield reconciled_broker
     reconciled_broker.reset()
+
+
+@pytest.fixture
+def add_service(chart: Chart, deployment: Deployment) -> Iterator[Callable[..., Service]]:
+    """Provide a function that makes another release, for a virtual host of that broker."""
+    services: list[Service] = []
+
+    def add(name: str, vhost: str = "apps") -> Service:
+        add_deployer(deployment.broker, f"{OPERATOR}:{OPERATOR}", vhost)
+        services.append(Service(chart, deployment.broker, vhost, name))
+        return services[-1]
+
+    yield add
+    for service in services:
+        service.pod.close()

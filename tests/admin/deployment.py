@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+from contextlib import closing
 from typing import Any
 
-from admin.actual import APPLIED_ROW, DELETIONS, OWNED
 from admin.findings import Finding
-from admin.management import path
-from admin.settings import RECONCILER_USER
+from admin.management import Management, path
+from admin.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, PAUSED_SINCE, Notes
+from admin.settings import PRIVATE_VHOST, RECONCILER_USER, Login
 from admin.status import Status
 from admin.topology import delay_queue_names
 from chartproof import Chart, Release, render
@@ -24,8 +25,9 @@ AUTH = {
 OPERATOR = "operator"
 """An administrator that the chart doesn't know. The name is also the password."""
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
-ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", OWNED}
+ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", PRIVATE_VHOST, "owner:chart"}
 ALWAYS_THERE |= {"test", "test.dead", "test.helm-test", *delay_queue_names("test")}
+ALWAYS_THERE |= {"chart:test", "chart:test.dead"}
 
 
 class Deployment:
@@ -47,7 +49,7 @@ class Deployment:
     def upgrade(self, values: Values, secrets: Secrets | None = None) -> list[Finding]:
         """Upgrade to these values, and expect that the broker then matches. Returns warnings."""
         findings = self.attempt(values, secrets)
-        assert Status("", findings).drift == []
+        assert Status("", findings).drift == [], findings
         return findings
 
     def attempt(self, values: Values, secrets: Secrets | None = None) -> list[Finding]:
@@ -72,10 +74,15 @@ class Deployment:
         return answer if status == 200 else None
 
     def definitions(self) -> Any:
-        """Return the broker's definitions, without the list of what was deleted lately."""
+        """Return the broker's definitions, without the reconciler's notes."""
         found = self.get("definitions")
-        parameters = found["global_parameters"]
-        return found | {"global_parameters": [it for it in parameters if it["name"] != DELETIONS]}
+        bindings = [each for each in found["bindings"] if each["vhost"] != PRIVATE_VHOST]
+        return found | {"bindings": bindings}
+
+    def write_note(self, name: str, value: object) -> None:
+        """Replace one of the reconciler's notes, or delete it."""
+        with closing(Management(self.pod.settings, Login(OPERATOR, OPERATOR))) as api:
+            Notes(api, self.pod.settings.release()).write(name, value)
 
     def send(self, method: str, *names: str, **body: object) -> Any:
         """Change something as the operator."""
@@ -83,13 +90,14 @@ class Deployment:
         assert status in (200, 201, 204), answer
         return answer
 
-    def policy(self, name: str, vhost: str = "/") -> Values | None:
-        """Return a policy's definition."""
-        found: Values | None = (self.get("policies", vhost, name) or {}).get("definition")
+    def policy(self, name: str, vhost: str = "/", prefix: str = "chart:") -> Values | None:
+        """Return the definition of one of the chart's policies, or of that with another prefix."""
+        found: Values | None = (self.get("policies", vhost, prefix + name) or {}).get("definition")
         return found
 
     def edit_policy(self, name: str, settings: Values) -> None:
-        """Change some settings of a policy, as in the management UI."""
+        """Change some settings of one of the chart's policies, as in the management UI."""
+        name = f"chart:{name}"
         policy = self.get("policies", "/", name)
         policy["definition"] |= settings
         self.send("PUT", "policies", "/", name, **policy)
@@ -126,9 +134,8 @@ class Deployment:
                 if each["name"] not in ALWAYS_THERE:
                     self.send("DELETE", section.replace("_", "-"), each["name"])
 
-        # The record would protect a test's edits, and list its objects as deleted.
-        rows = self.get("global-parameters", OWNED)["value"]
-        self.send("PUT", "global-parameters", OWNED, value=[r for r in rows if r[0] != APPLIED_ROW])
+        # The notes would protect a test's edits, and list its objects as deleted.
+        for note in (APPLIED_POLICIES, IMPORTED, PAUSED_SINCE):
+            self.write_note(note, None)
         assert self.attempt({}) == []
-        if self.get("global-parameters", DELETIONS):
-            self.send("DELETE", "global-parameters", DELETIONS)
+        self.write_note(DELETIONS, None)

@@ -91,8 +91,9 @@ class ReconcilerPod:
     pod's user and with read-only files.
     """
 
-    def __init__(self, management_port: int) -> None:
-        self._management_url = f"http://127.0.0.1:{management_port}"
+    def __init__(self, management_port: int | None) -> None:
+        """Without a port, the broker is an external one, and the values lead to it."""
+        self._management_url = f"http://127.0.0.1:{management_port}" if management_port else ""
         self._temporary = tempfile.TemporaryDirectory(prefix="reconciler-")
         self._root = Path(self._temporary.name)
         self.folder = self._root / "secrets"
@@ -105,12 +106,11 @@ class ReconcilerPod:
         was_running = self._process is not None
         self.stop()
         self._spec = pod_spec(release)
-        self.variables = variables(self._spec) | {
-            "MANAGEMENT_URL": self._management_url,
-            "RECONCILER_URL": f"http://127.0.0.1:{self.port}",
-        }
+        self.variables = variables(self._spec) | {"RECONCILER_URL": f"http://127.0.0.1:{self.port}"}
+        if self._management_url:
+            self.variables["MANAGEMENT_URL"] = self._management_url
         code = release.get("ConfigMap", "reconciler").body["data"]
-        _replace_files(self._root / "code", code)
+        write_files(self._root / "code", code)
         self.mount(mounted(release, others))
         self.settings = Settings.from_environment(
             self.variables | {"SECRETS_DIR": str(self.folder)}
@@ -121,7 +121,7 @@ class ReconcilerPod:
 
     def mount(self, files: Mapping[str, str]) -> None:
         """Replace the mounted files, as the kubelet does when Secrets change."""
-        _replace_files(self.folder, files)
+        write_files(self.folder, files)
 
     def reconcile(self) -> list[Finding]:
         """Run one pass in this process."""
@@ -184,7 +184,8 @@ class ReconcilerPod:
         )
 
 
-def _replace_files(folder: Path, files: Mapping[str, str]) -> None:
+def write_files(folder: Path, files: Mapping[str, str]) -> None:
+    """Make these the only files in a folder."""
     for stale in {path for path in folder.rglob("*") if path.is_file()} - {
         folder / f for f in files
     }:

@@ -75,7 +75,7 @@ def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(
     deploy(running, BAD_POLICY | {"users": {"app": {"password": "s3cret"}}})
     code, output = running.pod.run("wait")
     assert code == 1
-    assert "error: policy bad: the broker refuses to create it: Validation failed" in output
+    assert "error: policy chart:bad: the broker refuses to create it: Validation failed" in output
     log = running.pod.log.read_text()
     assert log.count("policy bad") == 1, "several passes met it"
     assert "s3cret" not in log + output

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from admin.actual import APPLIED_ROW, DELETIONS, OWNED
 from admin.findings import LEFTOVER, WAITING
+from admin.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED
 from tests.admin.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")
@@ -53,13 +53,13 @@ def test_pattern_that_python_cannot_read_or_finish_stops_no_pass(
     assert_upgrade_revokes_the_user(deployment)
 
 
-def test_odd_rows_in_the_reconcilers_records_stop_no_pass(deployment: Deployment) -> None:
+@pytest.mark.parametrize(
+    "value", [5, ["a"], [["/", "chart:test", [5]], ["/", "a", [{}]]], {"a": 1}]
+)
+def test_odd_notes_stop_no_pass(deployment: Deployment, value: object) -> None:
     deployment.upgrade(BEFORE)
-    rows = deployment.get("global-parameters", OWNED)["value"]
-    rows += [["binding", "/", name, ""] for name in ("{", "5", "[]")]
-    rows += [[APPLIED_ROW, "/", "test", text] for text in ("{", "5", "[5]", "[{}]", "[]")]
-    deployment.send("PUT", "global-parameters", OWNED, value=rows)
-    deployment.send("PUT", "global-parameters", DELETIONS, value=["a"])
+    for note in (APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED):
+        deployment.write_note(note, value)
     assert_upgrade_revokes_the_user(deployment)
 
 
@@ -87,4 +87,4 @@ def test_argument_that_breaks_the_export_delays_no_revocation_and_can_be_found(
     assert deployment.broker.accepts("worker", "new")
 
     subjects = {finding.subject for finding in deployment.upgrade(values)}
-    assert {f"queue {LEFTOVER_QUEUE}", "policy test"} <= subjects, "the record is intact"
+    assert {f"queue {LEFTOVER_QUEUE}", "policy chart:test"} <= subjects, "the notes are intact"

@@ -36,7 +36,7 @@ def guard(
     (tmp_path / "users/administrator/password").write_text("guest")
     (tmp_path / "erlang-cookie").write_text("cookie")
     monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
-    monkeypatch.setenv("ADMINISTRATOR", "guest")
+    monkeypatch.setenv("DEFAULT_ADMINISTRATOR", "guest")
     monkeypatch.setattr("admin.guards.signal.signal", lambda *_: None)  # This process is pytest's.
 
     def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
@@ -55,10 +55,7 @@ def size(first_leaving_host: str) -> list[str]:
 def older(
     version: str, *flags: tuple[str, str, str], **nodes: bool
 ) -> dict[str, tuple[int, object]]:
-    logins: dict[str, tuple[int, object]] = {
-        "/api/users/chart-reconciler": (401, {}),
-        "/api/users/guest": (200, {}),
-    }
+    logins: dict[str, tuple[int, object]] = {"/api/whoami": (200, {"tags": ["administrator"]})}
     return answers_of(version, KHEPRI, *flags, **nodes) | logins
 
 

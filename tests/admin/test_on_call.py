@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 import shlex
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 from pika.exceptions import ConnectionClosedByBroker
@@ -13,6 +10,7 @@ from pika.exceptions import ConnectionClosedByBroker
 from admin import changes, deletions
 from admin.findings import DELETED, EDITED, REFUSED
 from admin.management import Management
+from admin.notes import Notes
 from admin.plan import Change
 from devcluster import REPOSITORY
 from devcluster.processes.container import KILL
@@ -22,23 +20,6 @@ from tests.docs.guide import Command, section, steps
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
-
-REWRITE_RECORD = """
-import sys
-from pathlib import Path
-from admin.actual import read_actual, write_owned
-from admin.desired import Desired
-from admin.management import log_in
-from admin.plan import make_plan
-from admin.settings import Settings
-settings = Settings(Path(sys.argv[1]), sys.argv[2])
-api = log_in(settings, settings.logins())
-actual = read_actual(api)
-plan = make_plan(Desired({k: v for k, v in actual.objects.items() if k.kind == "queue"}), actual)
-if plan.owned != actual.owned:
-    write_owned(api, plan.owned)
-"""
-"""How a pass of chart 0.3.0 begins."""
 
 
 def jobs(**settings: object) -> Values:
@@ -66,7 +47,7 @@ def test_limit_raised_by_hand_keeps_its_messages_through_a_restart_and_an_upgrad
     restart_reconciler(deployment)
     code, output = deployment.pod.run("wait")
     assert (code, deployment.depth("jobs")) == (0, 10)
-    assert "policy jobs: edited by hand, and left so: max-length is 100, not 3\n" in output
+    assert "policy chart:jobs: edited by hand, and left so: max-length is 100, not 3\n" in output
     assert "matches the values" not in output
     assert metric(deployment, "rabbitmq_reconciler_unmanaged", reason=EDITED) == 1
 
@@ -82,7 +63,7 @@ def test_limit_raised_by_hand_keeps_its_messages_through_a_restart_and_an_upgrad
 def test_edit_that_drops_the_dead_letter_route_is_an_error(deployment: Deployment) -> None:
     deployment.upgrade(jobs(type="classic"))
     policy = {"pattern": "^jobs$", "definition": {"max-length": 100}}
-    deployment.send("PUT", "policies", "/", "jobs", **policy)
+    deployment.send("PUT", "policies", "/", "chart:jobs", **policy)
 
     (finding,) = deployment.upgrade(jobs(type="classic"))
     assert (finding.severity, finding.code) == ("error", EDITED)
@@ -95,7 +76,7 @@ def test_policy_deleted_by_hand_stays_away_until_the_printed_command_is_run(
 ) -> None:
     values = {"policies": {"-a b": {"pattern": "^a'", "definition": {"max-length": 3}}}}
     deployment.upgrade(values)
-    deployment.send("DELETE", "policies", "/", "-a b")
+    deployment.send("DELETE", "policies", "/", "chart:-a b")
 
     (finding,) = deployment.upgrade(values)
     assert finding.message == "deleted by hand, and left so: max-length is unset, not 3"
@@ -110,7 +91,9 @@ def test_policy_goes_when_the_values_remove_what_an_edit_left_of_it(deployment: 
         return {"policies": {"jobs": {"pattern": "^jobs$", "definition": definition}}}
 
     deployment.upgrade(values({"max-length": 3, "expires": 9000}))
-    deployment.send("PUT", "policies", "/", "jobs", pattern="^jobs$", definition={"expires": 9000})
+    deployment.send(
+        "PUT", "policies", "/", "chart:jobs", pattern="^jobs$", definition={"expires": 9000}
+    )
     deployment.upgrade(values({"max-length": 3}))
     assert deployment.policy("jobs") is None
 
@@ -139,8 +122,8 @@ def test_change_of_a_reconciler_that_died_is_no_edit_for_the_rollback(
 ) -> None:
     apply = changes.apply
 
-    def apply_and_die(api: Management, change: Change, first_node: str) -> None:
-        apply(api, change, first_node)
+    def apply_and_die(api: Management, notes: Notes, change: Change, first_node: str) -> None:
+        apply(api, notes, change, first_node)
         raise SystemExit
 
     deployment.upgrade(jobs())
@@ -150,23 +133,6 @@ def test_change_of_a_reconciler_that_died_is_no_edit_for_the_rollback(
             deployment.attempt(jobs(maxLength=5))
 
     assert limit(deployment) == 5
-    assert deployment.upgrade(jobs()) == []
-    assert limit(deployment) == 3
-
-
-def test_policy_that_the_previous_chart_wrote_after_a_rollback_is_no_edit(
-    deployment: Deployment, tmp_path: Path
-) -> None:
-    deployment.upgrade(jobs())
-    (package,) = (REPOSITORY / "tests/cluster/previous").glob("*.tgz")
-    subprocess.run(["tar", "xzf", package], cwd=tmp_path, check=True)
-
-    settings = deployment.pod.settings
-    command = [sys.executable, "-S", "-c", REWRITE_RECORD, str(settings.folder)]
-    code = tmp_path / "rabbitmq-workers/files"
-    subprocess.run([*command, settings.management_url], cwd=code, check=True)
-    deployment.edit_policy("jobs", {"max-length": 2})
-
     assert deployment.upgrade(jobs()) == []
     assert limit(deployment) == 3
 
@@ -265,9 +231,8 @@ def test_hook_lists_each_deletion_of_its_revision_also_after_a_restart(
     assert code == 0
     assert [line.split(": ")[1] for line in output.splitlines() if "deleted at" in line] == [
         "binding from events to test with key 'a'",
-        "exchange events",
         "permissions of crm",
-        "policy short",
+        "policy chart:short",
         "user app",
     ]
 

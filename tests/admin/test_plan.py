@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from hypothesis import given
 from hypothesis import strategies as st
 
 from admin.actual import Actual
 from admin.definitions import Body, Key, key_of
 from admin.desired import Desired
+from admin.marks import find_owned, mark, owner_exchange
 from admin.plan import Plan, make_plan
 from admin.settings import RECONCILER_USER
 
@@ -43,18 +42,25 @@ def state(*bodies: Body) -> dict[Key, Body]:
     return {key_of(body["kind"], body): body for body in bodies}
 
 
+def marked(*bodies: Body) -> dict[Key, Body]:
+    return state(*(mark(body["kind"], body, "chart") for body in bodies))
+
+
+def actual(objects: dict[Key, Body]) -> Actual:
+    return Actual(objects, find_owned(objects, "chart"))
+
+
 def plan(desired: list[Body], owned: list[Body]) -> Plan:
-    objects = state(*owned)
-    return make_plan(Desired(state(*desired)), Actual(objects, dict.fromkeys(objects, "")))
+    return make_plan(Desired(marked(*desired)), actual(marked(*owned)))
 
 
-def applied(result: Plan, actual: Actual) -> Actual:
-    objects = dict(actual.objects)
+def applied(result: Plan, before: Actual) -> Actual:
+    objects = dict(before.objects)
     for change in result.changes:
         objects[change.key] = change.new
         if change.action == "delete":
             del objects[change.key]
-    return Actual(objects, result.owned)
+    return actual(objects)
 
 
 NAMES = st.sampled_from(["a", "b", "a.dead"])
@@ -68,18 +74,19 @@ BODIES = st.one_of(
     st.builds(permission, NAMES, NAMES),
     st.just({"kind": "vhost", "name": "v"}),
 )
-STATES = st.lists(BODIES).map(lambda bodies: state(*bodies))
+STATES = st.lists(BODIES)
 
 
-@given(desired=STATES, owned=STATES, foreign=STATES)
+@given(wanted=STATES, ours=STATES, theirs=STATES)
 def test_any_plan_converges_deletes_last_and_spares_queues_and_foreign_objects(
-    desired: dict[Key, Any], owned: dict[Key, Any], foreign: dict[Key, Any]
+    wanted: list[Body], ours: list[Body], theirs: list[Body]
 ) -> None:
-    before = Actual(foreign | owned, dict.fromkeys(owned, ""))
+    desired, owned, foreign = marked(*wanted), marked(*ours), state(*theirs)
+    before = actual(foreign | owned)
     first = make_plan(Desired(desired), before)
     after = applied(first, before)
     assert make_plan(Desired(desired), after).changes == []
-    assert desired.items() <= after.objects.items()
+    assert desired.keys() <= after.objects.keys()
     deletions = [change.action == "delete" for change in first.changes]
     assert deletions == sorted(deletions)
     assert {key for key in before.objects if key.kind in ("queue", "vhost")} <= after.objects.keys()
@@ -87,12 +94,10 @@ def test_any_plan_converges_deletes_last_and_spares_queues_and_foreign_objects(
         assert after.objects[key] == foreign[key]
 
 
-def test_new_objects_are_recorded_before_they_exist() -> None:
-    assert plan([policy("a", expires=1)], []).owned == {Key("policy", "/", "a"): ""}
-
-
 def test_own_permissions_stay_in_a_leftover_vhost() -> None:
-    result = plan([], [{"kind": "vhost", "name": "v"}])
+    result = plan(
+        [], [{"kind": "vhost", "name": "v"}, {"kind": "exchange", **owner_exchange("v", "chart")}]
+    )
     assert [change.key for change in result.changes] == [Key("permission", "v", RECONCILER_USER)]
     assert result.leftovers == [Key("vhost", "", "v")]
 

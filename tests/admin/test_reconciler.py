@@ -10,10 +10,9 @@ import pytest
 from pika.exceptions import AMQPError
 
 from admin import reconciler
-from admin.actual import OWNED
 from admin.errors import InputError, LoginError
 from admin.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
-from admin.settings import RECONCILER_USER
+from admin.settings import PRIVATE_VHOST, RECONCILER_USER
 from tests.admin.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.pod import mounted
 from tests.support.waiting import wait_until
@@ -82,10 +81,12 @@ def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
     assert deployment.depth("audit") == 20
 
 
-def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: Deployment) -> None:
+def test_removed_user_policy_and_binding_leave_but_no_exchange(
+    deployment: Deployment,
+) -> None:
     before = deployment.definitions()
     headers = {"x-match": "any", "colour": "red"}
-    bindings = {"events": [{"arguments": headers}], "amq.topic": ["a/b ~%.#"]}
+    bindings = {"events": [{"arguments": headers}], "amq.topic": ["a/b %.#"]}
     deployment.upgrade(
         app()
         | {
@@ -96,6 +97,7 @@ def test_removed_user_permission_policy_binding_and_exchange_leave(deployment: D
     )
     assert deployment.upgrade({}) == []
     assert not deployment.broker.accepts("app", "one")
+    deployment.send("DELETE", "exchanges", "/", "events")
     assert deployment.definitions() == before
 
 
@@ -105,9 +107,9 @@ def test_foreign_objects_survive_every_upgrade(deployment: Deployment) -> None:
     deployment.send("PUT", "permissions", "/", "theirs", **EVERYTHING)
     deployment.send("PUT", "policies", "/", "theirs", pattern="^x", definition={"expires": 9000})
     deployment.send("POST", "bindings", "/", "e", "events", "q", "test", routing_key="theirs")
-    assert subjects(deployment.upgrade({}), LEFTOVER) == ["exchange events"]
+    assert deployment.upgrade({}) == []
     assert deployment.broker.accepts("theirs", "x")
-    assert deployment.policy("theirs") == {"expires": 9000}
+    assert deployment.policy("theirs", prefix="") == {"expires": 9000}
     assert deployment.bindings("events") == {("test", "theirs")}
 
 
@@ -115,7 +117,7 @@ def test_manual_changes_to_users_and_queues_are_undone(deployment: Deployment) -
     deployment.send("PUT", "users", "worker", password="stolen", tags=["administrator"])
     deployment.send("DELETE", "queues", "/", "test.dead")
     assert deployment.pod.reconcile() == []
-    assert deployment.get("users", "worker")["tags"] == []
+    assert deployment.get("users", "worker")["tags"] == ["owner:chart:worker"]
     assert deployment.broker.accepts("worker", AUTH["workerPassword"])
     assert deployment.bindings("test.dead") == {("test.dead", "")}
 
@@ -149,22 +151,8 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
     for finding in deployment.pod.reconcile():
         deployment.broker.ctl(*shlex.split(finding.next_step.partition(" -- rabbitmqctl ")[2]))
     assert deployment.pod.reconcile() == []
+    deployment.send("DELETE", "exchanges", "/", "-o ld.dead")
     assert deployment.definitions() == before
-
-
-def test_retry_queue_of_the_previous_chart_still_returns_its_messages(
-    deployment: Deployment,
-) -> None:
-    # What chart 0.3.0 declared for a classic queue.
-    retry_queue = {"messageTtlSeconds": 0.1, "deadLetter": {"queue": "mails"}}
-    deployment.upgrade({"queues": {"mails": {"type": "classic"}, "mails.retry": retry_queue}})
-
-    (finding,) = deployment.upgrade({"queues": {"mails": {"type": "classic"}}})
-    assert finding.subject == "queue mails.retry"
-    assert "return to their queue by themselves" in finding.next_step
-
-    deployment.publish("mails.retry")
-    wait_until(lambda: deployment.depth("mails") == 1)
 
 
 def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
@@ -256,7 +244,7 @@ def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deploymen
     )
     (finding,) = deployment.upgrade({"queues": {"audit": {**queue, "deliveryLimit": 3}}})
     assert (finding.code, finding.severity) == (DIFFERS, "error")
-    policy = deployment.get("policies", "/", "audit")
+    policy = deployment.get("policies", "/", "chart:audit")
     assert policy["apply-to"] == "classic_queues"
     assert {"dead-letter-routing-key", "max-length"} <= policy["definition"].keys()
     assert not {"message-ttl", "delivery-limit"} & policy["definition"].keys()
@@ -268,7 +256,7 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
     deployment.upgrade(app() | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.005}}})
     values = {"policies": {"bad": BAD_POLICY}, "queues": {"audit": ONLY_LIMITS, "new": {}}}
     (finding,) = deployment.attempt(values | auth(workerPassword="new"))
-    assert (finding.code, finding.subject) == (REFUSED, "policy bad")
+    assert (finding.code, finding.subject) == (REFUSED, "policy chart:bad")
     assert "are not recognised policy settings" in finding.message
     assert deployment.get("queues", "/", "new")
     assert deployment.policy("audit") is None
@@ -316,8 +304,8 @@ def test_refused_policy_does_not_displace_its_predecessor(deployment: Deployment
     deployment.upgrade({"policies": {"old": good}})
     findings = deployment.attempt({"policies": {"new": BAD_POLICY}})
     assert (subjects(findings, REFUSED), subjects(findings, WAITING)) == (
-        ["policy new"],
-        ["policy old"],
+        ["policy chart:new"],
+        ["policy chart:old"],
     )
     assert deployment.policy("old") == {"max-length": 1}
 
@@ -411,7 +399,7 @@ def test_secret_with_one_login_makes_the_worker_the_administrator(deployment: De
     secret = {"username": "all", "password": "pw", "erlang-cookie": AUTH["erlangCookie"]}
     values = {"broker": {"auth": {"existingSecret": "mine", "secretKeys": keys}}}
     deployment.upgrade(values, {"mine": secret})
-    assert deployment.get("users", "all")["tags"] == ["administrator"]
+    assert deployment.get("users", "all")["tags"] == ["administrator", "owner:chart:administrator"]
 
 
 @pytest.mark.parametrize("secrets", [{}, {"crm": {"username": "other", "password": ""}}])
@@ -469,30 +457,23 @@ def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Depl
     assert "does not run rabbitmq_random_exchange" in finding.next_step
 
 
-def test_deleted_login_and_record_are_restored_through_the_administrator(
+def test_deleted_login_and_notes_are_restored_through_the_administrator(
     deployment: Deployment,
 ) -> None:
     deployment.upgrade(app() | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 600}}})
     deployment.publish("audit")
-    deployment.send("DELETE", "global-parameters", OWNED)
+    deployment.send("DELETE", "vhosts", PRIVATE_VHOST)
     deployment.send("DELETE", "users", RECONCILER_USER)
     assert deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"maxLength": 9}}}) == []
     assert deployment.policy("audit") == {"max-length": 9}
     assert deployment.depth("audit") == 1
-    assert deployment.broker.accepts("app", "one"), "the values never named it, so it isn't ours"
+    assert not deployment.broker.accepts("app", "one")
 
 
 def test_new_cookie_works_before_the_broker_restarts(deployment: Deployment) -> None:
     deployment.upgrade(auth(erlangCookie="ANOTHER-COOKIE-OF-ENOUGH-CHARACTERS"))
     with pytest.raises(LoginError, match=f"{RECONCILER_USER} and admin"):
         deployment.attempt(auth(erlangCookie="A-THIRD-COOKIE-AND-A-NEW-PASSWORD", password="new"))
-
-
-def test_damaged_record_removes_nothing(deployment: Deployment) -> None:
-    deployment.upgrade(app())
-    deployment.send("PUT", "global-parameters", OWNED, value=[["user", "app"], 5])
-    deployment.upgrade({})
-    assert deployment.broker.accepts("app", "one")
 
 
 def test_imported_definitions_join_the_values_and_override_nothing(deployment: Deployment) -> None:

@@ -58,7 +58,7 @@ POLICIES = st.dictionaries(
     st.sampled_from(["expires", "max-length"]), st.integers(1, 2), min_size=1
 )
 RAISED_LIMIT = 5000
-ROUTING_KEYS = st.sampled_from(["", "a.#", "b/~"])
+ROUTING_KEYS = st.sampled_from(["", "a.#", "b/%"])
 EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}}
 
 
@@ -200,7 +200,7 @@ class Upgrades(RuleBasedStateMachine):
             for suffix in ("", ".dead")
         }
         edited = {finding.subject for finding in status.findings if finding.code == EDITED}
-        assert edited == {f"policy {name}" for name in self.edited}
+        assert edited == {f"policy chart:{name}" for name in self.edited}
         definitions = self.deployment.get("definitions")
         assert _users(definitions) == self._expected_users()
         assert _policies(definitions) == self._expected_policies()
@@ -275,7 +275,9 @@ def _routing_keys(entry: Values) -> set[str]:
 
 
 def _users(definitions: Values) -> Values:
-    users: dict[str, Any] = {user["name"]: (set(user["tags"]), {}) for user in definitions["users"]}
+    users: dict[str, Any] = {}
+    for user in definitions["users"]:
+        users[user["name"]] = ({tag for tag in user["tags"] if not tag.startswith("owner:")}, {})
     for each in definitions["permissions"]:
         users[each["user"]][1][each["vhost"]] = {name: each[name] for name in EVERYTHING}
     return {name: user for name, user in users.items() if name not in ALWAYS_THERE}
@@ -283,7 +285,7 @@ def _users(definitions: Values) -> Values:
 
 def _policies(definitions: Values) -> Values:
     policies = (each for each in definitions["policies"] if each["name"] not in ALWAYS_THERE)
-    return {policy["name"]: policy["definition"] for policy in policies}
+    return {policy["name"].removeprefix("chart:"): policy["definition"] for policy in policies}
 
 
 @pytest.mark.needs("broker")

@@ -48,7 +48,7 @@ class ChartBroker(Broker):
         drift = Status("", self.upgrade(release, others)).drift
         if drift:
             self.close()
-        assert not drift
+        assert not drift, drift
 
     def upgrade(self, release: Release, others: Secrets | None = None) -> list[Finding]:
         """Deploy another revision, and return the findings of one pass in this process."""

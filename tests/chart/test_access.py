@@ -309,7 +309,7 @@ def test_entry_of_workers_with_user_does_not_inherit_a_secret(
                 "externalBroker": {"url": "amqp://u:p@host/"},
                 "consumer": {"user": "shop"},
             },
-            "consumer.user is shop, but broker.enabled is false",
+            "consumer.user is set, but broker.enabled is false",
         ),
     ],
 )

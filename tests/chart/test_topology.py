@@ -312,7 +312,7 @@ def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
         ("orders.dead", "orders.dead", "queue", ""),
     } <= bindings
     policies = {each["name"]: each for each in list_by_api(broker, "policies/%2F")}
-    assert policies["returns"]["priority"] == 10
+    assert policies["chart:returns"]["priority"] == 10
 
 
 @pytest.mark.needs("broker")
@@ -343,8 +343,8 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         connection.process_data_events(0)
     assert [queue["name"] for queue in list_by_api(broker, "queues/added")] == ["more"]
     policies = {each["name"]: each["definition"] for each in list_by_api(broker, "policies")}
-    assert policies["more"] == {"max-length": 5}
-    assert policies["letters"]["max-length"] == 4
+    assert policies["chart:more"] == {"max-length": 5}
+    assert policies["chart:letters"]["max-length"] == 4
 
 
 @pytest.mark.parametrize(

@@ -178,6 +178,7 @@ NAMES = {
     "broker.definitions.existingSecret": (),
     "broker.service.alias": (),
     "externalBroker.existingSecret": EXTERNAL,
+    "externalBroker.management.existingSecret": (*EXTERNAL, "externalBroker.existingSecret=a"),
     "externalBroker.tls.existingSecret": (*EXTERNAL, "externalBroker.existingSecret=a"),
     "workerDefaults.existingSecret": (),
     "workerDefaults.resume.existingClaim": ("producer.resume.type=volume",),

@@ -89,7 +89,7 @@ def revert_a_refused_definition(app: Application) -> None:
         app.commit(BAD_POLICY | {"reconciler": {"timeoutSeconds": 30}})
         print(f"a refused definition: {app.wait_until(lambda state: state.health == 'Degraded')}")
         reconciler = app.operator.resource("deployment", "reconciler")
-        assert "policy bad: the broker refuses" in app.operator.kubectl("logs", reconciler)
+        assert "policy chart:bad: the broker refuses" in app.operator.kubectl("logs", reconciler)
         app.revert()
 
 

@@ -48,7 +48,9 @@ print(json.dumps({
         ]
         for user in found["users"]
     },
-    "policies": {policy["name"]: policy["definition"] for policy in found["policies"]},
+    "policies": {
+        policy["name"].removeprefix("chart:"): policy["definition"] for policy in found["policies"]
+    },
 }))
 """
 
@@ -147,7 +149,7 @@ def test_upgrade_that_the_broker_refuses_is_rolled_back(without_workers: Operato
     output = operator.upgrade(
         f"users.crm.password=one,{BAD_POLICY}", "--rollback-on-failure", code=1
     )
-    assert "policy bad: the broker refuses to create it" in output
+    assert "policy chart:bad: the broker refuses to create it" in output
     assert "has been rolled back" in output
     assert "crm" not in operator.broker()["users"]
     assert operator.in_reconciler("-m", "admin", "doctor")[0] == 0

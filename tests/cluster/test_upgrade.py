@@ -134,6 +134,11 @@ def read_topology(target: Target) -> list[set[str]]:
     return [set(rabbitmqctl(watch, *command).splitlines()) for command in commands]
 
 
+def routes(rows: set[str]) -> set[str]:
+    """Cut the arguments, with their marks, off the rows of bindings."""
+    return {row.rpartition("\t")[0] for row in rows}
+
+
 def policy_names(rows: set[str]) -> set[str]:
     return {row.split("\t")[1] for row in rows if row.startswith("/\t")}
 
@@ -157,8 +162,9 @@ def upgraded(production: Target) -> Target:
 
     queues, bindings, policies = read_topology(production)
     assert queues == old_queues | {f"{queue}\tquorum" for queue in ADDED_QUEUES}
-    assert bindings >= old_bindings
-    assert policy_names(policies) >= policy_names(old_policies)
+    assert routes(bindings) >= routes(old_bindings)
+    assert policy_names(policies) >= {f"chart:{name}" for name in policy_names(old_policies)}
+    assert policy_names(policies).isdisjoint(policy_names(old_policies))
     assert any("^events$" in row and '"message-ttl":600000' in row for row in policies)
     assert not any("delayed-retry" in row for row in policies)
     return production

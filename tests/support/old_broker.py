@@ -14,19 +14,24 @@ SERVER = Program("rabbitmq-server", "rabbitmq-server", "3.13.7")
 
 
 class OldBroker(Broker):
-    """It speaks only plain AMQP: there is no TLS, management API or `ctl`."""
+    """It speaks plain AMQP, and HTTP if asked. There is no TLS or `ctl`."""
+
+    def __init__(self, *, management: bool = False) -> None:
+        self._has_management = management
+        super().__init__()
 
     def start(self) -> None:
         """Start it and wait until it serves clients."""
         programs = SERVER.path().parent
         libraries = SERVER.prefix / "lib"
+        plugins = "settings/enabled_plugins" if self._has_management else "no_plugins"
         environment = {
             **self._environment(),
             "PATH": f"{programs}{os.pathsep}{os.defpath}",
             "HOME": str(self._path / "home"),
             "ERL_ROOTDIR": str(libraries / "erlang"),
             "RABBITMQ_CONFIG_FILE": str(self._path / "settings/rabbitmq.conf"),
-            "RABBITMQ_ENABLED_PLUGINS_FILE": str(self._path / "no_plugins"),
+            "RABBITMQ_ENABLED_PLUGINS_FILE": str(self._path / plugins),
             "RABBITMQ_MNESIA_BASE": str(self._path / "data"),
             "RABBITMQ_LOG_BASE": str(self._path / "logs"),
         }
@@ -60,4 +65,7 @@ class OldBroker(Broker):
         self._epmd.wait()
 
     def _configuration(self) -> str:
-        return f"listeners.tcp.1 = 127.0.0.1:{self.amqp_port}\nlog.console = true\n"
+        text = f"listeners.tcp.1 = 127.0.0.1:{self.amqp_port}\nlog.console = true\n"
+        if self._has_management:
+            text += f"management.tcp.ip = 127.0.0.1\nmanagement.tcp.port = {self.management_port}\n"
+        return text

@@ -77,6 +77,35 @@ Sets `.facts.tls`:
 {{- $_ := set .facts "tls" $found -}}
 {{- end -}}
 
+{{/* Stores the generated CA in `.facts.ca`, on first use. With a new one, brokers would reject each other during the rollout. Usage: root */}}
+{{- define "rabbitmq-workers.facts.ca" -}}
+{{- if not (hasKey .facts "ca") -}}
+{{- $days := int .Values.broker.tls.validityDays -}}
+{{- $name := printf "%s-ca" .facts.broker -}}
+{{- $ca := dict -}}
+{{- with (include "rabbitmq-workers.lookup.secret" (dict "root" . "name" $name) | fromJson).data -}}
+{{- $ca = dict "Cert" (get . "tls.crt" | b64dec) "Key" (get . "tls.key" | b64dec) -}}
+{{- /* Deleting the brokers' Secret asks for a renewal. With the same key, old and new certificates trust each other. */ -}}
+{{- if not (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-tls" $.facts.broker)) | fromJson) -}}
+{{- $ca = genCAWithKey $name $days $ca.Key -}}
+{{- end -}}
+{{- else -}}
+{{- $ca = genCAWithKey $name $days (genPrivateKey "ecdsa") -}}
+{{- end -}}
+{{- $_ := set .facts "ca" $ca -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints the certificate of the brokers' CA, if TLS is on and Helm can know it. Usage: root */}}
+{{- define "rabbitmq-workers.broker.caCertificate" -}}
+{{- if and .Values.broker.tls.enabled (eq .Values.broker.tls.source "generated") -}}
+{{- include "rabbitmq-workers.facts.ca" . -}}
+{{- .facts.ca.Cert -}}
+{{- else if and .Values.broker.tls.enabled .facts.tls.server -}}
+{{- include "rabbitmq-workers.lookup.secret" (dict "root" . "name" .facts.tls.server) | fromJson | dig "data" .facts.tls.keys.ca "" | b64dec -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Prints the names of the broker's Services and pods, and tls.extraNames, as a JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.broker.certificateNames" -}}
 {{- $namespace := .Release.Namespace -}}

@@ -67,7 +67,7 @@ NAME.dead is left out, since it is declared along with NAME.
 
 {{- if and .Values.tests.enabled (not (hasKey $queues .Values.tests.queue)) -}}
 {{- $vhost := "/" -}}
-{{- with .facts.workers }}{{ $vhost = (first .).vhost }}{{ end -}}
+{{- with .facts.workers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
 {{- $_ := set $queues .Values.tests.queue (dict "type" "quorum" "vhost" $vhost) -}}
 {{- end -}}
 {{- $_ := set .facts "queues" $queues -}}

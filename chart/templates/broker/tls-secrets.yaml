@@ -1,20 +1,9 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with .Values.broker -}}
 {{- if and .enabled .tls.enabled (eq .tls.source "generated") -}}
-{{- /* Reuse the CA while its Secret exists, and certificates while their names are unchanged. With a new CA, brokers
-       would reject each other during the rollout. */ -}}
+{{- include "rabbitmq-workers.facts.ca" $ -}}
+{{- $ca := $.facts.ca -}}
 {{- $days := int .tls.validityDays -}}
-{{- $name := printf "%s-ca" $.facts.broker -}}
-{{- $ca := dict -}}
-{{- with (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" $name) | fromJson).data -}}
-{{- $ca = dict "Cert" (get . "tls.crt" | b64dec) "Key" (get . "tls.key" | b64dec) -}}
-{{- /* Deleting the brokers' Secret asks for a renewal. With the same key, old and new certificates trust each other. */ -}}
-{{- if not (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-tls" $.facts.broker)) | fromJson) -}}
-{{- $ca = genCAWithKey $name $days $ca.Key -}}
-{{- end -}}
-{{- else -}}
-{{- $ca = genCAWithKey $name $days (genPrivateKey "ecdsa") -}}
-{{- end -}}
 # Upgrades use the CA key to sign new certificates. No pod mounts it.
 apiVersion: v1
 kind: Secret
@@ -27,6 +16,7 @@ stringData:
 {{- $client := dict "suffix" "client-tls" "names" (list $.facts.fullname) "dnsNames" (list $.facts.fullname) "addresses" list }}
 {{- $certificates := list $server }}
 {{- if .tls.verifyClients }}{{ $certificates = append $certificates $client }}{{ end }}
+{{- /* Reuse a certificate while its names are unchanged. */}}
 {{- range $certificates }}
 {{- $checksum := toJson .names | sha256sum | trunc 16 }}
 {{- $secret := include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-%s" $.facts.broker .suffix)) | fromJson }}

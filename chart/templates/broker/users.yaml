@@ -13,7 +13,8 @@ kind: Secret
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker" "suffix" (printf "user-%s" $name)) | nindent 2 }}
 type: Opaque
-{{ dict
+{{- $management := $.facts.management }}
+{{- $data := dict
         "username" .username
         "password" .password
         "host" $host
@@ -26,6 +27,10 @@ type: Opaque
           $.facts.listener.port
           (include "rabbitmq-workers.percentEncoded" $vhost))
         "provider" "rabbitmq"
-        "type" "rabbitmq" | include "rabbitmq-workers.stringData" }}
+        "type" "rabbitmq" }}
+{{- /* With these, a copy of this Secret is all that a release in another namespace needs. */}}
+{{- if .tags }}{{ $_ := set $data "management_url" (printf "%s://%s:%v%s/" $management.scheme $host $management.number $management.path) }}{{ end }}
+{{- with include "rabbitmq-workers.broker.caCertificate" $ }}{{ $_ := set $data "ca.crt" . }}{{ end }}
+{{ include "rabbitmq-workers.stringData" $data }}
 {{- end }}
 {{- end }}

@@ -4,7 +4,9 @@ starting with a dash.
 */}}
 {{- define "rabbitmq-workers.checks" -}}
 {{- $about := list "names" "externalTls" "noBroker" "connection" "workers" "image" "codeFiles" "codeSize" "packageIndex" "monitoring" "network" -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.isShared -}}
+{{- $about = concat (without $about "noBroker") (list "sharedBroker" "topology") -}}
+{{- else if .Values.broker.enabled -}}
 {{- $about = list "names" "broker" "settings" "guest" "managementUsers" "existingSecret" "memory"
       "keptVolumes" "restore" "tls" "externalTls" "placement" "ports" "exposedPorts" "volumes" "nodeNames" "otherBroker"
       "topology" "connection" "workers" "image" "codeFiles" "codeSize" "packageIndex" "monitoring" "network" -}}
@@ -20,8 +22,10 @@ starting with a dash.
 - the release name {{ .Release.Name | quote }} gives the Service name {{ .facts.broker | quote }}, which must begin with a letter: set fullnameOverride
 {{- end }}
 {{- $components := .facts.workers }}
-{{- if .Values.broker.enabled }}
+{{- if .facts.hasReconciler }}
 {{- $components = prepend $components (dict "path" "reconciler" "values" .Values.reconciler) }}
+{{- end }}
+{{- if .Values.broker.enabled }}
 {{- $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}
 {{- end }}
 {{- $accounts := dict }}
@@ -110,15 +114,50 @@ Usage: dict "path" PATH "labels" MAP
 {{- end }}
 {{- end -}}
 
+{{/* An external broker without a management login. */}}
 {{- define "rabbitmq-workers.checks.noBroker" -}}
+{{- $found := list }}
 {{- range $key := list "vhosts" "exchanges" "policies" "users" }}
-{{- if get $.Values $key }}
-- {{ $key }} is set, but broker.enabled is false: remove it and declare these on the external broker yourself
-{{- end }}
+{{- if get $.Values $key }}{{ $found = append $found $key }}{{ end }}
 {{- end }}
 {{- range $name, $queue := .Values.queues }}
 {{- range $key := include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray }}
-- queues.{{ $name }}.{{ $key }} is set, but broker.enabled is false: remove it and declare the queue on the external broker yourself
+{{- $found = append $found (printf "queues.%s.%s" $name $key) }}
+{{- end }}
+{{- end }}
+{{- range .facts.workers }}{{ if .values.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
+{{- if .Values.externalBroker.management.url }}{{ $found = append $found "externalBroker.management.url" }}{{ end }}
+{{- with $found }}
+- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/chart/shared-broker.md
+{{- end }}
+{{- end -}}
+
+{{/* On an external broker, a release has one virtual host, and no say over users or other people's queues. */}}
+{{- define "rabbitmq-workers.checks.sharedBroker" -}}
+{{- $external := .Values.externalBroker }}
+{{- $needed := concat (list "username" "password") (empty $external.management.url | ternary (list "url") list) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" . "path" "externalBroker.management" "secret" $external.management.existingSecret "values" $external.management "needed" $needed) }}
+{{- if not (or $external.url $external.existingSecret) }}
+- externalBroker.management.existingSecret is set, but nothing names the virtual host: set externalBroker.url or externalBroker.existingSecret
+{{- end }}
+
+{{- $vhosts := empty .Values.vhosts | ternary list (list "vhosts") }}
+{{- range $section, $entries := pick .Values "queues" "exchanges" }}
+{{- range $name, $entry := $entries }}{{ if $entry.vhost }}{{ $vhosts = append $vhosts (printf "%s.%s.vhost" $section $name) }}{{ end }}{{ end }}
+{{- end }}
+{{- range .facts.workers }}{{ if .values.vhost }}{{ $vhosts = append $vhosts (printf "%s.vhost" .path) }}{{ end }}{{ end }}
+{{- range $vhosts }}
+- {{ . }} is set, but on an external broker a release has one virtual host, the one in the workers' URL: remove it
+{{- end }}
+
+{{- range $name, $_ := .Values.policies }}
+- policies.{{ $name }} is set, but on an external broker its pattern could match the queues of others: set limits in queues or queueDefaults
+{{- end }}
+{{- /* `workers values` prints permissions, and that must work on either kind of broker. */}}
+{{- range $name, $user := .Values.users }}
+{{- if or $user.tags (omit $user "tags" "permissions") }}
+- users.{{ $name }} has more than permissions, but only the broker's owner can create users: ask for it there, and put a worker's login in its existingSecret
 {{- end }}
 {{- end }}
 {{- end -}}

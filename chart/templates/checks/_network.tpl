@@ -130,6 +130,8 @@
 {{- if .Values.broker.enabled }}
 {{- if or $external.url $external.existingSecret }}
 - externalBroker.{{ if $external.url }}url{{ else }}existingSecret{{ end }} is set, but broker.enabled is true: set it to false to use the external broker
+{{- else if $external.management.existingSecret }}
+- externalBroker.management.existingSecret is set, but broker.enabled is true: set it to false to use the external broker
 {{- end }}
 {{- else if $external.url }}
 {{- $host := "([^:@/?#,\\s]+|\\[[0-9a-fA-F:]+\\])(:[0-9]+)?" }}
@@ -195,6 +197,12 @@
 - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from: external clients would be blocked; add them there
 {{- end }}
 {{- else }}
+{{- with $values.externalBroker.management.url }}
+{{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
+{{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
+- networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of externalBroker.management.url: the reconciler would be blocked; add the port
+{{- end }}
+{{- end }}
 {{- $ports := toStrings .externalBroker.ports }}
 {{- range $.facts.externalPorts }}
 {{- if not (has . $ports) }}

@@ -10,8 +10,10 @@ broker: the reconciler reports what it refuses.
 {{- include "rabbitmq-workers.checks.bindings" . }}
 {{- include "rabbitmq-workers.checks.targets" . }}
 {{- include "rabbitmq-workers.checks.policies" . }}
+{{- if .Values.broker.enabled }}
 {{- include "rabbitmq-workers.checks.vhosts" . }}
 {{- include "rabbitmq-workers.checks.users" . }}
+{{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.topologyNames" -}}
@@ -22,6 +24,8 @@ broker: the reconciler reports what it refuses.
 - {{ $section }} has an entry without a name
 {{- else if and $isBuiltIn (omit $entry "bindings" "vhost") }}
 - exchanges.{{ $name }} is built into RabbitMQ: its entry takes only bindings and vhost
+{{- else if hasPrefix "owner:" $name }}
+- {{ $section }}.{{ $name }}: names that begin with owner: are reserved by the chart
 {{- else if and (hasPrefix "amq." $name) (not $isBuiltIn) }}
 - {{ $section }}.{{ $name }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
@@ -60,7 +64,7 @@ broker: the reconciler reports what it refuses.
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.queueDefaults" -}}
-{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "delayedRetry" }}
+{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "adopt" "delayedRetry" }}
 - queueDefaults.{{ $key }} is set, but it has no default: move it to the entries of queues
 {{- end }}
 {{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" . | fromJson }}
@@ -149,8 +153,12 @@ broker: the reconciler reports what it refuses.
 {{- end }}
 {{- end }}
 {{- range .facts.bindings }}
-{{- if has .routingKey (list "." "..") }}
+{{- /* RabbitMQ 4.3.6 can't list any binding of a virtual host once one has arguments, such as our mark, and a tilde in its key. */}}
+{{- if or (has .routingKey (list "." "..")) (contains "~" .routingKey) }}
 - {{ .path }}.{{ .source }} has the routing key {{ quote .routingKey }}, and the management API can't remove such a binding: choose another key
+{{- end }}
+{{- if or (hasKey .arguments "x-owner") (hasSuffix "-with-x" (get .arguments "x-match" | toString)) }}
+- {{ .path }}.{{ .source }} has the argument x-owner, or an x-match that ends in -with-x, but the chart marks its bindings with x-owner: match with all or any, on headers that don't begin with x-
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -223,6 +231,9 @@ broker: the reconciler reports what it refuses.
 
 {{- define "rabbitmq-workers.checks.vhosts" -}}
 {{- $vhosts := concat (list "/") .Values.vhosts -}}
+{{- if has "chart-reconciler" $vhosts }}
+- vhosts has chart-reconciler, where the reconciler keeps its notes: choose another name
+{{- end }}
 {{- range $key := list "queues" "exchanges" "policies" -}}
 {{- range $name, $entry := get $.Values $key -}}
 {{- if not (has ($entry.vhost | default "/") $vhosts) }}
@@ -293,7 +304,7 @@ broker: the reconciler reports what it refuses.
 {{- end }}
 
 {{- with and (not (hasKey $.facts.consumers $name)) (dig $name "delayedRetry" "" $.Values.queues) }}
-{{- if include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3") }}
+{{- if and $.Values.broker.enabled (include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3")) }}
 - queues.{{ $name }}.delayedRetry is set, but broker.image.tag is RabbitMQ {{ trimPrefix "v" $.facts.version }}, and delayed retries need 4.3: remove it, or upgrade RabbitMQ
 {{- else if lt (float64 .maxSeconds) (float64 .minSeconds) }}
 - queues.{{ $name }}.delayedRetry.maxSeconds is {{ .maxSeconds }}, less than minSeconds, {{ .minSeconds }}: raise maxSeconds or lower minSeconds

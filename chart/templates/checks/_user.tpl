@@ -1,10 +1,8 @@
 {{/* Checks a worker's own login. The caller replaces $worker with its values path. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.user" -}}
 {{- $users := .root.Values.users }}
-{{- with .values.user }}
-{{- if not $.root.Values.broker.enabled }}
-- $worker.user is {{ . }}, but broker.enabled is false, so the chart creates no users: remove it, and put the login in $worker.existingSecret
-{{- else if $.values.existingSecret }}
+{{- with and .root.facts.hasReconciler .values.user }}
+{{- if and $.root.Values.broker.enabled $.values.existingSecret }}
 - $worker.user and $worker.existingSecret are both set, and each provides the login: remove one of them; $worker.envFrom takes a Secret with other variables
 {{- else if not (hasKey $users .) }}
 - $worker.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}

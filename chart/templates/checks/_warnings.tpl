@@ -4,8 +4,20 @@
 {{- range list "messages" "queues" "policies" "deadLetters" "users" "cluster" "secrets" "network" }}
 {{- include (printf "rabbitmq-workers.warnings.%s" .) $ }}
 {{- end }}
-{{- else if hasPrefix "amqp://" .Values.externalBroker.url }}
+{{- else }}
+{{- if hasPrefix "amqp://" .Values.externalBroker.url }}
 WARNING: externalBroker.url is amqp://: passwords and messages are sent unencrypted. Use amqps://.
+{{- end }}
+{{- if hasPrefix "http://" .Values.externalBroker.management.url }}
+WARNING: externalBroker.management.url is http://: its password is sent unencrypted. Use https://.
+{{- end }}
+{{- end }}
+{{- if .facts.isShared }}
+{{- include "rabbitmq-workers.warnings.queues" . }}
+{{- include "rabbitmq-workers.warnings.deadLetters" . }}
+{{- with keys .Values.users }}
+NOTE: only the broker's owner can create users, so the chart leaves out {{ sortAlpha . | join ", " }}. The workers use the login of externalBroker.
+{{- end }}
 {{- end }}
 {{- include "rabbitmq-workers.warnings.workers" . }}
 {{- end -}}

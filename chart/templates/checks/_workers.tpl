@@ -10,7 +10,7 @@
 {{- end }}
 {{- end }}
 {{- include "rabbitmq-workers.checks.schedules" . }}
-{{- if not (or .Values.broker.enabled .facts.workers) }}
+{{- if not (or .facts.hasReconciler .facts.workers) }}
 - broker.enabled, producer.enabled and consumer.enabled are all false, and no entry in workers is enabled: there is nothing to install
 {{- end }}
 {{- end -}}
@@ -212,10 +212,16 @@
 {{- end }}
 {{- else if eq .type "keda" }}
 {{- $keda := .keda }}
-{{- range $key := $root.Values.broker.enabled | ternary list (list "authentication" "managementUrl") }}
+{{- range $key := $root.facts.hasReconciler | ternary list (list "authentication" "managementUrl") }}
 {{- if not (get $keda $key) }}
 - $worker.autoscaling.type is keda, and broker.enabled is false: set $worker.autoscaling.keda.{{ $key }} so that KEDA can query the external broker
 {{- end }}
+{{- end }}
+{{- if and $root.facts.isShared (not (or .keda.managementUrl $root.Values.externalBroker.url)) }}
+- $worker.autoscaling.type is keda, which needs the virtual host, but that is only in a Secret: set externalBroker.url to the address without the login
+{{- end }}
+{{- if and $root.facts.isShared $root.Values.externalBroker.tls.serverName (not .keda.managementUrl) }}
+- $worker.autoscaling.type is keda, and externalBroker.tls.serverName is set, which KEDA has no setting for: set $worker.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
 {{- end }}
 {{- if and $root.facts.tls.serverName (not .keda.managementUrl) }}
 - $worker.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set $worker.autoscaling.keda.managementUrl to a URL with that hostname

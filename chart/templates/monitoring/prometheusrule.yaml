@@ -15,10 +15,15 @@
 {{- end -}}
 {{- $cronJobs := list -}}
 {{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}
+{{- /* Only its owner can scrape an external broker, so there the reconciler counts the release's queues. */ -}}
+{{- $isReconcilerScraped := and .facts.hasReconciler (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler) -}}
+{{- $hasQueueMetrics := and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := int .Values.broker.replicas -}}
 {{- $words := dict
       "broker" $broker
+      "counts" (.facts.isShared | ternary "rabbitmq_reconciler_queue" "rabbitmq_detailed_queue")
+      "queues" (.facts.isShared | ternary $reconciler $broker)
       "workers" $workers
       "reconciler" $reconciler
       "cronJobs" (printf "namespace=%q,cronjob=~%q" .Release.Namespace (join "|" $cronJobs))
@@ -29,8 +34,8 @@
 {{- /* Which alerts apply, by their `to` field. `queues` means per-queue metrics. */ -}}
 {{- $subjects := dict
       "broker" .Values.broker.enabled
-      "queues" (and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled)
-      "reconciler" (and .Values.broker.enabled (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler))
+      "queues" (.facts.isShared | ternary $isReconcilerScraped $hasQueueMetrics)
+      "reconciler" $isReconcilerScraped
       "workers" .facts.workers
       "schedules" $cronJobs
       "constant workers" $absent -}}

@@ -50,8 +50,10 @@ spec:
         {{- end }}
       {{- end }}
     {{- end }}
+{{- end }}
+{{- if and .facts.hasReconciler $monitor.enabled }}
+{{- $scope := dict "root" . "component" "reconciler" }}
 ---
-{{- $scope = dict "root" . "component" "reconciler" }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -1,7 +1,7 @@
 {{/*
 The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
   root, component   as in any SCOPE
-  command           the arguments of `python3 -m admin`, or in a pre-hook of `python3 -m admin.guards`
+  command           the arguments of `python3 -m admin`, or in a guard of `python3 -m admin.guards`
   env               variables, if any
   files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
   toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl. Only a hook gets the container here
@@ -17,6 +17,7 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $own := .Values.reconciler -}}
 {{- $broker := .Values.broker -}}
 {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
+{{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
 {{- $_ := set .facts "admin" (dict
       "resources" $own.resources
       "podLabels" $own.podLabels
@@ -43,9 +44,9 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $module := "admin" -}}
 {{- $toolsValues := $values -}}
 {{- if .isPreHook -}}
-{{- $module = "admin.guards" -}}
 {{- $values = .root.facts.preHook -}}
-{{- $code = printf "%s-upgrade-guard" .root.facts.fullname -}}
+{{- $code = printf "%s-%s" .root.facts.fullname .component -}}
+{{- if eq .component "upgrade-guard" }}{{ $module = "admin.guards" }}{{ end -}}
 {{- end -}}
 {{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total of limits. */ -}}
 {{- if and .isPreHook .toolsImage -}}
@@ -173,16 +174,56 @@ Usage: dict "root" $ "module" "guards"
 {{/* The variables that lead to the management API, as YAML. Usage: dict "root" $ "host" (a name of the Service) */}}
 {{- define "rabbitmq-workers.admin.managementEnv" -}}
 {{- $facts := .root.facts -}}
+{{- if $facts.isShared -}}
+{{- $external := .root.Values.externalBroker -}}
+{{- with $external.management.url }}
+MANAGEMENT_URL: {{ quote . }}
+{{- end }}
+{{- with $external.tls.serverName }}
+MANAGEMENT_SERVER_NAME: {{ quote . }}
+{{- end }}
+{{- else -}}
 MANAGEMENT_URL: {{ printf "%s://%s:%v%s" $facts.management.scheme .host $facts.management.number $facts.management.path | quote }}
-ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
+DEFAULT_ADMINISTRATOR: {{ quote .root.Values.broker.auth.username }}
 {{- if eq $facts.management.scheme "https" }}
 MANAGEMENT_SERVER_NAME: {{ $facts.tls.serverName | default $facts.broker | quote }}
+{{- end }}
 {{- end }}
 {{- end -}}
 
 {{/*
 The volume sources below are optional, so that the program starts and says what is missing.
 */}}
+
+{{/* The login and CA for an external broker, and the URL that names the workers' virtual host. Usage: root */}}
+{{- define "rabbitmq-workers.admin.externalSources" -}}
+{{- with .Values.externalBroker }}
+- secret:
+    name: {{ quote .management.existingSecret }}
+    optional: true
+    items:
+      {{- range $name, $key := .management.secretKeys }}
+      - key: {{ quote $key }}
+        path: management/{{ $name }}
+      {{- end }}
+{{- if and .tls.existingSecret .tls.secretKeys.ca }}
+- secret:
+    name: {{ quote .tls.existingSecret }}
+    optional: true
+    items:
+      - key: {{ quote .tls.secretKeys.ca }}
+        path: ca.crt
+{{- end }}
+{{- end }}
+{{- with .facts.connection.urlFrom }}
+- secret:
+    name: {{ quote .secret }}
+    optional: true
+    items:
+      - key: {{ quote .key }}
+        path: workers-url
+{{- end }}
+{{- end -}}
 
 {{/* Usage: root */}}
 {{- define "rabbitmq-workers.admin.cookieSource" -}}

@@ -17,6 +17,8 @@
 {{- range without (include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray) "bindings" -}}
 {{- $_ := set $entry . (get $queue .) -}}
 {{- end -}}
+{{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
+{{- if without $own "adopt" "vhost" "bindings" }}{{ $_ := set $entry "described" true }}{{ end -}}
 {{- with $queue.maxLengthBytes }}{{ $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) }}{{ end -}}
 {{- $queues = append $queues $entry -}}
 {{- end -}}
@@ -38,7 +40,8 @@
 {{- $users = append $users (include "rabbitmq-workers.state.user" (dict "root" $ "role" $role "user" $user) | fromJson) -}}
 {{- end -}}
 {
-  "version": {{ toJson .facts.version }},
+  "version": {{ .facts.isShared | ternary "" .facts.version | toJson }},
+  "policyPriority": {{ .facts.isShared | ternary (int .Values.externalBroker.management.policyPriority) 0 }},
   "vhosts": {{ prepend .Values.vhosts "/" | uniq | toJson }},
   "exchanges": {{ include "rabbitmq-workers.state.lines" $exchanges }},
   "queues": {{ include "rabbitmq-workers.state.lines" $queues }},
@@ -102,7 +105,7 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- define "rabbitmq-workers.state.release" -}}
 {{- $broker := .Values.broker -}}
 {{- $hosts := list -}}
-{{- range $ordinal := until (int $broker.replicas) -}}
+{{- range $ordinal := until ($broker.enabled | ternary (int $broker.replicas) 0) -}}
 {{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
 {{- end -}}
 {{- $closedPorts := list -}}
@@ -117,18 +120,24 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
 {{- if hasPrefix "WARNING: " . }}{{ $warnings = append $warnings (trimPrefix "WARNING: " .) }}{{ end -}}
 {{- end -}}
-{{- dict
+{{- $release := dict
       "namespace" .Release.Namespace
       "broker" .facts.broker
       "hosts" $hosts
-      "version" .facts.version
-      "plugins" $broker.plugins
-      "spread_leaders" $broker.spreadLeaders
-      "closed_ports" $closedPorts
+      "owner" .facts.owner
       "consumed_queues" (uniq $consumedQueues)
-      "policies" (keys .Values.policies | sortAlpha)
-      "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated"))
-      "warnings" $warnings | toPrettyJson -}}
+      "warnings" $warnings -}}
+{{- if .facts.isShared -}}
+{{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
+{{- $_ := set $release "queues" (keys .facts.queues | sortAlpha) -}}
+{{- else -}}
+{{- $_ := set $release "version" .facts.version -}}
+{{- $_ := set $release "plugins" $broker.plugins -}}
+{{- $_ := set $release "spread_leaders" $broker.spreadLeaders -}}
+{{- $_ := set $release "closed_ports" $closedPorts -}}
+{{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
+{{- end -}}
+{{- toPrettyJson $release -}}
 {{- end -}}
 
 {{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}

@@ -1,13 +1,15 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.state" . -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $timeout := int .Values.reconciler.timeoutSeconds -}}
-{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- $events := "post-install,post-upgrade,post-rollback" -}}
+{{- $command := list "wait" "--timeout" (toString $timeout) -}}
+{{- if .Values.broker.enabled -}}
+{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- /* A name of its own for each revision, or DNS could answer with the last one from its cache. */ -}}
 {{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.brokerPod.revision)) -}}
-{{- $command := list "wait" "--timeout" (toString $timeout) "--service" (printf "%s.%s.svc.%s." $service .Release.Namespace .Values.clusterDomain) "--hosts" -}}
+{{- $command = concat $command (list "--service" (printf "%s.%s.svc.%s." $service .Release.Namespace .Values.clusterDomain) "--hosts") -}}
 {{- range until (int .Values.broker.replicas) -}}
 {{- $command = append $command (printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .))) -}}
 {{- end -}}
@@ -31,6 +33,7 @@ spec:
       port: 4369
       targetPort: epmd
 ---
+{{ end -}}
 # Holds Helm until the brokers are updated and match the values, and prints what they refused or what is left over.
 {{ include "rabbitmq-workers.admin.job" (dict
       "root" .

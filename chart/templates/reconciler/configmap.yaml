@@ -1,11 +1,12 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.hasReconciler -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
 data:
   {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "__main__") | trim | nindent 2 }}
+{{- if .Values.broker.enabled }}
 ---
 # The guards run before Helm updates the copy above, which may be older or missing.
 apiVersion: v1
@@ -15,4 +16,5 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "upgrade-guard" "annotations" $annotations) | nindent 2 }}
 data:
   {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "guards") | trim | nindent 2 }}
+{{- end }}
 {{ end }}

@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.state" . -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
@@ -12,7 +12,7 @@
       "files" (include "rabbitmq-workers.reconciler.files" .) -}}
 {{- /* Helm's last hook reports a refusal, and `--wait` starts it once this pod is ready. Argo CD has only this pod's health. */ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
-{{- if gt (int .Values.broker.replicas) 1 -}}
+{{- if and .Values.broker.enabled (gt (int .Values.broker.replicas) 1) -}}
 {{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
@@ -64,6 +64,9 @@ spec:
 {{- define "rabbitmq-workers.reconciler.files" -}}
 - secret:
     name: {{ .facts.fullname }}-reconciler
+{{- if .facts.isShared }}
+{{- include "rabbitmq-workers.admin.externalSources" . }}
+{{- else }}
 {{- include "rabbitmq-workers.admin.cookieSource" . }}
 {{- include "rabbitmq-workers.admin.caSource" . }}
 {{- range $role, $user := .facts.users }}
@@ -80,6 +83,7 @@ spec:
     items:
       - key: {{ quote .secretKey }}
         path: import.json
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}

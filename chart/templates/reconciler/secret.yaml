@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.state" . -}}
 apiVersion: v1
 kind: Secret

@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
+{{- if .facts.hasReconciler -}}
 {{- $scope := dict "root" . "component" "reconciler" -}}
 apiVersion: v1
 kind: Service

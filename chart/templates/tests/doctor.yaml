@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if and .Values.tests.enabled .Values.broker.enabled -}}
+{{- if and .Values.tests.enabled .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /* A password in an existing Secret may take two minutes to arrive. */ -}}
@@ -26,13 +26,17 @@ spec:
   {{- $spec | nindent 2 }}
 {{- end }}
 
-{{/* It logs in as the administrator, which tests that login too. Usage: root */}}
+{{/* On the release's own broker it logs in as the administrator, which tests that login too. Usage: root */}}
 {{- define "rabbitmq-workers.doctor.files" -}}
 - secret:
     name: {{ .facts.fullname }}-reconciler
     items:
       - key: release.json
         path: release.json
+{{- if .facts.isShared }}
+{{- include "rabbitmq-workers.admin.externalSources" . }}
+{{- else }}
 {{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
 {{- include "rabbitmq-workers.admin.caSource" . }}
+{{- end }}
 {{- end -}}

@@ -69,7 +69,7 @@ MQ_DEDUP: {{ quote . }}
 {{- define "rabbitmq-workers.worker.queueEntry" -}}
 {{- $root := .worker.root -}}
 {{- $entry := dict -}}
-{{- if $root.Values.broker.enabled -}}
+{{- if $root.facts.hasReconciler -}}
 {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
 {{- with $target.exchange }}{{ $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . }}{{ end -}}
 {{- with $target.routingKey }}{{ $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . }}{{ end -}}

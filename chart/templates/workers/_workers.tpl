@@ -83,11 +83,11 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $_ := set .facts "queueVhosts" $vhosts -}}
 {{- end -}}
 
-{{/* Prints "true" if KEDA logs in with the chart's monitoring user. Usage: root */}}
+{{/* Prints "true" if KEDA logs in with the chart's monitoring user, or the login of externalBroker.management. Usage: root */}}
 {{- define "rabbitmq-workers.needsScalerUser" -}}
 {{- range .facts.workers -}}
 {{- $autoscaling := .values.autoscaling -}}
-{{- if and $.Values.broker.enabled (eq $autoscaling.type "keda") (not $autoscaling.keda.authentication) }}true{{ end -}}
+{{- if and $.facts.hasReconciler (eq $autoscaling.type "keda") (not $autoscaling.keda.authentication) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

@@ -33,6 +33,12 @@ spec:
         protocol: http
         {{- if $keda.managementUrl }}
         host: {{ $keda.managementUrl | quote }}
+        {{- else if $.facts.isShared }}
+        {{- /* Without a URL here, the TriggerAuthentication has the Secret's. */}}
+        {{- with $.Values.externalBroker.management.url }}
+        host: {{ trimSuffix "/" . | trimSuffix "/api" | printf "%s/" | quote }}
+        {{- end }}
+        vhostName: {{ include "rabbitmq-workers.externalVhost" $ | quote }}
         {{- else }}
         {{- /* KEDA is in another namespace. */}}
         {{- $host := printf "%s.%s.svc.%s" $.facts.broker $.Release.Namespace $.Values.clusterDomain }}

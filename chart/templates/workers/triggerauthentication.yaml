@@ -1,7 +1,16 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.scaler -}}
-{{- $login := .facts.users.scaler.login -}}
 {{- $scope := dict "root" . "component" "scaler" -}}
+{{- $login := dig "users" "scaler" "login" dict .facts -}}
+{{- $ca := and .Values.broker.tls.enabled .facts.tls.keys.ca (dict "name" .facts.tls.server "key" .facts.tls.keys.ca) -}}
+{{- if .facts.isShared -}}
+{{- with .Values.externalBroker -}}
+{{- $keys := .management.secretKeys -}}
+{{- $login = dict "secret" .management.existingSecret "usernameKey" $keys.username "passwordKey" $keys.password -}}
+{{- if not .management.url }}{{ $_ := set $login "urlKey" $keys.url }}{{ end -}}
+{{- $ca = and .tls.existingSecret .tls.secretKeys.ca (dict "name" .tls.existingSecret "key" .tls.secretKeys.ca) -}}
+{{- end -}}
+{{- end -}}
 apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
 metadata:
@@ -14,14 +23,26 @@ spec:
     - parameter: password
       name: {{ quote $login.secret }}
       key: {{ quote $login.passwordKey }}
-    {{- if and .Values.broker.tls.enabled .facts.tls.keys.ca }}
+    {{- with $login.urlKey }}
+    - parameter: host
+      name: {{ quote $login.secret }}
+      key: {{ quote . }}
+    {{- end }}
+    {{- with $ca }}
     - parameter: ca
-      name: {{ quote .facts.tls.server }}
-      key: {{ quote .facts.tls.keys.ca }}
+      name: {{ quote .name }}
+      key: {{ quote .key }}
   # KEDA ignores the CA without this parameter, and doesn't read it from the trigger.
   configMapTargetRef:
     - parameter: tls
       name: {{ include "rabbitmq-workers.componentName" $scope }}
       key: tls
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "rabbitmq-workers.metadata" $scope | nindent 2 }}
+data:
+  tls: enable
 {{- end }}
 {{- end }}

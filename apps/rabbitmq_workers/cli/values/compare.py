@@ -47,6 +47,10 @@ def drift(app: App, expected: Values, saved: Values) -> Iterator[str]:
         if not _is_binding(key) and _comparable(actual) != _comparable(value):
             yield f"{'.'.join(key)} is {_show(actual)}; the app has {_show(value, 'none')}"
 
+    for queue, entry in expected.get("queues", {}).items():
+        if not entry and not isinstance(get_value(saved, ("queues", queue)), dict):
+            yield f"queues.{queue} is not set; the app declares that queue"
+
     yield from _short_consumer_timeouts(app, expected, saved)
     yield from _binding_drift(app, saved)
     yield from _leftover_workers(expected, saved)

@@ -31,8 +31,11 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
         consumer = {"handler": name, "queues": list(app.consumers), "user": user}
 
     queues = {queue: _queue_values(app, queue) for queue in app.queues}
+    # An empty entry has the chart declare a queue, and leaves it to the release that consumes it.
+    declared = [queue for queue in app.queues if queue not in app.consumers]
+    declared = [queue for queue in declared if not is_dead_letter_queue(app, queue)]
     sections = {
-        "queues": {queue: entry for queue, entry in queues.items() if entry},
+        "queues": {queue: entry for queue, entry in queues.items() if entry or queue in declared},
         "exchanges": {
             exchange: {"type": kind}
             for exchange, kind in app.exchanges.items()
@@ -61,10 +64,8 @@ def _queue_values(app: App, queue: str) -> Values:
             keys = entry.setdefault("bindings", {}).setdefault(binding.exchange, [])
             keys.append(binding.routing_key)
 
-    if is_dead_letter_queue(app, queue):
-        return entry  # The chart declares it along with its source.
-    if queue not in app.consumers:
-        return {"deadLetter": {"enabled": True}}  # An empty entry would be left out.
+    if queue not in app.consumers or is_dead_letter_queue(app, queue):
+        return entry
 
     spec = app.consumers[queue]
     if seconds := consumer_timeout(spec):

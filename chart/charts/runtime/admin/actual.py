@@ -1,28 +1,27 @@
-"""The actual state: what the broker has, and which of it the chart owns."""
+"""The actual state: what the broker has, and which of it is this release's."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import Any
 
-from admin.definitions import ACCESS_KINDS, Body, Definitions, Key, index
+from admin.definitions import ACCESS_KINDS, IMPORT_ROLE, Body, Definitions, Key, index
 from admin.errors import ApiError, UnreachableError
 from admin.management import Management, path
+from admin.marks import find_owned
+from admin.notes import APPLIED_POLICIES, IMPORTED, MATCHED, Notes
+from admin.settings import PRIVATE_VHOST, Release
 
-PARAMETER_PREFIX = "rabbitmq-workers."
-OWNED = f"{PARAMETER_PREFIX}owned"
-"""The global parameter that lists what the chart owns. It shares the fate of the objects."""
-IMPORTED = f"{PARAMETER_PREFIX}imported-"
-"""The prefix of global parameters with the checksum of a finished import."""
-PAUSED_SINCE = f"{PARAMETER_PREFIX}paused"
-DELETIONS = f"{PARAMETER_PREFIX}deletions"
-APPLIED_ROW = "applied-policy"
-"""Marks the rows of OWNED that hold `Applied`. Chart 0.3.0 drops them, as objects that are gone.
-
-So what it writes after a rollback is not taken for an edit after the next upgrade.
-"""
+OLD_RECORD = "rabbitmq-workers.owned"
+"""The global parameter in which chart 0.3.0 lists its objects. Its content is never believed."""
+OLD_IMPORTED = "rabbitmq-workers.imported-"
+QUEUE_COLUMNS = (
+    "vhost,name,type,durable,auto_delete,arguments,"
+    "messages,messages_ready,messages_unacknowledged,consumers"
+)
 
 Owned = Mapping[Key, str]
 """The role of each owned object; empty for topology."""
@@ -37,8 +36,9 @@ class Actual:
     objects: Definitions = field(default_factory=dict)
     owned: Owned = field(default_factory=dict)
     applied: Applied = field(default_factory=dict)
-    paused_since: object = None
-    deletions: object = None
+    notes: Mapping[str, Any] = field(default_factory=dict)
+    is_unmarked: bool = False
+    """Whether this is the release's own broker, and chart 0.3.0 or another tool has filled it."""
     topology_error: str = ""
     """Why only users and permissions could be read, if so."""
 
@@ -47,50 +47,86 @@ class Actual:
         return not self.topology_error or key.kind in ACCESS_KINDS
 
 
-def read_actual(api: Management) -> Actual:
-    """Fetch everything in one request, which doesn't depend on the broker's statistics."""
-    topology_error = ""
+def read_actual(api: Management, release: Release) -> Actual:
+    """Fetch the whole broker if it is the release's, and else its virtual host."""
+    notes = Notes(api, release).read()
+    if release.is_external:
+        document, topology_error = _read_vhost(api, release.vhost), ""
+    else:
+        document, topology_error = _read_broker(api)
+
+    objects = {key: body for key, body in index(document).items() if not is_private(key)}
+    owned = find_owned(objects, release.owner)
+
+    parameters = {each["name"]: each["value"] for each in document.get("global_parameters", [])}
+    for name, checksum in _imported(notes, parameters).items():
+        objects[Key("import", "", name)] = {"checksum": checksum}
+        owned[Key("import", "", name)] = IMPORT_ROLE
+
+    is_unmarked = not release.is_external and (MATCHED not in notes or OLD_RECORD in parameters)
+    applied = _parse_applied(notes.get(APPLIED_POLICIES))
+    return Actual(objects, owned, applied, notes, is_unmarked, topology_error)
+
+
+def is_private(key: Key) -> bool:
+    """Return whether this is the virtual host of the notes, or in it."""
+    return key.vhost == PRIVATE_VHOST or key == Key("vhost", "", PRIVATE_VHOST)
+
+
+def format_applied(applied: Applied) -> list[object]:
+    """Return the note that holds the applied policies."""
+    return [[key.vhost, key.name, applied[key]] for key in sorted(applied)]
+
+
+def _read_broker(api: Management) -> tuple[Body, str]:
+    """Fetch everything in one request, which needs no statistics and no answer from any queue."""
     try:
-        document = api.get("definitions")
+        return api.get("definitions"), ""
     except (ApiError, UnreachableError) as error:
         # Any client can break the export, so read enough to revoke its login anyway.
-        topology_error = str(error)
-        sections = ("users", "permissions", "global_parameters")
-        document = {section: api.get(section.replace("_", "-")) for section in sections}
-
-    objects: dict[Key, Body] = index(document)
-    parameters = {entry["name"]: entry["value"] for entry in document["global_parameters"]}
-    for name, checksum in parameters.items():
-        if name.startswith(IMPORTED):
-            objects[Key("import", "", name.removeprefix(IMPORTED))] = {"checksum": checksum}
-
-    owned, applied = _parse_record(parameters.get(OWNED))
-    paused_since, deletions = parameters.get(PAUSED_SINCE), parameters.get(DELETIONS)
-    return Actual(objects, owned, applied, paused_since, deletions, topology_error)
+        return {section: api.get(section) for section in ("users", "permissions")}, str(error)
 
 
-def write_record(api: Management, owned: Owned, applied: Applied) -> None:
-    """Replace the record of what the chart owns, and of the policies that it applied."""
-    rows = [[*key, role] for key, role in sorted(owned.items())]
-    rows += [[APPLIED_ROW, *key[1:], json.dumps(applied[key])] for key in sorted(applied)]
-    api.request("PUT", path("global-parameters", OWNED), {"value": rows})
+def _read_vhost(api: Management, vhost: str) -> Body:
+    """Fetch what a policymaker may read. The export is only for administrators."""
+    queues = _list(api, "queues", vhost, f"?columns={QUEUE_COLUMNS}")
+    exchanges = _list(api, "exchanges", vhost, "?disable_stats=true")
+    bindings = _list(api, "bindings", vhost)
+    return {
+        "vhosts": [{"name": vhost}],
+        "queues": queues,
+        "exchanges": exchanges,
+        "bindings": [binding for binding in bindings if binding["source"]],
+        "policies": _list(api, "policies", vhost),
+    }
 
 
-def _parse_record(rows: object) -> tuple[Owned, Applied]:
-    """Read the record. What can't be read is not ours, and so is left alone."""
-    if not isinstance(rows, list):
-        return {}, {}
+def _list(api: Management, collection: str, vhost: str, query: str = "") -> list[Body]:
+    try:
+        return list(api.get(path(collection, vhost) + query))
+    except ApiError as error:
+        reason = f"RabbitMQ can't list the {collection} of the virtual host {vhost}: {error}"
+        if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
+            reason += ". A name that isn't UTF-8 does that, or a routing key with ~ and arguments"
+        raise ApiError(error.status, reason) from None
 
-    owned: dict[Key, str] = {}
+
+def _imported(notes: Body, parameters: Body) -> Body:
+    if MATCHED in notes or IMPORTED in notes:
+        found = notes.get(IMPORTED)
+        return found if isinstance(found, dict) else {}
+
+    # A second import could bring back a user or a shovel that somebody has deleted since.
+    names = (name for name in parameters if name.startswith(OLD_IMPORTED))
+    return {name.removeprefix(OLD_IMPORTED): parameters[name] for name in names}
+
+
+def _parse_applied(rows: object) -> Applied:
     applied: dict[Key, list[Body]] = {}
-    for row in rows:
-        match row:
-            case [kind, str(vhost), str(name), str(versions)] if kind == APPLIED_ROW:
-                with suppress(ValueError, TypeError, KeyError):
-                    applied[Key("policy", vhost, name)] = [
-                        {**version, "definition": dict(version["definition"])}
-                        for version in json.loads(versions)
-                    ]
-            case [str(kind), str(vhost), str(name), str(role)]:
-                owned[Key(kind, vhost, name)] = role
-    return owned, applied
+    for row in rows if isinstance(rows, list) else []:
+        with suppress(ValueError, TypeError, KeyError):
+            vhost, name, versions = row
+            applied[Key("policy", vhost, name)] = [
+                {**version, "definition": dict(version["definition"])} for version in versions
+            ]
+    return applied

@@ -8,15 +8,18 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial
+from http import HTTPStatus
 from time import time
 
 from admin.cluster import read_nodes
-from admin.errors import ApiError, LoginError, UnreachableError
+from admin.errors import AdminError, ApiError, LoginError, UnreachableError
 from admin.findings import FULL_DISK, SILENT_BROKER, WAITING, Finding
-from admin.management import log_in
+from admin.management import Management, log_in
 from admin.pods import ordinal
+from admin.rights import connect
 from admin.settings import Release, Settings
 
+EXTERNAL = "external broker"
 DAY_SECONDS = 86_400
 EXPIRY_WARNING_DAYS = 14
 PORT_TIMEOUT = 0.3
@@ -49,11 +52,16 @@ class Broker:
     @property
     def has_majority(self) -> bool:
         """Whether it answers, and reaches most of its cluster."""
+        if self.pod == EXTERNAL:
+            return not self.error
         return len(self.members_down) < len(self.members) / 2
 
 
 def read_brokers(settings: Settings, release: Release) -> list[Broker]:
     """Ask all brokers of the release at once, since a frozen one takes a minute."""
+    if release.is_external:
+        return [_ask_external(settings, release)]
+
     with ThreadPoolExecutor(len(release.hosts)) as pool:
         return list(pool.map(partial(_ask, settings, release), range(len(release.hosts))))
 
@@ -64,6 +72,34 @@ def _ask(settings: Settings, release: Release, number: int) -> Broker:
         return _read_broker(settings, release, pod, host)
     except (UnreachableError, ApiError, LoginError) as error:
         return Broker(pod, host, str(error), refuses_login=isinstance(error, LoginError))
+
+
+def _ask_external(settings: Settings, release: Release) -> Broker:
+    """A policymaker can't see the nodes, but it can run the health check for their alarms."""
+    try:
+        with closing(connect(settings, release)) as api:
+            version = api.version()
+            alarms = _read_alarms(api)
+    except AdminError as error:
+        return Broker(EXTERNAL, "", str(error), refuses_login=isinstance(error, LoginError))
+
+    return Broker(EXTERNAL, "", version=version, alarms=alarms, certificate_days=_days_left(api))
+
+
+def _read_alarms(api: Management) -> list[str]:
+    try:
+        api.request("GET", "health/checks/alarms")
+    except ApiError as error:
+        if error.status == HTTPStatus.SERVICE_UNAVAILABLE:
+            return ["memory or disk"]
+        raise
+    return []
+
+
+def _days_left(api: Management) -> int | None:
+    if api.certificate_expiry is None:
+        return None
+    return int((api.certificate_expiry - time()) // DAY_SECONDS)
 
 
 def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> Broker:
@@ -77,10 +113,6 @@ def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> B
         alarms = list(this_node.alarms)
         missing_plugins = [name for name in release.plugins if name not in this_node.applications]
 
-    certificate_days = None
-    if api.certificate_expiry is not None:
-        certificate_days = int((api.certificate_expiry - time()) // DAY_SECONDS)
-
     return Broker(
         pod,
         host,
@@ -88,7 +120,7 @@ def _read_broker(settings: Settings, release: Release, pod: str, host: str) -> B
         members=sorted(node.name for node in nodes),
         members_down=[node.name for node in nodes if not node.running],
         alarms=alarms,
-        certificate_days=certificate_days,
+        certificate_days=_days_left(api),
         missing_plugins=missing_plugins,
         open_ports=[port for port in release.closed_ports if _is_open(host, port)],
     )
@@ -107,6 +139,10 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
 
     def error(code: str, message: str, step: str, runbook: str = "") -> Finding:
         return Finding("error", code, broker.pod, message, step, runbook)
+
+    if release.is_external:
+        yield from _external_findings(broker)
+        return
 
     if broker.error:
         yield _explain_error(broker, release)
@@ -141,6 +177,18 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
         message = f"its certificate or a CA of it expires in {broker.certificate_days} days"
         yield Finding("warning", "certificate", broker.pod, message, _renewal(release))
+
+
+def _external_findings(broker: Broker) -> Iterator[Finding]:
+    step = "Tell the broker's owner."
+    if broker.error:
+        step = "Check externalBroker.management, or tell the broker's owner."
+        yield Finding("error", "unreachable", EXTERNAL, broker.error, step)
+    if broker.alarms:
+        yield Finding("error", "alarm", EXTERNAL, "an alarm blocks all publishers", step)
+    if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
+        message = f"its certificate or a CA of it expires in {broker.certificate_days} days"
+        yield Finding("warning", "certificate", EXTERNAL, message, step)
 
 
 def find_removed_members(members_down: Iterable[str], release: Release) -> Finding | None:

@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 from http import HTTPStatus
 
-from admin.actual import IMPORTED
-from admin.definitions import Body, Key, key_of
+from admin.definitions import SECTIONS, Body, Key, key_of
 from admin.errors import ApiError
 from admin.imports import split_import, without_values
 from admin.management import Management, path
+from admin.marks import is_claim
+from admin.notes import IMPORTED, Notes
 from admin.plan import Change, changed_fields
 
 COLLECTIONS = {
@@ -23,21 +24,24 @@ COLLECTIONS = {
 OMITTED_FIELDS = ("name", "vhost", "role")
 
 
-def apply(api: Management, change: Change, first_node: str) -> None:
+def apply(api: Management, notes: Notes, change: Change, first_node: str) -> None:
     """Make the change. Raises ApiError with the broker's reason, or UnreachableError.
 
     A classic queue can't move, so it is declared on `first_node`, which no scale-down removes.
+    That is empty for an external broker.
     """
-    if change.action == "delete":
+    if change.key.kind == "import":
+        _import(api, notes, change)
+    elif change.action == "release":
+        _release(api, change)
+    elif change.action == "delete":
         _delete(api, change.key, change.old)
     elif change.key.kind == "binding":
         fields = {name: change.new[name] for name in ("routing_key", "arguments")}
         api.request("POST", _bindings_path(change.new), fields)
-    elif change.key.kind == "import":
-        _import(api, change.key, change.new)
     else:
         fields = {name: value for name, value in change.new.items() if name not in OMITTED_FIELDS}
-        if change.key.kind == "queue" and fields["arguments"].get("x-queue-type") == "classic":
+        if first_node and fields.get("arguments", {}).get("x-queue-type") == "classic":
             fields["node"] = first_node
         api.request("PUT", _path(change.key), fields)
 
@@ -47,6 +51,10 @@ def describe(change: Change) -> str:
     if change.key.kind == "import":
         verb = "forgot" if change.action == "delete" else "imported"
         return f"{verb} the {change.key}"
+    if change.action == "release":
+        return f"handed the {change.key} over to broker.definitions"
+    if is_claim(change.new):
+        return f"claimed the {Key('queue', change.key.vhost, change.new['destination'])}"
     if change.action != "update":
         return f"{change.action}d {change.key}"
 
@@ -61,24 +69,41 @@ def _describe_field(change: Change, name: str) -> str:
     return f"{name} {json.dumps(change.old[name])} is now {json.dumps(change.new[name])}"
 
 
-def _import(api: Management, key: Key, body: Body) -> None:
-    for secret_part, document in split_import(key, body["definitions"]):
-        try:
-            api.request("POST", "definitions", document)
-        except ApiError as error:
-            if not secret_part:
-                raise
-            raise ApiError(error.status, f"{secret_part}: {without_values(str(error))}") from None
+def _import(api: Management, notes: Notes, change: Change) -> None:
+    checksums = notes.read().get(IMPORTED) or {}
+    if change.action == "delete":
+        checksums.pop(change.key.name, None)
+    else:
+        for secret_part, document in split_import(change.key, change.new["definitions"]):
+            _post_definitions(api, document, secret_part)
+        checksums[change.key.name] = change.new["checksum"]
 
-    api.request("PUT", _path(key), {"value": body["checksum"]})
+    notes.write(IMPORTED, checksums)
+
+
+def _release(api: Management, change: Change) -> None:
+    kind = change.key.kind
+    (section,) = (section for section in SECTIONS if SECTIONS[section] == kind)
+    _post_definitions(api, {section: [change.new]}, "its users" if kind == "user" else "")
+
+    # The entry has replaced a user or permission. The others are now there twice.
+    if kind in ("binding", "policy"):
+        _delete(api, change.key, change.old)
+
+
+def _post_definitions(api: Management, document: Body, secret_part: str) -> None:
+    try:
+        api.request("POST", "definitions", document)
+    except ApiError as error:
+        if not secret_part:
+            raise
+        raise ApiError(error.status, f"{secret_part}: {without_values(str(error))}") from None
 
 
 def _delete(api: Management, key: Key, body: Body) -> None:
     try:
         if key.kind == "binding":
             _unbind(api, key, body)
-        elif key.kind == "exchange":
-            api.request("DELETE", f"{_path(key)}?if-unused=true")
         else:
             api.request("DELETE", _path(key))
     except ApiError as error:
@@ -95,8 +120,6 @@ def _unbind(api: Management, key: Key, binding: Body) -> None:
 
 
 def _path(key: Key) -> str:
-    if key.kind == "import":
-        return path("global-parameters", f"{IMPORTED}{key.name}")
     return path(COLLECTIONS[key.kind], *filter(None, [key.vhost, key.name]))
 
 

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Sequence
 from dataclasses import asdict
 
+from admin.admission import admit
 from admin.commands import add_timeout, run_command
 from admin.doctor import examine_until_healthy, show_report
 from admin.loop import Loop
@@ -66,6 +67,9 @@ def _build_parser() -> argparse.ArgumentParser:
     reconcile = commands.add_parser("reconcile", help="make the broker match the values")
     reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
     reconcile.set_defaults(run=_reconcile)
+
+    admit_command = commands.add_parser("admit", help="look for conflicts on an external broker")
+    admit_command.set_defaults(run=lambda settings, _: admit(settings))
 
     wait = commands.add_parser("wait", help="wait until the brokers are updated and match")
     wait.add_argument("--service", default="", help="the DNS name of the updated, ready brokers")

@@ -7,7 +7,6 @@ import re
 import signal
 import warnings
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -27,6 +26,7 @@ EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
 """What a policy for one type of queue applies to."""
 ACCESS_KINDS = ("user", "permission")
+IMPORT_ROLE = "broker.definitions"
 MATCH_SECONDS = 0.25
 """Of CPU time. RabbitMQ limits a pattern's backtracking, but Python doesn't."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
@@ -44,9 +44,8 @@ class Key(NamedTuple):
         where = "" if self.vhost in ("", "/") else f" in vhost {self.vhost}"
 
         if self.kind == "binding":
-            with suppress(ValueError, TypeError):  # The name may come from a damaged record.
-                source, _, destination, routing_key, _ = json.loads(self.name)
-                return f"binding from {source} to {destination} with key {routing_key!r}{where}"
+            source, _, destination, routing_key, _ = json.loads(self.name)
+            return f"binding from {source} to {destination} with key {routing_key!r}{where}"
         if self.kind == "permission":
             return f"permissions of {self.name}{where}"
         if self.kind == "import":
@@ -84,6 +83,12 @@ def of_kind(definitions: Definitions, kind: str) -> Iterator[tuple[Key, Body]]:
 def queue_type(queue: Body) -> str:
     """Return quorum, classic or stream. Old brokers export only the argument."""
     return str(queue.get("type") or queue["arguments"].get("x-queue-type", "classic"))
+
+
+def applies(policy: Body, queue: Key, type_: str) -> bool:
+    """Return whether a policy may match a queue of this type, whatever its priority."""
+    is_for_type = policy["apply-to"] in ("all", "queues", APPLY_TO.get(type_))
+    return policy["vhost"] == queue.vhost and is_for_type and matches(policy["pattern"], queue.name)
 
 
 def escape(name: str) -> str:

@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Iterable
 from time import gmtime, strftime, time
 
-from admin.actual import DELETIONS, Actual
+from admin.actual import Actual
 from admin.definitions import Key
 from admin.findings import DELETED, Finding
-from admin.management import Management, path
+from admin.notes import DELETIONS, Notes
 
 LISTED_SECONDS = 3600
 STEP = "If that is a mistake, such as a forgotten values file, roll back."
 
 
 def record_deletions(
-    api: Management, actual: Actual, deleted: Iterable[Key], checksum: str
+    notes: Notes, actual: Actual, deleted: Iterable[Key], checksum: str
 ) -> list[Finding]:
     """Add to the list of the revision with this checksum, and return all of it."""
-    listed = _parse(actual.deletions, checksum)
+    listed = _parse(actual.notes.get(DELETIONS), checksum)
     new = dict.fromkeys(map(str, deleted), int(time()))
     if new:
         listed |= new
-        api.request("PUT", path("global-parameters", DELETIONS), {"value": {checksum: listed}})
+        notes.write(DELETIONS, {checksum: listed})
 
     findings = []
     for number, (subject, when) in enumerate(sorted(listed.items()), start=1):

@@ -18,11 +18,11 @@ def find_blocker(
         if key in unapplied and unapplied[key].action == "create":
             return unapplied[key]
 
-    if change.action == "create":
+    if change.action in ("create", "release"):
         return None
 
     for other in unapplied.values():
-        if other.action != "delete" and _replaces(other, change, actual):
+        if other.action in ("create", "update") and _replaces(other, change, actual):
             return other
     return None
 
@@ -39,7 +39,7 @@ def _references(change: Change) -> Iterator[Key]:
     """Yield the objects that the new body names."""
     kind, vhost, name = change.key
     body = change.new
-    if not body:
+    if not body or change.action == "release":
         return
 
     yield Key("vhost", "", vhost)

@@ -7,13 +7,13 @@ import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from admin import imports
-from admin.definitions import Body, Key, index
+from admin import imports, marks
+from admin.definitions import IMPORT_ROLE, Body, Key, index, key_of, of_kind
 from admin.errors import InputError
 from admin.findings import REFUSED, WAITING, Finding
 from admin.permissions import build_permissions
-from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Settings
-from admin.topology import build_topology
+from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+from admin.topology import Family, build_topology, find_families
 
 MIN_COOKIE_LENGTH = 16
 
@@ -23,20 +23,32 @@ class Desired:
     """What the broker should have."""
 
     objects: dict[Key, Body] = field(default_factory=dict)
-    """Users, their permissions and imports also have a `role`."""
+    """With their marks. Users, their permissions and imports also have a `role`."""
+    owner: str = marks.BROKER_OWNER
+    checksum: str = ""
+    families: list[Family] = field(default_factory=list)
+    listed_policies: list[Key] = field(default_factory=list)
+    """The entries of `policies`, by their names without the mark."""
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
     findings: list[Finding] = field(default_factory=list)
 
 
-def read_desired(settings: Settings) -> Desired:
-    """Read the mounted files. Raises InputError if they belong to another revision."""
+def read_desired(settings: Settings, release: Release, version: str = "") -> Desired:
+    """Read the mounted files. Raises InputError if they belong to another revision.
+
+    `version` is that of an external broker, which the values don't know.
+    """
     text = settings.read("desired.json")
     if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
         raise InputError("the mounted values are not those of this pod's revision")
 
     values = json.loads(text)
-    desired = Desired(index(build_topology(values)))
+    if release.is_external:
+        values = _move_to_vhost(values, release.vhost) | {"version": version}
+        return _build_desired(values, release.owner, settings.checksum)
+
+    desired = _build_desired(values, release.owner, settings.checksum)
 
     # The administrator comes first, so it keeps its name if another user has the same.
     for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
@@ -47,6 +59,27 @@ def read_desired(settings: Settings) -> Desired:
         _add_import(desired, values["importSecret"], settings.read("import.json"))
 
     desired.findings += _cookie_warnings(settings)
+    return desired
+
+
+def _move_to_vhost(values: Body, vhost: str) -> dict[str, object]:
+    sections = ("exchanges", "queues", "bindings", "workers")
+    moved = {name: [entry | {"vhost": vhost} for entry in values[name]] for name in sections}
+    return {**values, **moved, "vhosts": [vhost]}
+
+
+def _build_desired(values: Body, owner: str, checksum: str) -> Desired:
+    topology = build_topology(values)
+    topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
+    plain = index(topology)
+
+    desired = Desired(owner=owner, checksum=checksum, families=list(find_families(values)))
+    for key, body in plain.items():
+        marked = marks.mark(key.kind, body, owner)
+        desired.objects[key_of(key.kind, marked)] = marked
+
+    listed = {policy["name"] for policy in values["policies"]}
+    desired.listed_policies = [key for key, _ in of_kind(plain, "policy") if key.name in listed]
     return desired
 
 
@@ -69,7 +102,8 @@ def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
         return
 
     desired.findings += _whitespace_warnings(user, login)
-    desired.objects[key] = {"role": role, "password": login.password, "tags": user["tags"]}
+    body = {"role": role, "password": login.password, "tags": user["tags"]}
+    desired.objects[key] = marks.mark("user", body, desired.owner)
     for vhost, patterns in user["permissions"].items():
         desired.objects[Key("permission", vhost, login.username)] = {"role": role, **patterns}
 
@@ -126,7 +160,7 @@ def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
 
 
 def _add_import(desired: Desired, secret: str, text: bytes) -> None:
-    role = imports.ROLE
+    role = IMPORT_ROLE
     if not text:
         message = f"the Secret {secret} is missing, or its key is missing or empty"
         step = "Create it. The import follows within two minutes."

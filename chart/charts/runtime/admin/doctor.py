@@ -10,9 +10,9 @@ from time import monotonic, sleep
 from admin.brokers import Broker, broker_findings, read_brokers
 from admin.errors import ApiError, LoginError, UnreachableError
 from admin.findings import Finding, show, show_findings
-from admin.management import log_in
 from admin.overrides import override_findings
-from admin.queues import Queue, queue_findings, read_queues
+from admin.queues import Queue, abandoned_findings, queue_findings, read_queues, select_own
+from admin.rights import connect
 from admin.settings import Release, Settings
 from admin.wait import revision_status
 
@@ -85,7 +85,8 @@ def examine(settings: Settings) -> Report:
             step = f"Check the brokers' pods and logs: {release.kubectl('get', 'pods')}"
             findings.append(Finding("error", "unreachable", "queues", str(error), step))
 
-    findings += overrides
+    findings += [*overrides, *abandoned_findings(queues, release)]
+    queues = select_own(queues, release)
     for queue in queues:
         findings += queue_findings(queue, release)
 
@@ -110,8 +111,8 @@ def _read_queues(
 
     # In a split cluster, the largest part knows the most queues.
     broker = max(candidates, key=lambda broker: len(broker.members))
-    with closing(log_in(settings, settings.logins(), broker.host)) as api:
-        return read_queues(api), list(override_findings(api, release))
+    with closing(connect(settings, release, broker.host)) as api:
+        return read_queues(api, release), list(override_findings(api, release))
 
 
 def _has_errors(findings: Sequence[Finding]) -> bool:
@@ -145,7 +146,7 @@ def _broker_row(broker: Broker) -> Sequence[object]:
         return broker.pod, "no login" if broker.refuses_login else "no answer", "-", "-", "-"
 
     members = len(broker.members)
-    running = members - len(broker.members_down)
+    running = f"{members - len(broker.members_down)}/{members}" if members else "-"
 
     alarms = None
     if broker.alarms is not None:
@@ -155,7 +156,7 @@ def _broker_row(broker: Broker) -> Sequence[object]:
     if broker.certificate_days is not None:
         certificate = f"{broker.certificate_days} days left"
 
-    return broker.pod, broker.version, f"{running}/{members}", alarms, certificate
+    return broker.pod, broker.version, running, alarms, certificate
 
 
 def _queue_row(queue: Queue) -> Sequence[object]:

@@ -40,8 +40,10 @@ def record_applied(wanted: Definitions, edits: Definitions, actual: Actual) -> A
 def _compare(wanted: Definitions, actual: Actual) -> Iterator[tuple[Key, Body, Body, list[Body]]]:
     """Yield each policy as the values have it, as the broker has it, and as it was applied."""
     for key, policy in of_kind(wanted, "policy"):
-        # A policy that went with its virtual host was not edited.
-        if Key("vhost", "", key.vhost) in actual.objects:
+        # A policy that went with its virtual host, or to another owner, was not edited.
+        queue = Key("queue", key.vhost, key.name.partition(":")[2])
+        was_lost = key not in actual.objects and queue in wanted and queue not in actual.owned
+        if Key("vhost", "", key.vhost) in actual.objects and not was_lost:
             found = actual.objects.get(key, {**policy, "definition": {}})
             yield key, _fields(policy), _fields(found), actual.applied.get(key, [])
 

@@ -7,24 +7,28 @@ import json
 import re
 from collections.abc import Container, Iterator
 
-from admin.actual import PARAMETER_PREFIX
-from admin.definitions import EVERYTHING, SECTIONS, Body, Key, index, key_of
+from admin import marks
+from admin.actual import is_private
+from admin.definitions import EVERYTHING, IMPORT_ROLE, SECTIONS, Body, Key, index, key_of
 from admin.settings import RECONCILER_USER
 
-ROLE = "broker.definitions"
 TOPOLOGY, USERS = Key("import", "", "topology"), Key("import", "", "users")
 IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
 """Sections that wait for the chart's users. Parameters start shovels, which publish."""
+PARAMETER_PREFIX = "rabbitmq-workers."
 
 
 def parse_import(text: bytes) -> dict[Key, Body]:
-    """Split a definitions file in two imports. Raises ValueError with a readable reason."""
+    """Split a definitions file in two imports. Raises ValueError with a readable reason.
+
+    Each has its `checksum`, its `definitions` without the chart's marks, and in `exported` the keys
+    of those that had one, since the file is an export of a release.
+    """
     try:
         document = json.loads(text)
-        index(document)  # Raises if an object lacks a field.
+        exported = _remove_marks(document)
         for parameter in document.get("parameters", []):
             _parameter_key(parameter)
-        # An export of another release includes its ownership record.
         document["global_parameters"] = [
             parameter
             for parameter in document.get("global_parameters", [])
@@ -36,17 +40,33 @@ def parse_import(text: bytes) -> dict[Key, Body]:
         raise ValueError("holds no valid definitions") from None
 
     access = {section: document.pop(section, []) for section in IMPORTED_LAST}
-    access["users"] = [user for user in access["users"] if user["name"] != RECONCILER_USER]
-    access["permissions"] = [
-        permission for permission in access["permissions"] if permission["user"] != RECONCILER_USER
-    ]
     # The broker lets us define a shovel only where we have permissions.
     for vhost in document.get("vhosts", []):
         own_permission = {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
         access["permissions"].append(own_permission)
 
-    common = {"role": ROLE, "checksum": hashlib.sha256(text).hexdigest()}
+    checksum = hashlib.sha256(text).hexdigest()
+    common = {"role": IMPORT_ROLE, "checksum": checksum, "exported": exported}
     return {TOPOLOGY: {**common, "definitions": document}, USERS: {**common, "definitions": access}}
+
+
+def _remove_marks(document: dict[str, list[Body]]) -> set[Key]:
+    """Make an export's objects nobody's, drop the reconciler's own, and return what was marked."""
+    own_exchange = f"{marks.PREFIX}{marks.BROKER_OWNER}"
+    exported = set()
+    for section in document.keys() & SECTIONS.keys():
+        kind, kept = SECTIONS[section], []
+        for entry in document[section]:
+            key = key_of(kind, entry)
+            is_own = own_exchange in (key.name, entry.get("source")) or is_private(key)
+            if is_own or (kind in ("user", "permission") and key.name == RECONCILER_USER):
+                continue
+
+            kept.append(marks.unmark(kind, entry, marks.BROKER_OWNER))
+            if kept[-1] != entry:
+                exported.add(key_of(kind, kept[-1]))
+        document[section] = kept
+    return exported
 
 
 def without_owned(body: Body, owned: Container[Key]) -> Body:
@@ -54,10 +74,28 @@ def without_owned(body: Body, owned: Container[Key]) -> Body:
     document = dict(body["definitions"])
     for section, kind in SECTIONS.items():
         if section in document and kind != "vhost":
-            document[section] = [
-                entry for entry in document[section] if key_of(kind, entry) not in owned
-            ]
+            entries = document[section]
+            document[section] = [each for each in entries if _marked_key(kind, each) not in owned]
     return {**body, "definitions": document}
+
+
+def find_heirs(body: Body, is_new: bool) -> dict[Key, Body]:
+    """Return the entries of an import that take over if an object leaves the values, by its key.
+
+    An export that was imported earlier is only a picture of the past, and keeps no user alive.
+    """
+    heirs = {}
+    for key, entry in index(body["definitions"]).items():
+        subject = Key("user", "", key.name) if key.kind == "permission" else key
+        if is_new or subject not in body["exported"]:
+            heirs[_marked_key(key.kind, entry)] = entry
+    return heirs
+
+
+def _marked_key(kind: str, entry: Body) -> Key:
+    if kind in ("binding", "policy"):
+        entry = marks.mark(kind, entry, marks.BROKER_OWNER)
+    return key_of(kind, entry)
 
 
 def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:

@@ -11,15 +11,14 @@ from http import HTTPStatus
 from time import monotonic, sleep, time
 from uuid import uuid4
 
-from admin.actual import PARAMETER_PREFIX
 from admin.cluster import read_nodes
 from admin.errors import AdminError, ApiError
 from admin.findings import show
 from admin.management import Management, path
 
-LEASE = path("global-parameters", f"{PARAMETER_PREFIX}scale-down")
+LEASE = path("global-parameters", "rabbitmq-workers.scale-down")
 """The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
-STOP = path("global-parameters", f"{PARAMETER_PREFIX}stop-scale-down")
+STOP = path("global-parameters", "rabbitmq-workers.stop-scale-down")
 """The id of a holder that is asked to stop. A request that arrives late can't hit the next one."""
 LEASE_SECONDS = 180
 PAUSE = 1.0
@@ -29,7 +28,8 @@ def current_holder(api: Management) -> str | None:
     """Return the id of the scale-down that is under way, if any."""
     match _read_parameter(api, LEASE):
         case {"holder": str(holder), "until": int(until)} if until > time():
-            return holder
+            # Any policymaker can write this parameter, but not hold up the cluster for ever.
+            return holder if until < time() + 10 * LEASE_SECONDS else None
     return None
 
 

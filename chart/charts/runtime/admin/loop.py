@@ -8,6 +8,7 @@ from time import monotonic, sleep, time
 from admin.errors import AdminError, LoginError
 from admin.findings import DELETED, LEFTOVER, SILENT_BROKER, WAITING, Finding, show, show_findings
 from admin.reconciler import Reconciler
+from admin.rights import login_finding
 from admin.status import PASS_TIMEOUT, Status
 
 MIN_PAUSE = 0.5
@@ -30,6 +31,7 @@ class Loop:
         self.failed_passes = 0
         self.matched_at = 0.0
         """When the broker last matched the values, as Unix time."""
+        self._is_external = False
         self._started = 0
         self._finished = 0
         self._pass_finished = Condition()
@@ -65,6 +67,9 @@ class Loop:
             return RETRY_PAUSE
         if self.reconciler.applied > applied_before:
             return DEFAULT_PAUSE
+        # Many releases may share it, and none of them has a password to revoke there.
+        if self._is_external and not status.drift:
+            return MAX_PAUSE
         pause = IDLE_FACTOR * (monotonic() - start)
         return min(max(DEFAULT_PAUSE, pause), MAX_PAUSE)
 
@@ -82,16 +87,12 @@ class Loop:
 
     def _reconcile(self) -> Status:
         try:
+            self._is_external = self.reconciler.settings.release().is_external
             findings = self.reconciler.reconcile()
         except LoginError as error:
-            step = (
-                "That login comes from the Erlang cookie. If the cookie changed by mistake, roll "
-                "back: a broker that restarts with it can't rejoin. If not, restart a broker."
-            )
-            failure = Finding("error", WAITING, "login", str(error), step)
+            failure = login_finding(error, self._is_external)
         except AdminError as error:
-            step = "Check that the brokers' pods are ready. One that waits says why in its log."
-            failure = Finding("error", WAITING, "brokers", str(error), step, SILENT_BROKER)
+            failure = self._explain_failure(error)
         except Exception as error:  # An answer that we don't understand may not come again.
             message = f"a pass failed: {type(error).__name__}: {error}"
             failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
@@ -100,7 +101,16 @@ class Loop:
             return Status(self.reconciler.settings.checksum, findings + self.reconciler.deletions)
 
         self.failed_passes += 1
+        self.reconciler.queues = []  # Old counts would hide a backlog.
         return Status(self.reconciler.settings.checksum, [failure, *self.reconciler.deletions])
+
+    def _explain_failure(self, error: AdminError) -> Finding:
+        if self._is_external:
+            step = "Check externalBroker.management, and that this pod can reach that address."
+            return Finding("error", WAITING, "brokers", str(error), step)
+
+        step = "Check that the brokers' pods are ready. One that waits says why in its log."
+        return Finding("error", WAITING, "brokers", str(error), step, SILENT_BROKER)
 
     def _log(self, status: Status) -> None:
         known = set(map(_identity, self.status.findings))

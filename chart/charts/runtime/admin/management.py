@@ -8,14 +8,15 @@ import socket
 import ssl
 from base64 import b64encode
 from collections.abc import Sequence
+from contextlib import suppress
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from time import monotonic
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import SplitResult, quote, urlsplit
 
 from admin.errors import ApiError, InputError, LoginError, NoHostError, UnreachableError
-from admin.settings import Login, Settings
+from admin.settings import Login, Release, Settings
 
 CONNECT_TIMEOUT = 3.0
 READ_TIMEOUT = 60.0
@@ -23,11 +24,17 @@ READ_TIMEOUT = 60.0
 MAX_IDLE_SECONDS = 2.0
 """Seconds after which we don't trust a connection. The broker closes an idle one after 5."""
 MAX_REASON_LENGTH = 500
+DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 def path(*names: str) -> str:
     """Join names into an API path."""
     return "/".join(quote(name, safe="") for name in names)
+
+
+def scoped(collection: str, release: Release) -> str:
+    """Return the path of a list: on an external broker, only that of the release's virtual host."""
+    return path(collection, release.vhost) if release.is_external else collection
 
 
 class Management:
@@ -37,14 +44,10 @@ class Management:
     """
 
     def __init__(self, settings: Settings, login: Login, host: str = "") -> None:
-        self._url = urlsplit(settings.management_url)
-        if self._url.scheme not in ("http", "https") or not self._url.hostname:
-            raise InputError(
-                f"MANAGEMENT_URL is {settings.management_url!r}; expected an HTTP or HTTPS URL"
-            )
-
+        self._url = _parse_url(settings.address())
         self._settings = settings
-        self._connection = HTTPConnection(host or self._url.hostname, self._url.port)
+        port = self._url.port or DEFAULT_PORTS[self._url.scheme]
+        self._connection = HTTPConnection(host or str(self._url.hostname), port)
         self._last_used = monotonic()
         self.login = login
         self.certificate_expiry: float | None = None
@@ -83,15 +86,23 @@ class Management:
             raise ApiError(response.status, _parse_reason(response.status, payload))
         return payload
 
-    def accepts_login(self) -> bool:
-        """Return whether the login is that of an administrator."""
+    def tags(self) -> list[str] | None:
+        """Return the user's tags, or None if the broker refuses the login."""
         try:
-            self.get(path("users", self.login.username))
+            return list(self.get("whoami")["tags"])
         except ApiError as error:
             if error.status == HTTPStatus.UNAUTHORIZED:
-                return False
+                return None
             raise UnreachableError(f"{self}: {error}") from None
-        return True
+
+    def accepts_login(self) -> bool:
+        """Return whether the login is that of an administrator."""
+        return "administrator" in (self.tags() or [])
+
+    def version(self) -> str:
+        """Return the version of the RabbitMQ that answers."""
+        overview = self.get("overview?columns=rabbitmq_version&disable_stats=true")
+        return str(overview["rabbitmq_version"])
 
     def close(self) -> None:
         """Close the connection. The next request opens another."""
@@ -140,6 +151,15 @@ def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Manag
 
     names = " and ".join(dict.fromkeys(login.username for login in logins))
     raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
+
+
+def _parse_url(text: str) -> SplitResult:
+    """Accept the URL of the UI or of the API. It may hold a password, so no error quotes it."""
+    with suppress(ValueError):
+        url = urlsplit(text)
+        if url.scheme in DEFAULT_PORTS and url.hostname and url.port != 0:
+            return url._replace(path=url.path.rstrip("/").removesuffix("/api"))
+    raise InputError("the management URL is invalid; expected one such as https://broker:15671")
 
 
 def _parse_reason(status: int, payload: bytes) -> str:

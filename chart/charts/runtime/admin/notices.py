@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from admin.definitions import Body, Key
 from admin.edits import SCOPE
-from admin.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, Finding
+from admin.findings import DIFFERS, EDITED, LEFTOVER, Finding
 from admin.management import Management
 from admin.overrides import LOST_ROUTE, loses_dead_letters
 from admin.plan import Difference, Edit, Plan
@@ -20,6 +20,7 @@ QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost
 def read_notices(api: Management, plan: Plan, release: Release) -> Iterator[Finding]:
     """Yield a finding for each leftover, difference and edit."""
     messages = _count_messages(api) if plan.leftovers else {}
+    yield from plan.notices
     for key in plan.leftovers:
         yield _leftover_finding(key, messages.get(key, 0), release)
     for difference in plan.differences:
@@ -45,11 +46,6 @@ def _count_messages(api: Management) -> dict[Key, int | None]:
 
 
 def _leftover_finding(key: Key, messages: int | None, release: Release) -> Finding:
-    if key.kind == "exchange":
-        message = "no longer in the values, but still in use"
-        step = "Remove what refers to it. A delayed-message exchange has to be deleted by hand."
-        return Finding("warning", LEFTOVER, str(key), message, step)
-
     if messages is None:
         holds = "may hold messages"
     elif messages == 1:
@@ -58,7 +54,7 @@ def _leftover_finding(key: Key, messages: int | None, release: Release) -> Findi
         holds = f"holds {messages} messages"
 
     drain = "To drain it, add it again."
-    if key.kind == "queue" and (delayed_queue(key.name) or key.name.endswith(".retry")):
+    if key.kind == "queue" and delayed_queue(key.name):
         drain = "Messages that wait there for a retry return to their queue by themselves."
 
     step = f"{drain} To delete it as it is: {_delete_command(key, release)}"
@@ -80,10 +76,8 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
     if setting != "type":
         return Finding("warning", DIFFERS, str(key), message, step)
 
-    # Such an exchange doesn't route as the bindings say. Such a queue works, but lacks what the
-    # values promise, such as replicas or a delivery limit.
-    code = REFUSED if key.kind == "exchange" else DIFFERS
-    return Finding("error", code, str(key), message, step)
+    # Such a queue works, but lacks what the values promise, such as replicas or a delivery limit.
+    return Finding("error", DIFFERS, str(key), message, step)
 
 
 def _edit_finding(edit: Edit, release: Release) -> Finding:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from admin.definitions import APPLY_TO, Body, Key, escape
+from admin.definitions import Body, Key
 from admin.findings import Finding
-from admin.management import Management
+from admin.management import Management, scoped
+from admin.marks import queue_policy
 from admin.settings import Release
 
-QUEUES = "queues?columns=vhost,name,type,policy,operator_policy,effective_policy_definition"
+COLUMNS = "vhost,name,policy,operator_policy,effective_policy_definition"
 ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
 LOST_ROUTE = "Failed messages miss their dead-letter queue."
 
@@ -17,22 +18,16 @@ LOST_ROUTE = "Failed messages miss their dead-letter queue."
 def override_findings(api: Management, release: Release) -> Iterator[Finding]:
     """Yield a finding for each policy that changes what the chart has set for a queue."""
     policies = {(policy["vhost"], policy["name"]): policy for policy in api.get("policies")}
-    # As topology.py makes a queue's own policy.
-    own_policies = {
-        (policy["vhost"], policy["pattern"], policy["apply-to"]): policy
-        for policy in policies.values()
-        if policy["priority"] == 0
-    }
 
-    for row in api.get(QUEUES):
+    for row in api.get(f"{scoped('queues', release)}?columns={COLUMNS}"):
         queue = Key("queue", row["vhost"], row["name"])
-        own = own_policies.get((queue.vhost, f"^{escape(queue.name)}$", APPLY_TO.get(row["type"])))
+        own = policies.get((queue.vhost, queue_policy(queue, release.owner).name))
         obeyed = policies.get((queue.vhost, row.get("policy")))
         if not own or not obeyed:
             continue
 
         # The chart warns about its own `policies` when it renders them.
-        if obeyed["name"] not in release.policies:
+        if not obeyed["name"].startswith(f"{release.owner}:"):
             cause = f"the policy {obeyed['name']} displaces its own"
             yield from _compare(queue, cause, own["definition"], obeyed["definition"])
 

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 from contextlib import closing, suppress
-from http import HTTPStatus
 from time import gmtime, strftime
 
-from admin.actual import PAUSED_SINCE
-from admin.errors import AdminError, ApiError, UnreachableError
+from admin.errors import AdminError, UnreachableError
 from admin.findings import PAUSED, Finding, show, show_findings
-from admin.management import log_in, path
+from admin.notes import PAUSED_SINCE, Notes
 from admin.plan import Plan
+from admin.rights import connect
 from admin.settings import Release, Settings
 from admin.status import fetch_status
 
-PARAMETER = path("global-parameters", PAUSED_SINCE)
 MAX_LISTED_CHANGES = 10
 
 
@@ -22,7 +20,7 @@ def pause(settings: Settings) -> bool:
     """Stop the reconciler, and return whether it has stopped."""
     release = settings.release()
     try:
-        _send(settings, "PUT", {"value": strftime("%Y-%m-%d %H:%M UTC", gmtime())})
+        _write(settings, release, strftime("%Y-%m-%d %H:%M UTC", gmtime()))
     except AdminError as error:
         show(f"error: the reconciler is not paused: {error}")
         return False
@@ -41,8 +39,9 @@ def pause(settings: Settings) -> bool:
 
 def resume(settings: Settings) -> bool:
     """Let the reconciler go on, and print the findings of its first pass."""
+    release = settings.release()
     try:
-        _send(settings, "DELETE")
+        _write(settings, release, None)
     except AdminError as error:
         show(f"error: the reconciler has not resumed: {error}")
         return False
@@ -67,13 +66,9 @@ def paused_finding(since: object, plan: Plan, release: Release) -> Finding:
     return Finding("error", PAUSED, "reconciler", message, step)
 
 
-def _send(settings: Settings, method: str, body: object = None) -> None:
-    with closing(log_in(settings, settings.logins())) as api:
-        try:
-            api.request(method, PARAMETER, body)
-        except ApiError as error:
-            if (method, error.status) != ("DELETE", HTTPStatus.NOT_FOUND):
-                raise
+def _write(settings: Settings, release: Release, since: str | None) -> None:
+    with closing(connect(settings, release)) as api:
+        Notes(api, release).write(PAUSED_SINCE, since)
 
 
 def _resume_command(release: Release) -> str:

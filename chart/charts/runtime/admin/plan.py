@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import hashlib
 from base64 import b64decode
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from admin.actual import Actual, Applied, Owned
+from admin import imports, marks
+from admin.actual import Actual, Applied
+from admin.claims import find_share
 from admin.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
 from admin.desired import Desired
 from admin.edits import SCOPE, find_edits, record_applied
-from admin.imports import without_owned
-from admin.leftovers import exchanges_in_use, find_retained
+from admin.findings import Finding
+from admin.leftovers import find_retained
 from admin.settings import RECONCILER_USER
 
 MUTABLE_FIELDS = {
@@ -26,16 +28,18 @@ ADD_ORDER = (
     "reconciler permission",
     "exchange",
     "queue",
+    "claim",
     "binding",
     "policy",
+    "release",
     "import topology",
     # Users follow the topology, so that no client publishes into half of it.
     "user",
     "permission",
     "import users",
 )
-DELETE_ORDER = ("binding", "policy", "exchange", "permission", "user", "import")
-"""Queues and virtual hosts are not here: they hold messages."""
+DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
+"""Queues and virtual hosts hold messages, and others may publish to an exchange."""
 HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
 SALT_BYTES = 4
 
@@ -44,7 +48,8 @@ SALT_BYTES = 4
 class Change:
     """One request to the broker."""
 
-    action: Literal["create", "update", "delete"]
+    action: Literal["create", "update", "delete", "release"]
+    """To release an object is to hand it over to broker.definitions, whose entry is `new`."""
     key: Key
     new: Body = field(default_factory=dict, repr=False)
     old: Body = field(default_factory=dict, repr=False)
@@ -73,53 +78,60 @@ class Plan:
 
     changes: list[Change]
     """In order: add first, revoke last."""
-    owned: Owned
-    """The record to write before the changes, so that an interruption orphans nothing."""
     applied: Applied
-    """The other half of that record."""
-    deleted: list[Key]
-    """What left the values, and has gone since the record was written."""
+    """The note to write before the changes, so that an interrupted one is not taken for an edit."""
     leftovers: list[Key]
     differences: list[Difference]
     edits: list[Edit]
+    conflicts: list[Finding]
+    """While there is one, only existing users may change."""
+    notices: list[Finding]
+    queues: list[Key]
+    """Those that the release owns or consumes."""
 
 
 def make_plan(desired: Desired, actual: Actual) -> Plan:
-    """Compare the states. An object is the chart's from the moment that the values name it."""
-    wanted = {**desired.objects, **find_retained(desired.objects, actual)}
+    """Compare the states. It deletes only what has the release's mark, or what that supersedes."""
+    share = find_share(desired, actual)
+    wanted = {**share.objects, **find_retained(share.objects, actual, desired.owner)}
     wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
-    gone = {key for key in actual.owned if actual.covers(key) and key not in actual.objects}
-    still_owned = {key: role for key, role in actual.owned.items() if key not in gone}
-    owned = still_owned | {key: body.get("role", "") for key, body in wanted.items()}
-    unwanted = [
+    obsolete = [
         key
         for key, role in actual.owned.items()
         if actual.covers(key) and key not in wanted and role not in desired.unknown_roles
     ]
-    obsolete = [key for key in unwanted if key not in gone]
 
     edits = find_edits(wanted, actual)
     applied = actual.applied if actual.topology_error else record_applied(wanted, edits, actual)
-    emptied = [key for key, policy in edits.items() if not policy["definition"]]
     targets = {key: {**body, **edits.get(key, {})} for key, body in wanted.items()}
-    for key in emptied:
+    for key in (key for key, policy in edits.items() if not policy["definition"]):
         del targets[key]
         if key in actual.objects:
             obsolete.append(key)
 
-    imports = {key: without_owned(body, owned) for key, body in of_kind(wanted, "import")}
-    additions = _additions(targets | imports | _reconciler_permissions(owned), actual.objects)
-    deletions = list(_deletions(obsolete, actual))
-    deletions.sort(key=lambda change: DELETE_ORDER.index(change.key.kind))
+    heirs: dict[Key, Body] = {}
+    for key, body in of_kind(wanted, "import"):
+        targets[key] = dict(imports.without_owned(body, {*wanted, *actual.owned}))
+        is_new = actual.objects.get(key, {}).get("checksum") != body["checksum"]
+        heirs |= imports.find_heirs(body, is_new)
 
+    releases = list(_releases(obsolete, heirs, actual))
+    obsolete = [key for key in obsolete if key not in heirs]
+    own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
+    additions = [*_additions(targets | own_permissions, actual.objects), *releases]
+    deletions = list(_deletions([*obsolete, *share.superseded], actual))
+
+    changes = [*sorted(additions, key=_add_rank), *sorted(deletions, key=_delete_rank)]
+    queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *share.consumed}
     return Plan(
-        changes=[*sorted(additions, key=_add_rank), *deletions],
-        owned=owned,
+        changes=changes,
         applied=applied,
-        deleted=_worth_listing(gone.intersection(unwanted)),
-        leftovers=sorted(_leftovers(obsolete, actual.objects)),
-        differences=list(_differences(desired.objects, actual.objects)),
+        leftovers=sorted(key for key in obsolete if key.kind in ("queue", "vhost")),
+        differences=list(_differences(share.objects, actual.objects, desired.owner)),
         edits=[Edit(key, policy, wanted[key]) for key, policy in edits.items()],
+        conflicts=share.conflicts,
+        notices=share.notices,
+        queues=sorted(queues),
     )
 
 
@@ -147,9 +159,12 @@ def _has_password(user: Body, password: str) -> bool:
     return hashlib.new(algorithm, salt + password.encode()).digest() == digest
 
 
-def _reconciler_permissions(owned: Owned) -> dict[Key, Body]:
+def _reconciler_permissions(keys: Iterable[Key], owner: str) -> dict[Key, Body]:
     """Let the reconciler declare and unbind, also in a virtual host that left the values."""
-    vhosts = (key.name for key in owned if key.kind == "vhost")
+    if owner != marks.BROKER_OWNER:
+        return {}
+
+    vhosts = sorted(key.name for key in keys if key.kind == "vhost")
     return {Key("permission", vhost, RECONCILER_USER): EVERYTHING for vhost in vhosts}
 
 
@@ -163,6 +178,10 @@ def _additions(wanted: Definitions, actual: Definitions) -> Iterator[Change]:
 
 def _add_rank(change: Change) -> int:
     kind, _, name = change.key
+    if change.action == "release":
+        return ADD_ORDER.index("release")
+    if marks.is_claim(change.new):
+        return ADD_ORDER.index("claim")
     if kind == "permission" and name == RECONCILER_USER:
         return ADD_ORDER.index("reconciler permission")
     if kind == "import":
@@ -170,44 +189,42 @@ def _add_rank(change: Change) -> int:
     return ADD_ORDER.index(kind)
 
 
+def _delete_rank(change: Change) -> int:
+    return DELETE_ORDER.index(change.key.kind)
+
+
+def _releases(obsolete: list[Key], heirs: Definitions, actual: Actual) -> Iterator[Change]:
+    for key in obsolete:
+        if key not in heirs or key.kind not in DELETE_ORDER:
+            continue
+
+        # A permission has no mark to take off.
+        found = actual.objects[key]
+        if key.kind != "permission" or changed_fields(key.kind, {**found, **heirs[key]}, found):
+            yield Change("release", key, heirs[key], found)
+
+
 def _deletions(obsolete: list[Key], actual: Actual) -> Iterator[Change]:
     leaving_users = {key.name for key in obsolete if key.kind == "user"}
-    in_use = exchanges_in_use(actual.objects)
 
     for key in obsolete:
         goes_with_user = key.kind == "permission" and key.name in leaving_users
         is_reconciler = key.kind in ("user", "permission") and key.name == RECONCILER_USER
-        if key.kind in DELETE_ORDER and not (goes_with_user or is_reconciler or key in in_use):
-            yield Change("delete", key, old={**actual.objects[key], "role": actual.owned[key]})
+        if key.kind in DELETE_ORDER and not (goes_with_user or is_reconciler):
+            yield Change("delete", key, old={**actual.objects[key], "role": actual.owned.get(key)})
 
 
-def _worth_listing(deleted: set[Key]) -> list[Key]:
-    """Leave out what the reconciler never deletes, and permissions that went with their user."""
-    users = {key.name for key in deleted if key.kind == "user"} | {RECONCILER_USER}
-    return [
-        key
-        for key in sorted(deleted)
-        if key.kind in ("binding", "policy", "exchange", "user")
-        or (key.kind == "permission" and key.name not in users)
-    ]
-
-
-def _leftovers(obsolete: list[Key], actual: Definitions) -> Iterator[Key]:
-    # NAME.dead is an exchange too. That goes by itself once the queue is deleted.
-    queues = {key._replace(kind="exchange") for key, _ in of_kind(actual, "queue")}
-    for key in obsolete:
-        if key.kind in ("queue", "vhost") or (key.kind == "exchange" and key not in queues):
-            yield key
-
-
-def _differences(desired: Definitions, actual: Definitions) -> Iterator[Difference]:
+def _differences(desired: Definitions, actual: Definitions, owner: str) -> Iterator[Difference]:
     for key, body in desired.items():
         if key.kind not in ("queue", "exchange") or key not in actual:
             continue
 
-        policy = desired.get(key._replace(kind="policy"), {}).get("definition", {})
+        policy = desired.get(marks.queue_policy(key, owner), {}).get("definition", {})
         wanted = _fixed_settings(key, body)
         found = _fixed_settings(key, actual[key])
+        if key.kind == "exchange":
+            del wanted["type"], found["type"]  # That is a conflict.
+
         for name in sorted(wanted.keys() | found.keys()):
             # Dead-letter queues from before RabbitMQ 4 get their argument from the policy.
             is_in_policy = name not in found and policy.get(name.removeprefix("x-")) == wanted[name]
@@ -216,7 +233,8 @@ def _differences(desired: Definitions, actual: Definitions) -> Iterator[Differen
 
 
 def _fixed_settings(key: Key, body: Body) -> dict[str, object]:
-    arguments = {name: value for name, value in body["arguments"].items() if name != "x-queue-type"}
+    ignored = ("x-queue-type", marks.DECLARED_BY)
+    arguments = {name: value for name, value in body["arguments"].items() if name not in ignored}
     return {
         **arguments,
         "type": queue_type(body) if key.kind == "queue" else body["type"],

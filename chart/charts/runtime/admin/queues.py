@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import shlex
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from admin.definitions import Body, Key
-from admin.findings import Finding
-from admin.leftovers import is_retry_queue
-from admin.management import Management
+from admin.findings import RETIRE, Finding
+from admin.management import Management, scoped
+from admin.marks import PREFIX
 from admin.replicas import DEFAULT_REPLICAS
 from admin.settings import Release
 from admin.topology import delay_queue_names, delayed_queue
@@ -20,6 +20,7 @@ COLUMNS = (
     "messages,messages_ready,messages_unacknowledged,messages_delayed,"
     "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 )
+BINDING_COLUMNS = "vhost,source,destination,destination_type"
 HEALTHY_STATES = ("running", "idle", "flow")
 
 Name = tuple[str, str]
@@ -51,21 +52,54 @@ class Queue:
     """For a delay queue, the queue that counts its messages as `delayed`."""
     expires: bool = False
     """Whether a policy deletes it once it has had no consumer for some time."""
+    exchanges: tuple[str, ...] = ()
+    """Those that route to it, unless it is there for dead letters."""
 
 
-def read_queues(api: Management) -> list[Queue]:
-    """Fetch every queue of the broker, also those that the chart doesn't own."""
-    rows = {(row["vhost"], row["name"]): row for row in api.get(f"queues?columns={COLUMNS}")}
+def read_queues(api: Management, release: Release) -> list[Queue]:
+    """Fetch every queue of the broker or of the release's virtual host, whoever owns it."""
+    found = api.get(f"{scoped('queues', release)}?columns={COLUMNS}")
+    rows = {(row["vhost"], row["name"]): row for row in found}
 
     bound: dict[Name, set[str]] = defaultdict(set)
-    for binding in api.get("bindings?columns=vhost,source,destination,destination_type"):
-        if binding["destination_type"] == "queue":
-            bound[binding["vhost"], binding["source"]].add(binding["destination"])
+    sources: dict[Name, set[str]] = defaultdict(set)
+    for binding in api.get(f"{scoped('bindings', release)}?columns={BINDING_COLUMNS}"):
+        vhost, source, queue = binding["vhost"], binding["source"], binding["destination"]
+        if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
+            bound[vhost, source].add(queue)
+            sources[vhost, queue].add(source)
 
-    return [_parse_queue(row, rows, bound) for _, row in sorted(rows.items())]
+    for row in found:
+        for dead in _dead_letter_queues(row, bound):
+            sources.pop((row["vhost"], dead), None)
+
+    return [_parse_queue(rows[name], rows, bound, sources[name]) for name in sorted(rows)]
 
 
-def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]]) -> Queue:
+def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
+    """On an external broker, leave out the queues of others: their errors are not ours."""
+    if not release.is_external:
+        return list(queues)
+
+    names = {name + suffix for name in release.queues for suffix in ("", ".dead")}
+    return [queue for queue in queues if (queue.delays_for or queue.name) in names]
+
+
+def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Finding]:
+    """Name bound queues that nobody reads. Once one is full, its exchange refuses every message."""
+    for queue in queues:
+        is_abandoned = queue.exchanges and queue.ready and not queue.consumers
+        is_reported = [queue.vhost, queue.name] in release.consumed_queues
+        if is_abandoned and queue.type != "stream" and not is_reported:
+            subject = str(Key("queue", queue.vhost, queue.name))
+            message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
+            step = "Once it is full, publishing there fails. If its service is gone, delete it."
+            yield Finding("warning", "abandoned", subject, message, step, RETIRE)
+
+
+def _parse_queue(
+    row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]], sources: set[str]
+) -> Queue:
     vhost, name = row["vhost"], row["name"]
     delay_queues = [rows.get((vhost, delay), {}) for delay in delay_queue_names(name)]
     waiting = sum(delay_queue.get("messages", 0) for delay_queue in delay_queues)
@@ -95,6 +129,7 @@ def _parse_queue(row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[
         dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
         delays_for=target if (vhost, target) in rows else "",
         expires="expires" in (row.get("effective_policy_definition") or {}),
+        exchanges=tuple(sorted(sources)),
     )
 
 
@@ -102,8 +137,9 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     # RabbitMQ ignores other arguments, so anyone can put anything there.
     arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
     settings = (row.get("effective_policy_definition") or {}) | arguments
-    only_delays = delayed_queue(row["name"]) or is_retry_queue(row["name"], settings)
-    if "dead-letter-exchange" not in settings or only_delays:
+    # NAME.retry is the delay queue of chart 0.3.0.
+    is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
+    if "dead-letter-exchange" not in settings or delayed_queue(row["name"]) or is_retry_queue:
         return set()
 
     exchange = settings["dead-letter-exchange"]
@@ -116,6 +152,8 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     """Yield what is wrong with one queue."""
     subject = str(Key("queue", queue.vhost, queue.name))
     start_brokers = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
+    if release.is_external:
+        start_brokers = "Tell the broker's owner."
 
     if queue.state not in HEALTHY_STATES:
         yield Finding("error", "queue", subject, f"its state is {queue.state}", start_brokers)

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import closing
+from collections.abc import Iterator, Sequence
+from contextlib import closing, suppress
 from http import HTTPStatus
 from time import monotonic
 
-from admin import changes, imports
-from admin.actual import Actual, read_actual, write_record
+from admin import changes, imports, marks
+from admin.actual import OLD_RECORD, Actual, format_applied, read_actual
 from admin.brokers import find_removed_members
 from admin.cluster import Node, Version, read_nodes
-from admin.definitions import Key, of_kind
+from admin.definitions import IMPORT_ROLE, Body, Key, of_kind
 from admin.deletions import record_deletions
 from admin.dependencies import admits_clients, find_blocker
 from admin.desired import Desired, read_desired
@@ -19,10 +19,12 @@ from admin.errors import ApiError, InputError
 from admin.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.growth import Growth
 from admin.management import Management, log_in, path
+from admin.notes import APPLIED_POLICIES, IMPORTED, MATCHED, PAUSED_SINCE, Notes
 from admin.notices import read_notices
 from admin.pause import paused_finding
 from admin.plan import Change, Plan, make_plan
 from admin.pods import ordinal
+from admin.rights import connect, find_missing_rights
 from admin.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 
 HANDOVER_SECONDS = 60.0
@@ -46,6 +48,8 @@ class Reconciler:
         """When each renamed user was first due for deletion, in monotonic seconds."""
         self.deletions: list[Finding] = []
         """What this revision has deleted, as of the last pass that could tell."""
+        self.queues: list[Body] = []
+        """On an external broker, the release's queues with their counts, from the last pass."""
         self._last_login: Login | None = None
         self._leaders_need_spreading = True
         self._growth = Growth(settings.tools_folder)
@@ -55,38 +59,46 @@ class Reconciler:
 
         Raises AdminError if the files or the broker can't be read.
         """
-        desired = read_desired(self.settings)
         release = self.settings.release()
+        if release.is_external:
+            with closing(connect(self.settings, release)) as api:
+                desired = read_desired(self.settings, release, api.version())
+                return self._run_pass(api, desired, release, nodes=[])
 
+        desired = read_desired(self.settings, release)
         with closing(self._log_in()) as api:
             nodes = read_nodes(api)
             running = sum(node.running for node in nodes)
             if running <= len(nodes) / 2:
                 return [_waiting_for_majority(nodes, release)]
+            return self._run_pass(api, desired, release, nodes)
 
-            this_pass = Pass(self, api, desired, release, nodes)
-            plan, actual = this_pass.converge()
-            if actual.paused_since is not None:
-                return [*desired.findings, paused_finding(actual.paused_since, plan, release)]
+    def _run_pass(
+        self, api: Management, desired: Desired, release: Release, nodes: list[Node]
+    ) -> list[Finding]:
+        this_pass = Pass(self, api, desired, release, nodes)
+        plan, actual = this_pass.converge()
+        if release.is_external:
+            self.queues = [actual.objects[key] for key in plan.queues if key in actual.objects]
+        if PAUSED_SINCE in actual.notes:
+            return [*desired.findings, paused_finding(actual.notes[PAUSED_SINCE], plan, release)]
 
-            for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
-                del self.obsolete_since[key]
+        for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
+            del self.obsolete_since[key]
 
-            findings = [*desired.findings, *this_pass.findings(plan)]
-            if actual.topology_error:
-                return list(dict.fromkeys([*findings, _unreadable_topology(actual, release)]))
+        findings = [*desired.findings, *this_pass.findings(plan)]
+        if actual.topology_error:
+            return list(dict.fromkeys([*findings, _unreadable_topology(actual, release)]))
 
+        if len(release.hosts) > 1:
             scaling = self._scale(api, release, nodes)
-            has_new_replicas = this_pass.declared_queues or bool(scaling)
-            self._spread_leaders(api, release, nodes, has_new_replicas)
+            self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
+            findings += scaling
 
-            return [*dict.fromkeys(findings + scaling), *read_notices(api, plan, release)]
+        return [*dict.fromkeys(findings), *read_notices(api, plan, release)]
 
     def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
         """Give new brokers their replicas, and return what keeps the cluster from its size."""
-        if len(release.hosts) == 1:
-            return []
-
         findings = self._growth.advance(api, nodes)
         if len(nodes) < len(release.hosts):
             findings.append(_waiting_to_join(nodes, release))
@@ -114,7 +126,7 @@ class Reconciler:
         self, api: Management, release: Release, nodes: list[Node], has_new_replicas: bool
     ) -> None:
         """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
-        if not release.spread_leaders or len(release.hosts) == 1:
+        if not release.spread_leaders:
             return
 
         is_complete = len(nodes) >= len(release.hosts)
@@ -143,8 +155,10 @@ class Pass:
         self._desired = desired
         self._release = release
         self._nodes = nodes
-        self._first_node = min((node.name for node in nodes), key=ordinal)
-        self._tried: set[Key] = set()
+        self._first_node = min((node.name for node in nodes), key=ordinal, default="")
+        self._notes = Notes(api, release)
+        self._refusals: Sequence[Finding] = ()
+        self._tried: set[tuple[str, Key]] = set()
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
         self._topology_delay: Finding | None = None
@@ -153,53 +167,72 @@ class Pass:
     def converge(self) -> tuple[Plan, Actual]:
         """Apply plans until one has nothing new or a pause begins. Return it, with its state.
 
-        An exchange can go only after its bindings have, and the last plan proves the result.
+        The last plan proves the result.
         """
+        deleted: list[Key] = []
         while True:
-            actual = read_actual(self._api)
+            actual = read_actual(self._api, self._release)
             plan = make_plan(self._desired, actual)
-            if actual.paused_since is not None:
+            if PAUSED_SINCE in actual.notes:
                 return plan, actual
 
-            self._record(plan, actual)
+            self._refusals = plan.conflicts or self._missing_rights(plan)
+            if not self._refusals:
+                self._write_notes(plan, actual)
+            self._reconciler.deletions = record_deletions(
+                self._notes, actual, deleted, self._desired.checksum
+            )
             if actual.topology_error:
                 self._topology_delay = _unreadable_topology(actual, self._release)
 
-            untried = [change for change in plan.changes if change.key not in self._tried]
+            untried = [each for each in plan.changes if (each.action, each.key) not in self._tried]
             if not untried:
                 return plan, actual
-            for change in untried:
-                self._try_change(change, actual)
+
+            done = [each for each in _up_to_claims(untried) if self._try_change(each, actual)]
+            deleted = [change.key for change in done if _left_the_values(change, actual)]
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
+        yield from self._refusals
         for change in plan.changes:
-            # An exchange that others still use is no drift: the plan lists it as a leftover.
-            if change.action == "delete" and change.key.kind == "exchange":
-                continue
             yield self._reasons.get(change.key) or _not_kept(change)
 
-    def _record(self, plan: Plan, actual: Actual) -> None:
-        # In this order: once the record is written, no plan knows of these deletions.
-        checksum = self._reconciler.settings.checksum
-        self._reconciler.deletions = record_deletions(self._api, actual, plan.deleted, checksum)
-        if (plan.owned, plan.applied) != (actual.owned, actual.applied):
-            write_record(self._api, plan.owned, plan.applied)
+    def _missing_rights(self, plan: Plan) -> Sequence[Finding]:
+        if not self._release.is_external or self._tried:
+            return [finding for finding in self._refusals if finding.subject == "login"]
+        return find_missing_rights(self._api, self._release, plan.changes)
 
-    def _try_change(self, change: Change, actual: Actual) -> None:
-        self._tried.add(change.key)
+    def _write_notes(self, plan: Plan, actual: Actual) -> None:
+        if plan.applied != actual.applied:
+            self._notes.write(APPLIED_POLICIES, format_applied(plan.applied))
+
+        imported = {key.name: body["checksum"] for key, body in of_kind(actual.objects, "import")}
+        if imported != actual.notes.get(IMPORTED, {}):
+            self._notes.write(IMPORTED, imported)
+
+        is_matched = not plan.changes and not actual.topology_error
+        if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
+            self._notes.write(MATCHED, self._desired.checksum)
+        if is_matched and actual.is_unmarked:
+            with suppress(ApiError):  # Only chart 0.3.0 leaves one.
+                self._api.request("DELETE", path("global-parameters", OLD_RECORD))
+
+    def _try_change(self, change: Change, actual: Actual) -> bool:
+        self._tried.add((change.action, change.key))
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
-            return
+            return True
 
         self._unapplied[change.key] = change
         self._reasons[change.key] = reason
         if reason.code == WAITING and _declares_queues(change):
             self._topology_delay = reason
+        return False
 
     def _apply(self, change: Change) -> Finding | None:
         try:
-            changes.apply(self._api, change, self._first_node)
+            changes.apply(self._api, self._notes, change, self._first_node)
         except ApiError as error:
             return self._explain_refusal(change, error)
 
@@ -239,6 +272,8 @@ class Pass:
         return ""
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
+        if self._refusals and not _is_safe_in_a_conflict(change, actual):
+            return self._refusals[0]
         if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
             return _waiting_to_join(self._nodes, self._release)
         if self._topology_delay and admits_clients(change):
@@ -246,8 +281,9 @@ class Pass:
 
         blocker = find_blocker(change, self._unapplied, actual.objects)
         if blocker:
-            if self._reasons[blocker.key] is self._topology_delay:
-                return self._topology_delay
+            reason = self._reasons[blocker.key]
+            if reason == self._topology_delay or marks.is_claim(change.new):
+                return reason
             return _postponed(change, f"it waits for the {blocker.key}")
 
         if change.action == "delete" and change.key.kind == "user":
@@ -256,7 +292,7 @@ class Pass:
 
     def _wait_for_handover(self, change: Change, actual: Actual) -> Finding | None:
         """Delay the deletion of a renamed user, which would close its connections."""
-        new_roles = self._desired.unknown_roles - {imports.ROLE, *actual.owned.values()}
+        new_roles = self._desired.unknown_roles - {IMPORT_ROLE, *actual.owned.values()}
         if new_roles:
             return _postponed(change, f"the new user {min(new_roles)} may be its successor")
 
@@ -283,6 +319,28 @@ class Pass:
     def _can_log_in(self, login: Login) -> bool:
         with closing(Management(self._reconciler.settings, login)) as api:
             return api.accepts_login()
+
+
+def _up_to_claims(untried: list[Change]) -> list[Change]:
+    """Stop after the new claims: only the next read shows whether another release was faster."""
+    claims = [number for number, change in enumerate(untried) if marks.is_claim(change.new)]
+    return untried[: claims[-1] + 1] if claims else untried
+
+
+def _is_safe_in_a_conflict(change: Change, actual: Actual) -> bool:
+    """A leaked password must be replaceable at any time, and a claim that lost a race must go."""
+    if change.key.kind == "user":
+        return change.action != "create"
+    if change.action != "delete" or not marks.is_claim(change.old):
+        return False
+
+    queue = Key("queue", change.key.vhost, change.old["destination"])
+    return change.key in actual.owned and queue not in actual.owned
+
+
+def _left_the_values(change: Change, actual: Actual) -> bool:
+    is_listed = change.key.kind != "import" and not marks.is_claim(change.old)
+    return change.action == "delete" and change.key in actual.owned and is_listed
 
 
 def _declares_queues(change: Change) -> bool:

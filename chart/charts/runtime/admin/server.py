@@ -11,10 +11,19 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import ThreadingTCPServer
 from threading import Thread
 
+from admin.definitions import Body
 from admin.findings import DIFFERS, EDITED, LEFTOVER, REFUSED, WAITING
 from admin.loop import Loop
 
 PREFIX = "rabbitmq_reconciler"
+QUEUE_METRICS = {
+    "messages": ("messages", "All messages in a queue on an external broker."),
+    "messages_ready": ("messages_ready", "Those that wait for a consumer."),
+    "messages_unacked": ("messages_unacknowledged", "Those that a consumer holds."),
+    "consumers": ("consumers", "The queue's consumers."),
+}
+"""The management API's field for each, and its help. The names are those of RabbitMQ's metrics."""
+LABEL_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n"})
 
 
 class Server(ThreadingTCPServer):
@@ -94,6 +103,17 @@ def metrics(loop: Loop) -> Iterator[str]:
         "When the broker last matched the values.",
         {"": loop.matched_at},
     )
+
+    queues = loop.reconciler.queues
+    for name, (field, description) in QUEUE_METRICS.items():
+        samples = {_labels(queue): queue[field] for queue in queues if field in queue}
+        if samples:
+            yield from _metric(f"queue_{name}", description, samples)
+
+
+def _labels(queue: Body) -> str:
+    vhost, name = (queue[field].translate(LABEL_ESCAPES) for field in ("vhost", "name"))
+    return f'{{vhost="{vhost}",queue="{name}"}}'
 
 
 def _metric(name: str, description: str, samples: dict[str, float]) -> Iterator[str]:

@@ -5,9 +5,10 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterator
+from dataclasses import dataclass
 from typing import Any
 
-from admin.definitions import APPLY_TO, Body, escape
+from admin.definitions import APPLY_TO, Body, Key, escape
 
 DELAY_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}
 """How long a message waits in a delay queue, by the end of that queue's name."""
@@ -17,6 +18,26 @@ NO_LIMIT = -1
 
 Series = tuple[float, ...]
 """RabbitMQ's major and minor version."""
+
+
+@dataclass(frozen=True)
+class Family:
+    """A queue in the values, with its dead-letter and delay queues. They share one owner."""
+
+    queues: list[Key]
+    """The queue itself comes first."""
+    is_consumed: bool = False
+    is_described: bool = False
+    """Whether its entry in `queues` has a setting or a binding."""
+    adopt: bool | None = None
+    """True takes it from another owner, and False never claims it."""
+
+    @property
+    def claims(self) -> bool:
+        """Whether the release wants it for itself."""
+        if self.adopt is None:
+            return self.is_consumed or self.is_described
+        return self.adopt
 
 
 def build_topology(values: Body) -> dict[str, list[Body]]:
@@ -38,7 +59,7 @@ def build_topology(values: Body) -> dict[str, list[Body]]:
     for queue in queues:
         definition = _queue_settings(queue, series, (queue["vhost"], queue["name"]) in consumed)
         if definition:
-            policies.append(_queue_policy(queue, definition))
+            policies.append(_queue_policy(queue, definition, values["policyPriority"]))
 
     for vhost, name in sorted(consumed):
         queues += _delay_queues(name, vhost)
@@ -50,6 +71,25 @@ def build_topology(values: Body) -> dict[str, list[Body]]:
         "bindings": [_binding(binding) for binding in bindings],
         "policies": policies + [_policy(policy) for policy in values["policies"]],
     }
+
+
+def find_families(values: Body) -> Iterator[Family]:
+    """Group the queues of `build_topology`."""
+    consumed = consumed_queues(values)
+    bindings = (binding for binding in values["bindings"] if binding["kind"] == "queue")
+    bound = {(binding["vhost"], binding["destination"]) for binding in bindings}
+
+    for queue in values["queues"]:
+        vhost, names = queue["vhost"], [queue["name"]]
+        if _has_dead_letter_queue(queue):
+            names.append(f"{queue['name']}.dead")
+
+        read = [name for name in names if (vhost, name) in consumed]
+        is_described = "described" in queue or any((vhost, name) in bound for name in names)
+        names += [delay_queue for name in read for delay_queue in delay_queue_names(name)]
+
+        queues = [Key("queue", vhost, name) for name in names]
+        yield Family(queues, bool(read), is_described, queue.get("adopt"))
 
 
 def consumed_queues(values: Body) -> set[tuple[str, str]]:
@@ -217,13 +257,13 @@ def _binding(binding: Body) -> Body:
     }
 
 
-def _queue_policy(queue: Body, definition: Body) -> Body:
+def _queue_policy(queue: Body, definition: Body, priority: int) -> Body:
     return {
         "name": queue["name"],
         "vhost": queue["vhost"],
         "pattern": f"^{escape(queue['name'])}$",
         "apply-to": APPLY_TO[queue["type"]],
-        "priority": 0,
+        "priority": priority,
         "definition": definition,
     }
 

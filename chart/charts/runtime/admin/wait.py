@@ -5,7 +5,17 @@ from __future__ import annotations
 from time import monotonic, sleep
 
 from admin.errors import UnreachableError
-from admin.findings import DIFFERS, EDITED, PAUSED, REFUSED, WAITING, Finding, show, show_findings
+from admin.findings import (
+    DIFFERS,
+    EDITED,
+    FOREIGN,
+    PAUSED,
+    REFUSED,
+    WAITING,
+    Finding,
+    show,
+    show_findings,
+)
 from admin.rollout import Rollout
 from admin.settings import Settings
 from admin.status import Status, fetch_status
@@ -55,14 +65,14 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
 def _verdict(status: Status, timeout: float) -> str:
     codes = {finding.code for finding in status.findings}
     if REFUSED in codes:
-        return "The broker does not match the values. Changes that are not listed were applied."
+        return "The broker does not match the values. What is not held back was applied."
     if WAITING in codes:
         return (
             f"The broker does not match the values after {timeout:g} s (reconciler.timeoutSeconds)."
         )
     if PAUSED in codes:
         return "The reconciler is paused. The values apply once it is resumed."
-    if EDITED in codes:
+    if EDITED in codes or FOREIGN in codes:
         return "The broker follows the values, apart from the differences above."
     if DIFFERS in codes:
         return "The broker matches the values, apart from the settings above that can't change."

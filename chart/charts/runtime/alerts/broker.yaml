@@ -106,7 +106,7 @@
   description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
 - alert: RabbitMQQueueBacklog
   to: queues
-  expr: max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
+  expr: max by (vhost, queue) ($counts_messages_ready{$queues,queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
   for: 15m
   threshold: 10000
   severity: warning
@@ -115,15 +115,15 @@
 - alert: RabbitMQQueueUnconsumed
   to: queues
   expr: |
-    max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{$broker,queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
-    and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{$broker}) == 0
+    max by (vhost, queue) ($counts_messages_ready{$queues,queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+    and max by (vhost, queue) ($counts_consumers{$queues}) == 0
   for: 15m
   severity: warning
   summary: A queue has messages but no consumers
   description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
 - alert: RabbitMQDeadLetters
   to: queues
-  expr: max by (vhost, queue) (rabbitmq_detailed_queue_messages{$broker,queue=~".+[.]dead"}) > $threshold
+  expr: max by (vhost, queue) ($counts_messages{$queues,queue=~".+[.]dead"}) > $threshold
   for: 0m
   threshold: 0
   severity: warning
@@ -134,9 +134,9 @@
   to: queues
   expr: |
     max by (vhost, queue) (
-      rabbitmq_detailed_queue_messages{$broker,queue!~$delayedRetryQueues}
-      - rabbitmq_detailed_queue_messages_ready{$broker}
-      - rabbitmq_detailed_queue_messages_unacked{$broker}
+      $counts_messages{$queues,queue!~$delayedRetryQueues}
+      - $counts_messages_ready{$queues}
+      - $counts_messages_unacked{$queues}
     ) > $threshold
   for: 10m
   threshold: 0

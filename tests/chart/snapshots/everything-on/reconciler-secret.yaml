@@ -18,11 +18,12 @@ stringData:
   desired.json: |
     {
       "version": "4.3.6",
+      "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"deliveryLimit":5,"name":"orders.new","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true},"deliveryLimit":5,"described":true,"name":"orders.new","type":"quorum","vhost":"/"},
         {"name":"orders.new.helm-test","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"deliveryLimit":5,"name":"orders.urgent","type":"quorum","vhost":"/"}
       ],
@@ -59,12 +60,12 @@ stringData:
         "orders-broker-4.orders-broker-nodes.default.svc.cluster.example"
       ],
       "namespace": "default",
+      "owner": "chart",
       "plugins": [
         "rabbitmq_shovel",
         "rabbitmq_shovel_management",
         "rabbitmq_mqtt"
       ],
-      "policies": [],
       "spread_leaders": false,
       "version": "4.3.6",
       "warnings": [

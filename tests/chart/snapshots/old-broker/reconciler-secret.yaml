@@ -15,11 +15,12 @@ stringData:
   desired.json: |
     {
       "version": "3.13.7",
+      "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"deliveryLimit":-1,"name":"letters","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true},"deliveryLimit":-1,"described":true,"name":"letters","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -50,8 +51,8 @@ stringData:
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
+      "owner": "chart",
       "plugins": [],
-      "policies": [],
       "spread_leaders": true,
       "version": "3.13.7",
       "warnings": [

@@ -40,7 +40,7 @@ spec:
         - name: MQ_HEARTBEAT
           value: '10'
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES
           value: ''
         - name: MQ_REFUSAL_GRACE
@@ -136,7 +136,7 @@ spec:
         - name: MQ_HEARTBEAT
           value: '10'
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES
           value: ''
         - name: MQ_REFUSAL_GRACE
@@ -192,7 +192,7 @@ spec:
         - name: MQ_HEARTBEAT
           value: '10'
         - name: MQ_QUEUE
-          value: test.helm-test
+          value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES
           value: ''
         - name: MQ_REFUSAL_GRACE

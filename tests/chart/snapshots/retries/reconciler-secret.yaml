@@ -15,14 +15,15 @@ stringData:
   desired.json: |
     {
       "version": "4.3.6",
+      "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true,"exchange":"amq.topic","routingKey":"clicks.failed"},"name":"clicks","type":"quorum","vhost":"/"},
-        {"arguments":{"x-delivery-limit":3,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"name":"ledger","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true,"queue":"test.dead"},"name":"mails","type":"classic","vhost":"/"},
-        {"deadLetter":{"enabled":true},"deliveryLimit":20,"name":"test","type":"quorum","vhost":"/"}
+        {"deadLetter":{"enabled":true,"exchange":"amq.topic","routingKey":"clicks.failed"},"described":true,"name":"clicks","type":"quorum","vhost":"/"},
+        {"arguments":{"x-delivery-limit":3,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"described":true,"name":"ledger","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true,"queue":"test.dead"},"described":true,"name":"mails","type":"classic","vhost":"/"},
+        {"deadLetter":{"enabled":true},"deliveryLimit":20,"described":true,"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
       ],
@@ -67,8 +68,8 @@ stringData:
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
+      "owner": "chart",
       "plugins": [],
-      "policies": [],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [

@@ -15,6 +15,7 @@ stringData:
   desired.json: |
     {
       "version": "4.3.6",
+      "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
       ],
@@ -53,8 +54,8 @@ stringData:
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
+      "owner": "chart",
       "plugins": [],
-      "policies": [],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [

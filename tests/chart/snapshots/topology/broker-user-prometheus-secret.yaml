@@ -14,6 +14,7 @@ metadata:
 stringData:
   connection_string: amqp://prometheus%40example.com:prometheus-password@release-name-rabbitmq-workers-broker.default.svc:5672/
   host: release-name-rabbitmq-workers-broker.default.svc
+  management_url: http://release-name-rabbitmq-workers-broker.default.svc:15672/
   password: prometheus-password
   port: '5672'
   provider: rabbitmq

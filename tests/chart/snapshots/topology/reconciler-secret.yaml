@@ -15,20 +15,21 @@ stringData:
   desired.json: |
     {
       "version": "4.3.6",
+      "policyPriority": 0,
       "vhosts": ["/","reports"],
       "exchanges": [
         {"arguments":{"alternate-exchange":"returns"},"name":"events","type":"topic"},
         {"name":"returns"}
       ],
       "queues": [
-        {"maxAgeSeconds":604800,"maxLengthBytes":20000000000,"name":"clicks","type":"stream","vhost":"/"},
-        {"deadLetter":{"enabled":false},"deliveryLimit":-1,"name":"letters","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true,"exchange":"returns","routingKey":"mails"},"messageTtlSeconds":3600,"name":"mails","overflow":"reject-publish-dlx","type":"classic","vhost":"/"},
-        {"arguments":{"x-quorum-initial-group-size":3},"deadLetter":{"enabled":true},"delayedRetry":{"maxSeconds":10,"minSeconds":0.2,"type":"failed"},"deliveryLimit":3,"maxLength":1000000,"maxLengthBytes":1610612736,"name":"orders","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true,"queue":"test"},"messageTtlSeconds":1,"name":"pause","type":"quorum","vhost":"/"},
+        {"described":true,"maxAgeSeconds":604800,"maxLengthBytes":20000000000,"name":"clicks","type":"stream","vhost":"/"},
+        {"deadLetter":{"enabled":false},"deliveryLimit":-1,"described":true,"name":"letters","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true,"exchange":"returns","routingKey":"mails"},"described":true,"messageTtlSeconds":3600,"name":"mails","overflow":"reject-publish-dlx","type":"classic","vhost":"/"},
+        {"arguments":{"x-quorum-initial-group-size":3},"deadLetter":{"enabled":true},"delayedRetry":{"maxSeconds":10,"minSeconds":0.2,"type":"failed"},"deliveryLimit":3,"described":true,"maxLength":1000000,"maxLengthBytes":1610612736,"name":"orders","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true,"queue":"test"},"described":true,"messageTtlSeconds":1,"name":"pause","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"},
-        {"consumerTimeoutSeconds":7200,"deadLetter":{"enabled":true},"name":"thumbnails","type":"classic","vhost":"/"},
+        {"consumerTimeoutSeconds":7200,"deadLetter":{"enabled":true},"described":true,"name":"thumbnails","type":"classic","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"weekly","type":"quorum","vhost":"reports"}
       ],
       "bindings": [
@@ -73,10 +74,8 @@ stringData:
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
+      "owner": "chart",
       "plugins": [],
-      "policies": [
-        "returns"
-      ],
       "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [

@@ -1,0 +1,124 @@
+"""Objects change hands: from chart 0.3.0, which had no marks, and to broker.definitions."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from admin.actual import OLD_RECORD
+from admin.findings import FOREIGN, REFUSED
+from tests.admin.deployment import Deployment, Values
+
+pytestmark = pytest.mark.needs("broker")
+
+READER = {"configure": "^$", "write": "^$", "read": "^test$"}
+VALUES = {
+    "users": {"app": {"password": "pw", "permissions": {"/": READER}}},
+    "queues": {"test": {"bindings": {"amq.topic": ["a"]}}},
+    "policies": {"short": {"pattern": "^tmp", "definition": {"expires": 1000}}},
+}
+IMPORT = {"broker": {"definitions": {"existingSecret": "export"}}}
+ROUTE = {"source": "amq.topic", "destination": "test", "destination_type": "queue"}
+WRITTEN = {
+    "users": [{"name": "app", "password": "pw", "tags": []}],
+    "permissions": [{"user": "app", "vhost": "/", **READER}],
+    "bindings": [{"vhost": "/", "routing_key": "a", "arguments": {}, **ROUTE}],
+    "policies": [
+        {"vhost": "/", "name": "short", "pattern": "^tmp", "definition": {"expires": 1000}}
+    ],
+}
+
+
+def marks(deployment: Deployment, exchange: str = "amq.topic") -> list[Values]:
+    found = deployment.get("exchanges", "/", exchange, "bindings", "source")
+    return [binding["arguments"] for binding in found]
+
+
+@pytest.mark.parametrize("source", ["written", "written earlier", "exported"])
+def test_user_binding_and_policy_move_from_the_values_to_the_definitions(
+    deployment: Deployment, source: str
+) -> None:
+    deployment.upgrade(VALUES)
+    document = deployment.get("definitions") if source == "exported" else WRITTEN
+    secrets = {"export": {"definitions.json": json.dumps(document)}}
+    if source == "written earlier":
+        deployment.upgrade(VALUES | IMPORT, secrets)
+
+    with deployment.broker.connection("app", "pw") as connection:
+        assert deployment.upgrade(IMPORT, secrets) == []
+        assert deployment.pod.reconciler.deletions == []
+        assert deployment.upgrade({}) == []
+        connection.channel().basic_get("test")
+
+    assert marks(deployment) == [{}]
+    assert (deployment.policy("short"), deployment.policy("short", prefix="")) == (
+        None,
+        {"expires": 1000},
+    )
+    deployment.send("DELETE", "bindings", "/", "e", "amq.topic", "q", "test", "a")
+
+
+def declare_as_the_previous_chart(deployment: Deployment) -> None:
+    deployment.send("PUT", "global-parameters", OLD_RECORD, value=[["queue", "/", "jobs", ""]])
+    deployment.send(
+        "PUT", "queues", "/", "jobs", durable=True, arguments={"x-queue-type": "quorum"}
+    )
+    deployment.send("POST", "bindings", "/", "e", "amq.topic", "q", "jobs", routing_key="a")
+    for name, pattern in {"jobs": "^jobs$", "short": "^tmp"}.items():
+        policy = {"pattern": pattern, "definition": {"message-ttl": 600_000}}
+        deployment.send("PUT", "policies", "/", name, **policy)
+    deployment.send("PUT", "users", "app", password="pw", tags=[])
+
+
+def test_upgrade_from_the_previous_chart_marks_what_the_values_name(deployment: Deployment) -> None:
+    declare_as_the_previous_chart(deployment)
+    deployment.publish("jobs", 3)
+
+    values = VALUES | {"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}}
+    assert deployment.upgrade(values) == []
+    assert marks(deployment) == [{"x-owner": "chart"}]
+    assert {each["name"][:6] for each in deployment.get("policies")} == {"chart:"}
+    assert deployment.get("global-parameters", OLD_RECORD) is None
+
+    deployment.upgrade({"queues": {"jobs": {}}})
+    assert (marks(deployment), deployment.get("users", "app")) == ([], None)
+    assert deployment.depth("jobs") == 3
+
+
+def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -> None:
+    deployment.send(
+        "PUT", "queues", "/", "jobs", durable=True, arguments={"x-queue-type": "quorum"}
+    )
+    (warning,) = deployment.upgrade({"consumer": {"queues": ["test", "jobs"]}})
+    assert warning.code == FOREIGN
+
+    refusal = deployment.attempt({"queues": {"jobs": {"maxLength": 1}}})[0]
+    assert (refusal.code, deployment.policy("jobs")) == (REFUSED, None)
+
+    deployment.upgrade({"queues": {"jobs": {"maxLength": 1, "adopt": True}}})
+    assert (deployment.policy("jobs") or {})["max-length"] == 1
+
+
+@pytest.mark.slow
+def test_upgrade_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
+    deployment: Deployment,
+) -> None:
+    deployment.broker.ctl("eval", "rabbit:start_apps([rabbitmq_consistent_hash_exchange]).")
+    declare_as_the_previous_chart(deployment)
+    deployment.send("PUT", "exchanges", "/", "ring", type="x-consistent-hash", durable=True)
+    deployment.send("POST", "bindings", "/", "e", "ring", "q", "jobs", routing_key="1")
+
+    exchanges = {"ring": {"type": "x-consistent-hash"}}
+    try:
+        deployment.upgrade(
+            {"exchanges": exchanges, "queues": {"jobs": {"bindings": {"ring": ["1"]}}}}
+        )
+        message = {"routing_key": "a", "payload": "x", "payload_encoding": "string"}
+        answer = deployment.send(
+            "POST", "exchanges", "/", "ring", "publish", properties={}, **message
+        )
+        assert (answer, marks(deployment, "ring")) == ({"routed": True}, [{}])
+    finally:
+        deployment.send("DELETE", "exchanges", "/", "ring")
+        deployment.broker.ctl("eval", "rabbit:stop_apps([rabbitmq_consistent_hash_exchange]).")

@@ -1,0 +1,193 @@
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: release-name-rabbitmq-workers-alerts
+  labels:
+    app.kubernetes.io/component: alerts
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  groups:
+    - name: release-name-rabbitmq-workers-broker
+      rules:
+        - alert: RabbitMQQueueBacklog
+          annotations:
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqqueuebacklog'
+            summary: Messages are piling up in a queue
+          expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQQueueUnconsumed
+          annotations:
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqqueueunconsumed'
+            summary: A queue has messages but no consumers
+          expr: |-
+            max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+            and max by (vhost, queue) (rabbitmq_reconciler_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) == 0
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQDeadLetters
+          annotations:
+            description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdeadletters'
+            summary: Messages were dead-lettered
+          expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue=~".+[.]dead"}) > 0'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: RabbitMQMessagesStuck
+          annotations:
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesstuck'
+            summary: Delayed or dead messages cannot reach their queue
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~""}
+              - rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
+              - rabbitmq_reconciler_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-reconciler"}
+            ) > 0
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQDrift
+          annotations:
+            description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdrift'
+            summary: 'The broker doesn''t match the values'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQPolicyEdited
+          annotations:
+            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
+            summary: A policy was edited by hand
+          expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQReconcilerPaused
+          annotations:
+            description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilerpaused'
+            summary: The reconciler is paused
+          expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQReconcilerMissing
+          annotations:
+            description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilermissing'
+            summary: The reconciler is missing
+          expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
+          for: 10m
+          labels:
+            severity: warning
+    - name: release-name-rabbitmq-workers-workers
+      rules:
+        - alert: WorkersMissing
+          annotations:
+            description: 'No {{ $labels.worker }} pod is reporting metrics.'
+            runbook_url: 'docs/chart/alerts.md#workersmissing'
+            summary: A worker is missing
+          expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
+          for: 5m
+          labels:
+            severity: critical
+        - alert: WorkersNotReady
+          annotations:
+            description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
+            runbook_url: 'docs/chart/alerts.md#workersnotready'
+            summary: A worker has no ready pods
+          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
+          for: 5m
+          labels:
+            severity: critical
+        - alert: WorkerNotReady
+          annotations:
+            description: '{{ $labels.pod }} is running but not ready.'
+            runbook_url: 'docs/chart/alerts.md#workernotready'
+            summary: A worker pod is not ready
+          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: WorkerBlocked
+          annotations:
+            description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
+            runbook_url: 'docs/chart/alerts.md#workerblocked'
+            summary: The broker is blocking a publisher
+          expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
+          for: 5m
+          labels:
+            severity: warning
+        - alert: WorkerSessionsEnd
+          annotations:
+            description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
+            runbook_url: 'docs/chart/alerts.md#workersessionsend'
+            summary: A worker keeps losing its connection
+          expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: ProducerUnconfirmed
+          annotations:
+            description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
+            runbook_url: 'docs/chart/alerts.md#producerunconfirmed'
+            summary: The broker is not confirming messages
+          expr: |-
+            sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            unless sum by (worker, pod) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+          for: 5m
+          labels:
+            severity: critical
+        - alert: ProducerReturned
+          annotations:
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            runbook_url: 'docs/chart/alerts.md#producerreturned'
+            summary: Messages are unroutable
+          expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: ProducerRefused
+          annotations:
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            runbook_url: 'docs/chart/alerts.md#producerrefused'
+            summary: The broker is rejecting messages
+          expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: ConsumerFails
+          annotations:
+            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
+            runbook_url: 'docs/chart/alerts.md#consumerfails'
+            summary: Handlers are failing
+          expr: |-
+            100 * sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
+            / sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
+            > 5
+          for: 10m
+          labels:
+            severity: warning
+        - alert: ConsumerSlow
+          annotations:
+            description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
+            runbook_url: 'docs/chart/alerts.md#consumerslow'
+            summary: Handlers are slow
+          expr: 'histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
+          for: 15m
+          labels:
+            severity: warning

@@ -1,0 +1,30 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-consumer
+  labels:
+    app.kubernetes.io/component: consumer
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+data:
+  MQ_APP_ID: release-name
+  MQ_AUDIT: 'false'
+  MQ_BATCH_WAIT: '0.1'
+  MQ_CONNECT_TIMEOUT: '10'
+  MQ_HANDLER: rabbitmq_workers.handlers:log_message
+  MQ_HEALTH_PORT: '8080'
+  MQ_HEARTBEAT: '10'
+  MQ_LOG_FORMAT: json
+  MQ_LOG_LEVEL: info
+  MQ_POOL: threads
+  MQ_QUEUE: invoices
+  MQ_QUEUES: '{"invoices":{}}'
+  MQ_REFUSAL_GRACE: '180'
+  MQ_SECRETS_DIR: /run/secrets/rabbitmq
+  MQ_SHUTDOWN_TIMEOUT: '25'
+  MQ_TRACE: 'false'

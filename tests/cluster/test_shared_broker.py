@@ -1,0 +1,130 @@
+"""docs/chart/shared-broker.md, under traffic, with a handler that fails for some messages."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import time
+from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import ExitStack
+from itertools import pairwise
+from pathlib import Path
+
+import pytest
+
+from devcluster.helm import Target
+from devcluster.logs import Line
+from devcluster.node.cluster import NodeCluster
+from tests.cluster.conftest import REPOSITORY
+from tests.cluster.node_logs import following
+from tests.cluster.reader import Reader, reader
+from tests.cluster.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image
+from tests.docs.guide import section
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+TRAFFIC = (
+    f"--set producer.enabled=true,producer.queue=orders,producer.rate={GENTLE_RATE},audit=true"
+)
+HANDLER = "def invoice(event: dict[str, str]) -> None:\n"
+FAILURE = '    if sum(event["order"].encode()) % 4 == 0:\n        raise ValueError("no address")\n'
+EVENT = re.compile(r"\b(placed|billed) (\S+)")
+PEEK = """
+import json, os
+from admin.management import log_in
+from admin.settings import Settings
+settings = Settings.from_environment(os.environ)
+api = log_in(settings, settings.logins())
+options = {"count": 10000, "ackmode": "ack_requeue_true", "encoding": "auto"}
+for queue in ("invoices.delay.5s", "invoices", "invoices.dead"):
+    for message in json.loads(api.request("POST", f"queues/apps/{queue}/get", options)):
+        print(queue, json.loads(message["payload"])["order"])
+"""
+
+
+class Timeline:
+    """When shop's log first had each event of each order, as Unix time."""
+
+    def __init__(self) -> None:
+        self.events: dict[str, dict[str, float]] = defaultdict(dict)
+
+    def record(self, when: float, line: Line) -> None:
+        """Take a line of the log."""
+        if match := EVENT.search(line.text):
+            self.events[match[1]].setdefault(match[2].rstrip('",'), when)
+
+    def wait_for_more(self, event: str, count: int) -> None:
+        """Wait until that many more orders have an event."""
+        before = len(self.events[event])
+        wait_for(lambda: len(self.events[event]) >= before + count)
+
+
+@pytest.fixture
+def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+    yield reader(cluster, "platform", tmp_path)
+    for namespace in ("billing", "shop", "platform"):
+        end(Target(cluster, namespace, namespace))
+
+
+def doctor(user: Reader, namespace: str) -> dict[str, str]:
+    """Return the code of each of a service's findings, by its subject."""
+    pod = f"--namespace {namespace} deploy/{namespace}-rabbitmq-workers-reconciler"
+    report = json.loads(user.runs(f"kubectl exec {pod} -- python3 -m admin doctor --json"))
+    return {finding["subject"]: finding["code"] for finding in report["findings"]}
+
+
+def peek(user: Reader) -> dict[str, set[str]]:
+    """Return the orders in each of billing's queues."""
+    script = shlex.quote(f"exec({PEEK!r})")
+    printed = user.runs(
+        f"kubectl exec deploy/mq-rabbitmq-workers-reconciler -- python3 -c {script}"
+    )
+    orders = defaultdict(set)
+    for queue, order in map(str.split, printed.splitlines()):
+        orders[queue].add(order)
+    return orders
+
+
+def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
+    cluster: NodeCluster, user: Reader
+) -> None:
+    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
+    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
+    page = page.replace(
+        "-f platform.yaml", "-f platform.yaml --set broker.resources.requests.cpu=100m"
+    )
+    page = page.replace("-f - --wait", f"-f - {TRAFFIC} --wait").replace(HANDLER, HANDLER + FAILURE)
+    uninstalling, deleting = section(page, "Retire a service").split("So `invoices` keeps filling")
+    timeline = Timeline()
+
+    user.types(section(page, "1. Install the broker") + section(page, "2. Hand out the logins"))
+    with ExitStack() as stack:
+        stack.enter_context(following(cluster.layout, "shop", ["*"], timeline.record))
+        user.types(section(page, "3. Install a service"))
+        stack.enter_context(loses_nothing(Target(cluster, "shop", "shop")))
+        start = time.time()
+
+        user.types(section(page, "4. Take over an existing queue"))
+        timeline.wait_for_more("placed", 4)  # Those were published before billing's binding.
+        unbound = set(timeline.events["placed"])
+        timeline.wait_for_more("billed", 15)
+        wait_for(lambda: "dead-letters" in doctor(user, "billing").values())
+
+        user.types(uninstalling)
+        wait_for(lambda: doctor(user, "shop").get("queue invoices in vhost apps") == "abandoned")
+        placed = set(timeline.events["placed"]) - unbound
+        waiting = peek(user)
+        lost = placed.difference(timeline.events["billed"], *waiting.values())
+
+        user.types(deleting)
+        wait_for(lambda: "abandoned" not in doctor(user, "shop").values())
+
+    assert lost == set()
+    assert waiting["invoices"]
+    assert waiting["invoices.dead"]
+
+    times = sorted(when for when in timeline.events["placed"].values() if when > start)
+    stall = max(later - earlier for earlier, later in pairwise(times))
+    print(f"{len(placed)} orders for billing, lost 0; shop's longest stall was {stall:.1f} s")
