@@ -30,7 +30,7 @@ from tests.admin.services import Service, consuming, topology
 PLATFORM, HAND = "chart", ""
 RELEASES = st.sampled_from([PLATFORM, "shop", "billing"])
 QUEUES = st.sampled_from(["q1", "q2", "q3", "q4"])
-ENTRIES = st.one_of(
+ENTRIES: st.SearchStrategy[Values] = st.one_of(
     st.just({}),
     st.fixed_dictionaries(
         {"maxLength": st.integers(1000, 1002)},

@@ -384,6 +384,25 @@ def test_failure_fires_only_its_alert(
 
 
 @pytest.mark.needs("promtool")
+def test_release_on_an_external_broker_alerts_on_the_reconcilers_counts(
+    render: Render, tmp_path: Path
+) -> None:
+    def count(metric: str, value: int, name: str) -> Series:
+        labels = {"job": "reconciler", "vhost": "apps", "queue": name}
+        return {series(f"rabbitmq_reconciler_queue_{metric}", **labels): f"{value}x{MINUTES}"}
+
+    external = {"existingSecret": "a", "management": {"existingSecret": "b"}}
+    values = {"broker": {"enabled": False}, "externalBroker": external}
+    release = render(values | {"monitoring": VALUES["monitoring"]})
+    backlog = {**count("messages_ready", 20_000, "test"), **count("consumers", 0, "test")}
+
+    before = firing(tmp_path, release, WELL)
+    after = firing(tmp_path, release, {**WELL, **backlog, **count("messages", 1, "test.dead")})
+    assert before == set()
+    assert after == {"RabbitMQQueueBacklog", "RabbitMQQueueUnconsumed", "RabbitMQDeadLetters"}
+
+
+@pytest.mark.needs("promtool")
 def test_dashboard_shows_delay_queues_only_as_their_queues_delayed(
     render: Render, tmp_path: Path
 ) -> None:
