@@ -28,6 +28,8 @@ IMAGE_PINS = APPS / "image.lock"
 BUILD_PINS = APPS / "build.lock"
 RELEASE_PINS = REPOSITORY / ".github/release.lock"
 
+VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
+"""No pod runs it."""
 ONLY_FOR_LAPTOPS = {"packaging", "watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(
@@ -54,6 +56,7 @@ def dependencies() -> list[str]:
 def source_files() -> dict[str, bytes]:
     """Return what the archive should hold, by path in site-packages."""
     paths = [*APPS.glob("*.py"), *(APPS / "rabbitmq_workers").rglob("*.py")]
+    paths = [path for path in paths if not path.is_relative_to(VALUES_COMMAND)]
     files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
 
     # With this, pip knows that the package is installed, and which versions it accepts.

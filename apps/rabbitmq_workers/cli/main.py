@@ -6,7 +6,7 @@ import argparse
 import inspect
 from collections.abc import Callable
 from functools import partial
-from importlib import metadata
+from importlib import metadata, util
 
 from rabbitmq_workers.cli import definitions, epilogs, produce, publish, run, tick, trigger, wait
 from rabbitmq_workers.cli.check import command as check
@@ -14,7 +14,6 @@ from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.transfer import dump, load, move
-from rabbitmq_workers.cli.values import command as values
 from rabbitmq_workers.runtime.shutdown import Exit
 
 
@@ -57,7 +56,11 @@ def _create_parser() -> argparse.ArgumentParser:
     run.add_arguments(add(run.run, epilogs.for_worker("run")))
     publish.add_arguments(add(publish.publish, client_settings))
     trigger.add_arguments(add(trigger.trigger, client_settings))
-    values.add_arguments(add(values.values))
+    # The chart's copy lacks this command, which would only fill Helm's release Secret.
+    if util.find_spec("rabbitmq_workers.cli.values"):
+        from rabbitmq_workers.cli.values import command as values
+
+        values.add_arguments(add(values.values))
     definitions.add_arguments(add(definitions.definitions))
     add(produce.produce, epilogs.for_worker("produce"))
     add(wait.wait, epilogs.for_worker("wait"))

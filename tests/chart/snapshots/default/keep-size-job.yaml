@@ -37,7 +37,7 @@ spec:
             - admin.guards
             - keep-size
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: admin
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672

@@ -32,7 +32,7 @@ spec:
         - --timeout
         - '120'
       env:
-        - name: ADMINISTRATOR
+        - name: DEFAULT_ADMINISTRATOR
           value: root@orders
         - name: MANAGEMENT_URL
           value: http://orders-broker:15672

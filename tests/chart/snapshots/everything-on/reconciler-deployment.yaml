@@ -47,10 +47,10 @@ spec:
             - admin
             - reconcile
           env:
-            - name: ADMINISTRATOR
-              value: root@orders
             - name: CHECKSUM
               value: '<masked>'
+            - name: DEFAULT_ADMINISTRATOR
+              value: root@orders
             - name: MANAGEMENT_URL
               value: http://orders-broker:15672
             - name: PYTHONPATH

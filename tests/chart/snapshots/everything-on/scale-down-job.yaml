@@ -46,7 +46,7 @@ spec:
             - --first-leaving-host
             - orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: root@orders
             - name: MANAGEMENT_URL
               value: http://orders-broker.default.svc.cluster.example.:15672

@@ -43,7 +43,7 @@ spec:
             - --version
             - '4.3.6'
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: root@orders
             - name: MANAGEMENT_URL
               value: http://orders-broker.default.svc.cluster.example.:15672

@@ -41,10 +41,10 @@ spec:
             - admin
             - reconcile
           env:
-            - name: ADMINISTRATOR
-              value: admin
             - name: CHECKSUM
               value: '<masked>'
+            - name: DEFAULT_ADMINISTRATOR
+              value: admin
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker:15672
             - name: PYTHONPATH

@@ -42,10 +42,10 @@ spec:
             - admin
             - reconcile
           env:
-            - name: ADMINISTRATOR
-              value: admin
             - name: CHECKSUM
               value: '<masked>'
+            - name: DEFAULT_ADMINISTRATOR
+              value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

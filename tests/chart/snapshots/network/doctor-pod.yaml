@@ -30,7 +30,7 @@ spec:
         - --timeout
         - '120'
       env:
-        - name: ADMINISTRATOR
+        - name: DEFAULT_ADMINISTRATOR
           value: admin
         - name: MANAGEMENT_URL
           value: http://release-name-rabbitmq-workers-broker:15672

@@ -43,7 +43,7 @@ spec:
             - --version
             - '4.3.6'
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: admin
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672

@@ -42,11 +42,7 @@ spec:
             - reconcile
           env:
             - name: CHECKSUM
-              value: 925bf0397094ce9244b6a7c9135febfc5791aca5afab7d3963c8cb4c7bbd0153
-            - name: MANAGEMENT_SERVER_NAME
               value: '<masked>'
-            - name: MANAGEMENT_URL
-              value: ''
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL
@@ -94,7 +90,7 @@ spec:
         runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
-      serviceAccountName: default
+      serviceAccountName: release-name-rabbitmq-workers-reconciler
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code

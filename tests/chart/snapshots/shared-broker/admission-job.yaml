@@ -39,10 +39,6 @@ spec:
           env:
             - name: CHECKSUM
               value: '<masked>'
-            - name: MANAGEMENT_SERVER_NAME
-              value: ''
-            - name: MANAGEMENT_URL
-              value: ''
             - name: PYTHONPATH
               value: /code
           image: docker.io/library/python:3.13-slim

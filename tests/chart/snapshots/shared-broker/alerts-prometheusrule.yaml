@@ -172,22 +172,22 @@ spec:
             severity: warning
         - alert: ConsumerFails
           annotations:
-            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ $labels.worker }} are failing.'
+            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'
             runbook_url: 'docs/chart/alerts.md#consumerfails'
             summary: Handlers are failing
           expr: |-
-            100 * sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
-            / sum by (worker, queue) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
+            100 * sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
+            / sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
             > 5
           for: 10m
           labels:
             severity: warning
         - alert: ConsumerSlow
           annotations:
-            description: 'The 99th percentile handler time of {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
+            description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
             runbook_url: 'docs/chart/alerts.md#consumerslow'
             summary: Handlers are slow
-          expr: 'histogram_quantile(0.99, sum by (worker, queue, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
+          expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m
           labels:
             severity: warning

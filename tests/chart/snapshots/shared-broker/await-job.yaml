@@ -73,7 +73,7 @@ spec:
         runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
-      serviceAccountName: default
+      serviceAccountName: release-name-rabbitmq-workers-reconciler
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code

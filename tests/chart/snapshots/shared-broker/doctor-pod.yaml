@@ -30,10 +30,6 @@ spec:
         - --timeout
         - '120'
       env:
-        - name: MANAGEMENT_SERVER_NAME
-          value: ''
-        - name: MANAGEMENT_URL
-          value: ''
         - name: PYTHONPATH
           value: /code
         - name: RECONCILER_URL
@@ -67,7 +63,7 @@ spec:
     runAsUser: 999
     seccompProfile:
       type: RuntimeDefault
-  serviceAccountName: default
+  serviceAccountName: release-name-rabbitmq-workers-reconciler
   terminationGracePeriodSeconds: 5
   volumes:
     - name: code

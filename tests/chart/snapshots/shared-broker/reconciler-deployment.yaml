@@ -42,11 +42,7 @@ spec:
             - reconcile
           env:
             - name: CHECKSUM
-              value: 9f9aa22e9bb9567c0d3cb9d84a485754d7b33e1ea23776be3cdf751815d43f1d
-            - name: MANAGEMENT_SERVER_NAME
               value: '<masked>'
-            - name: MANAGEMENT_URL
-              value: ''
             - name: PYTHONPATH
               value: /code
             - name: RECONCILER_URL
@@ -94,7 +90,7 @@ spec:
         runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
-      serviceAccountName: default
+      serviceAccountName: release-name-rabbitmq-workers-reconciler
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code

@@ -41,10 +41,10 @@ spec:
             - admin
             - reconcile
           env:
-            - name: ADMINISTRATOR
-              value: admin
             - name: CHECKSUM
               value: '<masked>'
+            - name: DEFAULT_ADMINISTRATOR
+              value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

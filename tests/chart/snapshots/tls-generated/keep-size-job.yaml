@@ -37,7 +37,7 @@ spec:
             - admin.guards
             - keep-size
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker

@@ -30,7 +30,7 @@ spec:
         - --timeout
         - '120'
       env:
-        - name: ADMINISTRATOR
+        - name: DEFAULT_ADMINISTRATOR
           value: admin
         - name: MANAGEMENT_SERVER_NAME
           value: release-name-rabbitmq-workers-broker

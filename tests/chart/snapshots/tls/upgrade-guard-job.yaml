@@ -39,7 +39,7 @@ spec:
             - --version
             - '4.3.6'
           env:
-            - name: ADMINISTRATOR
+            - name: DEFAULT_ADMINISTRATOR
               value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
