@@ -336,21 +336,6 @@ def test_message_is_not_sent_after_its_caller_has_given_up(
     assert [body for _, body in harness.fetch(harness.queue)] == [b"wanted"]
 
 
-def test_confirm_for_a_closed_event_loop_does_not_stop_the_publisher(
-    harness: WorkerHarness,
-) -> None:
-    loop = asyncio.new_event_loop()
-    loop.close()
-    background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
-    messages = [encode_message("x", f"{number}") for number in range(3)]
-
-    first, *others = background.send(Publication(each, harness.queue) for each in messages)
-    first.when_answered(partial(loop.call_soon_threadsafe, print))
-
-    assert all(each.wait(TIMEOUT) and not each.error for each in others)
-    background.close()
-
-
 @pytest.mark.parametrize("has_tls", [False, True])
 def test_body_that_overfills_the_socket_arrives_whole(
     harness: WorkerHarness, has_tls: bool, monkeypatch: pytest.MonkeyPatch

@@ -6,9 +6,11 @@ import asyncio
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from contextvars import ContextVar, copy_context
+from datetime import UTC, datetime
 from functools import partial
 from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
+from uuid import uuid4
 
 from rabbitmq_workers import delays, payloads
 from rabbitmq_workers.app import App, FunctionApp, check_app
@@ -31,6 +33,7 @@ from rabbitmq_workers.testing.capture import Capture
 from rabbitmq_workers.testing.history import Consumed, MessageResult
 from rabbitmq_workers.testing.quorum_queue import MemoryConsumer, as_message
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
+from rabbitmq_workers.ticks import create_tick
 
 Model = TypeVar("Model")
 
@@ -38,7 +41,7 @@ MAX_ROUNDS = 1000
 """How often messages may cause further messages before that counts as a cycle."""
 NEEDS_ASYNC = (
     "in async code, use `async with MemoryBroker(app) as broker:` on the same event loop, and await"
-    " its publish_async(), deliver_async() or join_async() before you look at the results"
+    " its methods that end in _async, such as join_async(), before you look at the results"
 )
 
 is_in_handler = ContextVar("is_in_handler", default=False)
@@ -179,6 +182,18 @@ class MemoryBroker:
         work = partial(self._deliver, queue, list(messages), lose_connection_after)
         return await self._run_async(work)
 
+    def trigger(self, name: str) -> MessageResult:
+        """Run a periodic handler once, like `workers trigger`, then `join`. Returns its history.
+
+        Raises KeyError for an unknown name.
+        """
+        return self.deliver(*self._create_run(name)).results[0]
+
+    async def trigger_async(self, name: str) -> MessageResult:
+        """Like `trigger`, within `async with`."""
+        consumed = await self.deliver_async(*self._create_run(name))
+        return consumed.results[0]
+
     def join(self) -> None:
         """Run handlers until every message is acknowledged or dead-lettered."""
         self._require_running()
@@ -267,6 +282,15 @@ class MemoryBroker:
             raise KeyError(
                 f"no consumer for {queue!r}; the app consumes {', '.join(self._results)}"
             )
+
+    def _create_run(self, name: str) -> tuple[str, list[Body]]:
+        """Return a periodic handler's queue, and its message."""
+        if name not in self._app.schedules:
+            known = ", ".join(self._app.schedules) or "none"
+            raise KeyError(f"no periodic handler {name!r}; the app has {known}")
+
+        tick = create_tick(name, f"{name}-{uuid4().hex}", datetime.now(UTC))
+        return self._app.schedules[name].queue, [tick]
 
     @property
     def _has_work(self) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
 from queue import Empty, SimpleQueue
 from time import monotonic
 from typing import Any
@@ -63,13 +62,19 @@ class FakeSession(Session):
         """Schedule a callback. This is the only thread-safe method."""
         self._callbacks.put(callback)
 
-    def turn(self, role: Role) -> None:
-        """Run one iteration of the event loop."""
-        with suppress(Empty):
-            self._callbacks.get(timeout=TICK)()
-        if monotonic() >= self._ticked_at + TICK:
+    def turn(self, role: Role) -> bool:
+        """Run one iteration of the event loop. Returns True if it was idle for a whole TICK."""
+        try:
+            callback = self._callbacks.get(timeout=TICK)
+        except Empty:
+            callback = None
+
+        if callback:
+            callback()
+        if not callback or monotonic() >= self._ticked_at + TICK:
             self._ticked_at = monotonic()
             role.tick()
+        return callback is None
 
 
 class FakeChannel:
@@ -101,6 +106,7 @@ class FakeChannel:
 def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
     """Run a role to completion. Raises TimeoutError after `timeout` seconds without progress."""
     answers, progressed_at = -1, monotonic()
+    idle_turns = 0  # They measure the time if a test has frozen the clock.
     while not channel.session.finished:
         channel.connect()
         session = channel.session
@@ -109,10 +115,12 @@ def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
         try:
             while session.open:
                 channel.deliver()
-                session.turn(role)
+                if session.open:
+                    idle_turns += session.turn(role)
+
                 if channel.answers != answers:
-                    answers, progressed_at = channel.answers, monotonic()
-                elif monotonic() - progressed_at > timeout:
+                    answers, progressed_at, idle_turns = channel.answers, monotonic(), 0
+                elif max(monotonic() - progressed_at, idle_turns * TICK) > timeout:
                     raise TimeoutError
         finally:
             role.end()

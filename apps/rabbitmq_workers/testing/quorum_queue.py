@@ -93,6 +93,11 @@ class Queue(FakeChannel):
         self._prefetch = 1
         self._on_message: Callable[..., None] | None = None
 
+    @property
+    def has_ready(self) -> bool:
+        """True if a message waits for its delivery."""
+        return bool(self._ready)
+
     def connect(self) -> None:
         """Start a session. Messages held in the previous one count as failed."""
         super().connect()
@@ -210,6 +215,8 @@ class WatchedConsumer(Consumer):
 
     def tick(self) -> None:
         self.raise_if_stopped()
+        if not (self.queue.has_ready or self.in_flight):
+            self._backlog.end_wait()  # No more can come, and the test may have frozen the clock.
         super().tick()
 
     def settle(self, outcome: Outcome) -> None:

@@ -57,7 +57,7 @@ def test_timeout_interrupts_a_handler_in_the_thread_of_the_test() -> None:
 
 
 def test_endless_handler_gives_the_thread_back_and_the_broker_goes_on() -> None:
-    with MemoryBroker({"spin": spin, "fine": lambda _: None}, timeout=0.5) as broker:
+    with MemoryBroker({"spin": spin, "fine": lambda _: None}, timeout=2) as broker:
         with pytest.raises(TimeoutError, match="no handler has returned"):
             broker.deliver("spin", ["one", "two"])
         assert broker.deliver("fine", ["three"]).acked

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
@@ -79,6 +80,50 @@ def test_misspelled_queue_raises(app: App) -> None:
             broker.publish(Order(1), "ordres")
         with pytest.raises(KeyError, match="ordres"):
             broker.consumed("ordres")
+
+
+def test_periodic_handler_runs_with_retries_beside_the_other_types_of_its_queue() -> None:
+    app = App()
+    calls: list[object] = []
+
+    @app.consumer("jobs")
+    def book(order: Order) -> None:
+        calls.append(order)
+
+    @app.periodic("0 3 * * *", queue="jobs", name="digest", retries=1)
+    def send_digest(message: Message) -> None:
+        calls.append(message.attempt)
+        rabbitmq_workers.publish(Order(10 // (message.attempt - 1)), "jobs")
+
+    async def trigger_async() -> None:
+        async with MemoryBroker(app) as broker:
+            assert (await broker.trigger_async("digest")).acked
+
+    with MemoryBroker(app) as broker:
+        assert broker.trigger("digest").acked
+        with pytest.raises(KeyError, match="no periodic handler 'book'; the app has digest"):
+            broker.trigger("book")
+    asyncio.run(trigger_async())
+
+    assert calls == [1, 2, Order(10)] * 2
+
+
+def test_frozen_clock_stops_neither_a_partial_batch_nor_the_timeout(
+    app: App, log: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def hang(_message: Message) -> None:
+        await asyncio.Event().wait()
+
+    for name, module in list(sys.modules.items()):  # As freezegun does.
+        if name.startswith("rabbitmq_workers.") and hasattr(module, "monotonic"):
+            monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
+
+    with MemoryBroker(app) as broker:
+        broker.deliver("orders", [Order(1), Order(0), Order(2)])
+    assert log == ["opened", "mail 10", "mail 5", "closed"]
+
+    with pytest.raises(TimeoutError), MemoryBroker({"q": hang}, timeout=0.1) as broker:
+        broker.publish("one", "q")
 
 
 def test_publish_outside_the_block_raises(app: App) -> None:
