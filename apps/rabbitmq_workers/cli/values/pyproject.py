@@ -144,8 +144,8 @@ class Project:
                     yield inner
 
     def _dependencies(self) -> list[Requirement]:
-        if "dependencies" in self._get("project", {}):
-            return _parse("project.dependencies", self._get("project.dependencies", []))
+        if standard := self._get("project.dependencies", []):
+            return _parse("project.dependencies", standard)
 
         is_dynamic = "dependencies" in self._get("project.dynamic", [])
         if is_dynamic and not self._get("tool.poetry.dependencies", {}):

@@ -79,6 +79,10 @@ def test_poetry_notation_becomes_pips(tmp_path: Path, entry: str, expected: str)
     assert installed(code) == [Requirement(expected)]
 
 
+def test_empty_standard_list_does_not_hide_the_dependencies_of_poetry(tmp_path: Path) -> None:
+    assert installed(bundle(tmp_path, project() + POETRY + 'a = "*"')) == [Requirement("a")]
+
+
 def test_optional_dependency_of_poetry_needs_its_extra(tmp_path: Path) -> None:
     text = (
         f'[project]\ndynamic = ["dependencies"]\n{POETRY}a = {{version = "1", optional = true}}\n'
