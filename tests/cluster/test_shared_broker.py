@@ -68,6 +68,14 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
         end(Target(cluster, namespace, namespace))
 
 
+def read_guide(cluster: NodeCluster) -> str:
+    """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
+    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
+    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
+    small = "--set broker.resources.requests.cpu=100m"
+    return page.replace("-f platform.yaml", f"-f platform.yaml {small}")
+
+
 def doctor(user: Reader, namespace: str) -> dict[str, str]:
     """Return the code of each of a service's findings, by its subject."""
     pod = f"--namespace {namespace} deploy/{namespace}-rabbitmq-workers-reconciler"
@@ -90,11 +98,7 @@ def peek(user: Reader) -> dict[str, set[str]]:
 def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
     cluster: NodeCluster, user: Reader
 ) -> None:
-    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
-    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
-    page = page.replace(
-        "-f platform.yaml", "-f platform.yaml --set broker.resources.requests.cpu=100m"
-    )
+    page = read_guide(cluster)
     page = page.replace("-f - --wait", f"-f - {TRAFFIC} --wait").replace(HANDLER, HANDLER + FAILURE)
     uninstalling, deleting = section(page, "Retire a service").split("So `invoices` keeps filling")
     timeline = Timeline()

@@ -159,7 +159,7 @@ def _parse_url(text: str) -> SplitResult:
         url = urlsplit(text)
         if url.scheme in DEFAULT_PORTS and url.hostname and url.port != 0:
             return url._replace(path=url.path.rstrip("/").removesuffix("/api"))
-    raise InputError("the management URL is invalid; expected one such as https://broker:15671")
+    raise InputError("the management URL is invalid; expected one like https://mq.example.com")
 
 
 def _parse_reason(status: int, payload: bytes) -> str:

@@ -145,7 +145,7 @@ class Settings:
         if match is None:
             where = "the Secret of externalBroker.existingSecret"
             step = "create it, or check externalBroker.secretKeys.url"
-            raise InputError(f"{where} is missing, or has no URL like amqps://host/vhost; {step}")
+            raise InputError(f"{where} is missing, or has no AMQP URL; {step}")
         return unquote(match[1] or "/")
 
     def recorded(self, key: str) -> str:

@@ -1,0 +1,42 @@
+"""KEDA scales a service on somebody else's broker, as docs/chart/shared-broker.md says."""
+
+from __future__ import annotations
+
+import pytest
+
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from devcluster.watch import Watch
+from tests.cluster import addons
+from tests.cluster.reader import Reader
+from tests.cluster.releases import sizes, wait_for
+from tests.cluster.test_shared_broker import read_guide, user  # noqa: F401 - a fixture
+from tests.docs.guide import section
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+
+SCALING = (
+    "externalBroker.url=amqps://mq-rabbitmq-workers-broker.platform.svc/apps",
+    "consumer.autoscaling.type=keda",
+    "consumer.autoscaling.minReplicas=0",
+    "consumer.autoscaling.keda.pollingInterval=2",
+    "consumer.autoscaling.keda.cooldownPeriod=5",
+)
+
+
+def test_keda_scales_from_zero_with_the_management_login(
+    cluster: NodeCluster,
+    user: Reader,  # noqa: F811
+) -> None:
+    addons.keda(cluster)
+    page = read_guide(cluster).replace("values: [shop, billing]", "values: [shop, keda]")
+    page = page.replace("-f - --wait", f"-f - --set {','.join(SCALING)} --wait")
+    for heading in ("1. Install the broker", "2. Hand out the logins", "3. Install a service"):
+        user.types(section(page, heading))
+
+    shop = Watch(Target(cluster, "shop", "shop"))
+    wait_for(lambda: sizes(shop)["consumer"] == 0)
+
+    traffic = "--set producer.enabled=true,producer.queue=orders"
+    user.runs(f"helm upgrade shop ./chart --namespace shop --reuse-values {traffic}")
+    wait_for(lambda: sizes(shop)["consumer"] > 0)
