@@ -152,7 +152,7 @@ Usage: dict "path" PATH "labels" MAP
 {{- end }}
 
 {{- range $name, $_ := .Values.policies }}
-- policies.{{ $name }} is set, but on an external broker its pattern could match the queues of others: set limits in queues or queueDefaults
+- policies.{{ $name }} is set, but on an external broker its pattern could match other releases' queues: set limits in queues or queueDefaults
 {{- end }}
 {{- /* `workers values` prints permissions, and that must work on either kind of broker. */}}
 {{- range $name, $user := .Values.users }}

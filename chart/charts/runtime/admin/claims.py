@@ -27,14 +27,14 @@ class Share:
     superseded: list[Key] = field(default_factory=list)
     """What an earlier owner made for a queue that is now this release's."""
     consumed: list[Key] = field(default_factory=list)
-    """The queues of its consumers, whoever owns them."""
+    """The queues of its consumers, owned or not."""
     conflicts: list[Finding] = field(default_factory=list)
     """While there is one, no topology changes."""
     notices: list[Finding] = field(default_factory=list)
 
 
 def find_share(desired: Desired, actual: Actual) -> Share:
-    """Add the claims to the desired objects, and take out what concerns the queues of others."""
+    """Add the claims to the desired objects, and take out what concerns other releases' queues."""
     return _Division(desired, actual).divide()
 
 
@@ -48,7 +48,7 @@ class _Division:
         self._ours: set[Key] = set()
         self._adopted: set[Key] = set()
         self._foreign: set[Key] = set()
-        # Only once for each revision, or two releases could take a queue from each other for ever.
+        # Only once for each revision, or two releases could take a queue from each other forever.
         self._may_evict = actual.notes.get(MATCHED) != desired.checksum
 
     def divide(self) -> Share:
@@ -84,7 +84,7 @@ class _Division:
         elif family.claims or family.is_described:
             self._share.notices.append(self._used_unchanged(head))
 
-        # Our consumers need somewhere to put retries and dead letters, whoever owns the queue.
+        # Our consumers need somewhere to put retries and dead letters, even for a foreign queue.
         for queue in family.queues[1:]:
             if not family.is_consumed:
                 self._leave_alone(queue)

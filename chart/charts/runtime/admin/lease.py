@@ -28,7 +28,7 @@ def current_holder(api: Management) -> str | None:
     """Return the id of the scale-down that is under way, if any."""
     match _read_parameter(api, LEASE):
         case {"holder": str(holder), "until": int(until)} if until > time():
-            # Any policymaker can write this parameter, but not hold up the cluster for ever.
+            # Any policymaker can write this parameter, but not hold up the cluster forever.
             return holder if until < time() + 10 * LEASE_SECONDS else None
     return None
 

@@ -6,7 +6,7 @@
     queue      a binding from the exchange owner:OWNER, which is its claim;
                without any claim, the argument x-declared-by: OWNER
 
-Only an administrator can tag a user. The other marks prevent accidents, not attacks: whoever can
+Only an administrator can tag a user. The other marks prevent accidents, not attacks: anyone who can
 forge one in a virtual host can also delete the object there.
 """
 
@@ -120,7 +120,7 @@ def find_owned(objects: Definitions, owner: str) -> dict[Key, str]:
 
     owned = {key: "" for key, body in objects.items() if is_owned(key, body)}
     for key in objects:
-        # Whoever creates a virtual host by hand gets permissions there, and should keep them.
+        # Anyone who creates a virtual host by hand gets permissions there, and should keep them.
         is_access = key.kind == "user" or (key.kind == "permission" and key.vhost in vhosts)
         if is_access and roles.get(key.name):
             owned[key] = roles[key.name]

@@ -57,7 +57,7 @@ class Queue:
 
 
 def read_queues(api: Management, release: Release) -> list[Queue]:
-    """Fetch every queue of the broker or of the release's virtual host, whoever owns it."""
+    """Fetch every queue of the broker or of the release's virtual host, owned or not."""
     found = api.get(f"{scoped('queues', release)}?columns={COLUMNS}")
     rows = {(row["vhost"], row["name"]): row for row in found}
 
@@ -77,7 +77,7 @@ def read_queues(api: Management, release: Release) -> list[Queue]:
 
 
 def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
-    """On an external broker, leave out the queues of others: their errors are not ours."""
+    """On an external broker, leave out other releases' queues: their errors are not ours."""
     if not release.is_external:
         return list(queues)
 
