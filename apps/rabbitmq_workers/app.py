@@ -306,6 +306,15 @@ class App:
         self._exchanges[name] = type
 
     @property
+    def message_context(self) -> MessageContext | None:
+        """The handlers' default. Assigning it raises ConfigError: they already have theirs."""
+        return self._message_context
+
+    @message_context.setter
+    def message_context(self, _context: MessageContext | None) -> None:
+        raise ConfigError("message_context can't be assigned; pass it as App(message_context=...)")
+
+    @property
     def queues(self) -> list[str]:
         """The queues that it consumes, then those that it only publishes to."""
         return list(dict.fromkeys([*self.consumers, *self._queues]))

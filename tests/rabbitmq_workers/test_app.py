@@ -181,6 +181,12 @@ def test_message_context_cannot_suppress_a_failure() -> None:
     assert seen == [1, 2]
 
 
+def test_assigning_a_message_context_fails_instead_of_doing_nothing() -> None:
+    app = App()
+    with pytest.raises(ConfigError, match=r"pass it as App\(message_context=...\)"):
+        app.message_context = nullcontext
+
+
 def test_sync_handler_with_async_message_context_is_refused() -> None:
     app = App(message_context=Database().async_transaction)
     app.consumer("fine", message_context=nullcontext)(book)

@@ -9,7 +9,7 @@ from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
 import pytest
 from pydantic import BaseModel, Field
 
-from rabbitmq_workers import App, ConfigError, Message, Publishing, UnknownTypeError, message_type
+from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
 from rabbitmq_workers.testing import MemoryBroker
 from rabbitmq_workers.ticks import create_tick
@@ -245,12 +245,14 @@ def test_handler_with_the_option_type_gets_only_that_type_and_needs_no_parameter
     assert len(dead) == 1
 
 
-def test_published_refuses_to_read_a_message_as_another_class() -> None:
-    with MemoryBroker(Mail(delete=DeleteAccount).app) as broker:
+def test_published_with_a_class_leaves_out_the_messages_of_other_classes() -> None:
+    with MemoryBroker(queues=["mail"]) as broker:
         broker.publish(DeleteAccount(1), "mail")
+        broker.publish(Welcome(2), "mail")
+        broker.publish({"user": 3}, "mail")
 
-    with pytest.raises(UnknownTypeError, match="type is 'DeleteAccount'; expected Welcome"):
-        broker.published("mail", Welcome)
+    assert broker.published("mail", Welcome) == [Welcome(2), Welcome(3)]
+    assert len(broker.published("mail", dict)) == 3
 
 
 def test_handlers_add_up_the_options_and_bindings_of_their_queue() -> None:

@@ -95,6 +95,16 @@ def test_module_syntax_error_is_reported_with_location(
     )
 
 
+def test_library_error_on_import_names_the_users_line(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "calls_library.py").write_text("import yaml\nyaml.safe_load('[')\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    with pytest.raises(ConfigError) as caught:
+        load("calls_library:f")
+    assert str(caught.value).endswith("calls_library.py:2)")
+
+
 def test_system_exit_on_import_becomes_config_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

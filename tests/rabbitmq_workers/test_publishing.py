@@ -193,6 +193,19 @@ def test_publish_works_in_a_fork_with_gevent(harness: WorkerHarness, patched: st
     assert bodies == [b"parent", *[b"child"] * 20, b"parent"]
 
 
+@pytest.mark.parametrize(("level", "is_logged"), [("NOTSET", False), ("INFO", True)])
+def test_program_that_logs_info_gets_pikas_lines_only_if_it_asks(
+    harness: WorkerHarness, caplog: pytest.LogCaptureFixture, level: str, is_logged: bool
+) -> None:
+    caplog.set_level(level, "pika")
+    caplog.set_level("INFO")
+
+    with Publisher(harness.broker.url()) as publisher:
+        publisher.publish("hello", harness.queue)
+
+    assert any(record.name.startswith("pika") for record in caplog.records) == is_logged
+
+
 def test_publishing_from_log_handler_raises_instead_of_deadlocking(
     harness: WorkerHarness, publisher: Publisher, monkeypatch: pytest.MonkeyPatch
 ) -> None:

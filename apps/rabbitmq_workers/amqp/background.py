@@ -49,6 +49,11 @@ class BackgroundPublisher(Role):
         self._thread: threading.Thread | None = None
         self._is_woken = False
 
+        # pika logs a dozen INFO lines per connection, which the program hasn't asked for.
+        pika_logger = logging.getLogger("pika")
+        if pika_logger.level == logging.NOTSET:
+            pika_logger.setLevel(max(logging.WARNING, pika_logger.getEffectiveLevel()))
+
     @property
     def blocked(self) -> bool:
         """True while a resource alarm blocks the connection."""

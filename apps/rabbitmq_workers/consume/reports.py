@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import logging
 import re
-import sys
-import sysconfig
 import traceback
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from types import FrameType, TracebackType
+from types import TracebackType
 from typing import Any
 
 from rabbitmq_workers.consume.results import Failure, Failures
@@ -33,7 +31,6 @@ from rabbitmq_workers.telemetry.masking import mask_secrets
 MAX_MESSAGE_LENGTH = 1000
 """Characters of an exception's message to keep."""
 MAX_CAUSES = 100
-LIBRARIES = ("site-packages", "dist-packages")
 
 
 class Reporter:
@@ -192,39 +189,12 @@ def _type_name(kind: type) -> str:
 
 def _location(trace: TracebackType | None, package: str) -> str:
     """Return the innermost line of the application, or else of a library."""
-    lines = {
-        frame: line
-        for frame, line in traceback.walk_tb(trace)
-        if not frame.f_code.co_filename.startswith(loader.INTERNAL_PATHS)
-    }
-    if not lines:
+    place = loader.find_application_line(trace, package)
+    if place is None:
         return ""
 
-    innermost = _application_frames(list(lines), package)[-1]
-    return f"{Path(innermost.f_code.co_filename).name}:{lines[innermost]}"
-
-
-def _application_frames(frames: list[FrameType], package: str) -> list[FrameType]:
-    own = [frame for frame in frames if _package(frame) == package or not _is_library(frame)]
-    if own:
-        return own
-
-    # The app imports its handler from another installed package: the first that the worker called.
-    for called in map(_package, frames):
-        if called not in sys.stdlib_module_names:
-            return [frame for frame in frames if _package(frame) == called]
-    return frames
-
-
-def _package(frame: FrameType) -> str:
-    return str(frame.f_globals.get("__name__")).partition(".")[0]
-
-
-def _is_library(frame: FrameType) -> bool:
-    file = frame.f_code.co_filename
-    is_generated = file.startswith("<")  # such as the __init__ of a dataclass
-    is_standard = file.startswith(sysconfig.get_path("stdlib"))
-    return is_generated or is_standard or any(folder in file for folder in LIBRARIES)
+    file, line = place
+    return f"{Path(file).name}:{line}"
 
 
 def _as_exception(given: object, batch_error: BaseException) -> BaseException:

@@ -8,11 +8,12 @@ import importlib
 import inspect
 import pkgutil
 import sys
+import sysconfig
 import traceback
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from pathlib import Path
-from types import SimpleNamespace
+from types import FrameType, SimpleNamespace, TracebackType
 from typing import Any, get_type_hints
 
 from rabbitmq_workers.errors import ConfigError
@@ -26,6 +27,7 @@ INTERNAL_PATHS = (
     "<frozen ",
 )
 """Path prefixes of frames that are not user code."""
+LIBRARIES = ("site-packages", "dist-packages")
 
 
 def load(variable: str, spec: str) -> Callable[..., Any]:
@@ -167,11 +169,52 @@ def raised_at(error: BaseException) -> str:
     if isinstance(error, SyntaxError) and error.filename:
         return f" ({error.filename}:{error.lineno})"
 
-    frames = traceback.extract_tb(error.__traceback__)
-    for frame in reversed(frames):
-        if not frame.filename.startswith(INTERNAL_PATHS):
-            return f" ({frame.filename}:{frame.lineno})"
-    return ""
+    place = find_application_line(error.__traceback__)
+    if place is None:
+        return ""
+
+    file, line = place
+    return f" ({file}:{line})"
+
+
+def find_application_line(trace: TracebackType | None, package: str = "") -> tuple[str, int] | None:
+    """Return the innermost file and line of the application, or else of a library.
+
+    `package` is the app's top-level package, which may be installed among the libraries.
+    """
+    lines = {
+        frame: line
+        for frame, line in traceback.walk_tb(trace)
+        if not frame.f_code.co_filename.startswith(INTERNAL_PATHS)
+    }
+    if not lines:
+        return None
+
+    innermost = _application_frames(list(lines), package)[-1]
+    return innermost.f_code.co_filename, lines[innermost]
+
+
+def _application_frames(frames: list[FrameType], package: str) -> list[FrameType]:
+    own = [frame for frame in frames if _package(frame) == package or not _is_library(frame)]
+    if own:
+        return own
+
+    # The app imports its handler from another installed package: the first that the worker called.
+    for called in map(_package, frames):
+        if called not in sys.stdlib_module_names:
+            return [frame for frame in frames if _package(frame) == called]
+    return frames
+
+
+def _package(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__")).partition(".")[0]
+
+
+def _is_library(frame: FrameType) -> bool:
+    file = frame.f_code.co_filename
+    is_generated = file.startswith("<")  # such as the __init__ of a dataclass
+    is_standard = file.startswith(sysconfig.get_path("stdlib"))
+    return is_generated or is_standard or any(folder in file for folder in LIBRARIES)
 
 
 def explain_import_error(module_name: str, error: BaseException) -> str:

@@ -222,7 +222,7 @@ class MemoryBroker:
         """Return what was published with this key and to this exchange; None matches all.
 
         With a `model`, return the payloads, as a handler with that annotation would get them.
-        Raises InvalidPayloadError if one doesn't fit.
+        A class leaves out messages of other types. Raises InvalidPayloadError if one doesn't fit.
         """
         if self._stack:
             self.join()
@@ -235,6 +235,9 @@ class MemoryBroker:
         decode = payloads.create_decoder(model)
         if decode is None:
             return messages
+
+        if types := payloads.find_types(model):
+            messages = [each for each in messages if not each.type or each.type in types]
         return [decode(message) for message in messages]
 
     def consumed(self, queue: str) -> Consumed:

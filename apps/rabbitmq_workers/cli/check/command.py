@@ -12,6 +12,7 @@ from typing import Any
 from rabbitmq_workers import dedup, handlers
 from rabbitmq_workers.app import (
     App,
+    ConsumerSpec,
     check_app,
     load_app,
     select_consumers,
@@ -117,7 +118,7 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
     _reject_unused_options(arguments, "handler", messages)
     specs = select_consumers(app, [arguments.queue] if arguments.queue else [])
     if messages and len(specs) > 1:
-        raise ConfigError(f"{arguments.name} has several queues; add --queue {specs[0].queue}")
+        specs = [_find_consumer(app, arguments)]
 
     print(f"{handlers.VARIABLE}={arguments.name} is an app")
     for spec in specs:
@@ -129,6 +130,20 @@ def _check_app(app: App, arguments: argparse.Namespace, messages: list[Message])
     if not messages:
         return True
     return try_consumer(app, specs[0], messages, arguments.timeout)
+
+
+def _find_consumer(app: App, arguments: argparse.Namespace) -> ConsumerSpec:
+    """Return the only consumer that takes --type. Raises ConfigError."""
+    takers = [
+        spec
+        for spec in app.consumers.values()
+        if any(arguments.type in handler.types for handler in HandlerTable(spec.handlers).handlers)
+    ]
+    if len(takers) == 1:
+        return takers[0]
+
+    queues = ", ".join(app.consumers)
+    raise ConfigError(f"{arguments.name} has several queues; add --queue with one of {queues}")
 
 
 def _describe_handler(handler: Handler) -> str:
@@ -234,7 +249,7 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         help="try it on the body in this file",
     )
     handler.add_argument("--queue", help="the app's queue whose handler gets them")
-    handler.add_argument("--type", help="the messages' type, which selects the queue's handler")
+    handler.add_argument("--type", help="the messages' type, which selects the handler")
     handler.add_argument("--id", help="the messages' id; default: check-1, check-2 ...")
     handler.add_argument(
         "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"

@@ -261,3 +261,16 @@ KINDS: list[tuple[object, str]] = [
 @pytest.mark.parametrize(("target", "kind"), KINDS)
 def test_target_kind_is_inferred_from_its_definition(target: object, kind: str) -> None:
     assert guess_kind(target) == kind  # type: ignore[arg-type]
+
+
+def test_type_selects_the_only_queue_that_takes_it() -> None:
+    checked = Checked("two_queues:app", "--type", "export", "--body", "{}")
+    assert checked.code == 0, checked.errors
+    assert "exported" in checked.lines
+
+
+@pytest.mark.parametrize("kind", [[], ["--type", "unknown"], ["--type", "ping"]])
+def test_message_that_selects_no_single_queue_is_refused_with_the_queues(kind: list[str]) -> None:
+    checked = Checked("two_queues:app", *kind, "--body", "{}")
+    assert checked.code == 2
+    assert "add --queue with one of mails, exports" in checked.errors
