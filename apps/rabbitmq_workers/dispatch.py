@@ -15,9 +15,9 @@ from rabbitmq_workers.errors import (
     UnknownTypeError,
 )
 from rabbitmq_workers.handlers import HandlerSpec, Signature, is_async
-from rabbitmq_workers.headers import STALE_AT
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime import loader
+from rabbitmq_workers.ticks import is_tick
 
 NO_HANDLER = ""
 """The handler's name for a message that none takes."""
@@ -52,17 +52,19 @@ class HandlerTable:
         self._by_type = _index_by_type(self.handlers)
         self._for_untyped = [handler for handler in self.handlers if not handler.spec.types]
         _check_untyped(self._for_untyped)
+        self._catch_all = _find_catch_all(self.handlers)
 
     def find(self, message: Message) -> Handler | None:
         """Return the handler if the message's type alone decides it. Runs no user code."""
-        if not self._by_type:  # It is alone, and asks for no class.
-            [handler] = self.handlers
-            # A new schedule's tick may precede its handler, and would pass for an empty payload.
-            is_tick = STALE_AT in message.headers and message.type
-            return None if is_tick and handler.signature.decode else handler
-        if message.type:
-            return self._by_type.get(message.type)
-        return self._for_untyped[0] if len(self._for_untyped) == 1 else None
+        if not message.type:
+            return self._for_untyped[0] if len(self._for_untyped) == 1 else None
+        if handler := self._by_type.get(message.type):
+            return handler
+
+        # A new schedule's tick may precede its handler, and would pass for an empty payload.
+        if is_tick(message) and (self._by_type or self.handlers[0].signature.decode):
+            return None
+        return self._catch_all
 
     def choose(self, message: Message) -> Handler:
         """Return the handler of the message's type, or without one the only handler that fits.
@@ -71,6 +73,10 @@ class HandlerTable:
         """
         if handler := self.find(message):
             return handler
+        if is_tick(message):
+            raise UnknownTypeError(
+                f"no periodic handler is named {message.type!r}; deploy it, or remove its schedule"
+            )
         if message.type:
             raise UnknownTypeError(self._describe_unknown(message.type))
 
@@ -104,9 +110,6 @@ class HandlerTable:
         return fitting
 
     def _describe_unknown(self, kind: str) -> str:
-        if not self._by_type:
-            return f"no periodic handler is named {kind!r}; deploy it, or remove its schedule"
-
         known = difflib.get_close_matches(kind, self._by_type, len(self._by_type), cutoff=0)
         return (
             f"no handler takes the type {kind!r}; expected {_list(known)}. Deploy its handler, or"
@@ -127,6 +130,12 @@ def _create_handlers(specs: Sequence[HandlerSpec]) -> list[Handler]:
             name = f"{name}[{types[0]}]"
         handlers.append(Handler(name, spec, signature, types))
     return handlers
+
+
+def _find_catch_all(handlers: list[Handler]) -> Handler | None:
+    """Return the handler that asks for no type, if only periodic ones share its queue."""
+    others = [handler for handler in handlers if not handler.spec.is_periodic]
+    return others[0] if len(others) == 1 and not others[0].types else None
 
 
 def _check_siblings(first: Handler, second: Handler) -> None:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 from time import time
+from typing import Any
 
 from rabbitmq_workers.delays import encode_due_time, read_time
-from rabbitmq_workers.headers import DUE_AT, REDRIVES, STALE_AT
+from rabbitmq_workers.headers import DUE_AT, REDRIVES, SCHEDULE, STALE_AT
 from rabbitmq_workers.message import Message, Publishing
 
 
@@ -14,7 +15,7 @@ def create_tick(
     name: str, message_id: str, scheduled_at: datetime, next_at: datetime | None = None
 ) -> Publishing:
     """Return the tick of the handler `name`. With `next_at`, workers skip it from then on."""
-    headers = {}
+    headers: dict[str, Any] = {SCHEDULE: name}
     if next_at:
         headers[STALE_AT] = encode_due_time(next_at.timestamp())
         # Kubernetes may run a Job twice. MQ_DEDUP looks up every message that has a due time.
@@ -22,6 +23,11 @@ def create_tick(
 
     timestamp = int(scheduled_at.timestamp())
     return Publishing({}, id=message_id, type=name, timestamp=timestamp, headers=headers)
+
+
+def is_tick(message: Message) -> bool:
+    """Return True for a tick, but not for a message to which a handler has copied its headers."""
+    return bool(message.type) and message.headers.get(SCHEDULE) == message.type
 
 
 def is_stale(message: Message) -> bool:

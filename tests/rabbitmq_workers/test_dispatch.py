@@ -16,6 +16,8 @@ from rabbitmq_workers.ticks import create_tick
 
 Item = TypeVar("Item")
 
+TOMORROW = datetime.now(UTC) + timedelta(days=1)
+
 
 @dataclass
 class Welcome:
@@ -223,13 +225,36 @@ def test_handler_without_a_class_takes_every_type_only_if_it_is_alone() -> None:
     assert shared.got == [("raw", {"user": 2})]
 
 
-def test_only_handler_of_dicts_does_not_get_the_tick_of_a_schedule_that_it_lacks() -> None:
-    mail = Mail(raw=dict)
-    now = datetime.now(UTC)
-    [letter] = mail.deliver(create_tick("digest", "job-1", now, now + timedelta(days=1)))
+@pytest.mark.parametrize("next_at", [TOMORROW, None], ids=["scheduled", "triggered"])
+@pytest.mark.parametrize(("annotation", "has_schedule"), [(dict, False), (Message, True)])
+def test_handler_without_a_class_does_not_get_the_tick_of_an_unknown_schedule(
+    annotation: Any, has_schedule: bool, next_at: datetime | None
+) -> None:
+    mail = Mail(raw=annotation)
+    if has_schedule:
+        mail.app.periodic("@daily", queue="mail", name="cleanup")(lambda: None)
+
+    [letter] = mail.deliver(create_tick("digest", "job-1", datetime.now(UTC), next_at))
 
     assert not mail.got
     assert "no periodic handler is named 'digest'" in letter["x-exception-message"]
+
+
+def test_only_handler_of_messages_gets_ticks_as_a_reader_of_dead_letters_must() -> None:
+    mail = Mail(raw=Message)
+
+    assert not mail.deliver(create_tick("digest", "job-1", datetime.now(UTC)))
+    assert len(mail.got) == 1
+
+
+def test_handler_without_a_class_keeps_its_messages_when_a_schedule_joins_its_queue() -> None:
+    mail = Mail(raw=dict)
+    mail.app.periodic("@daily", queue="mail", name="digest")(lambda: mail.got.append(("ran", None)))
+    tick = create_tick("digest", "job-1", datetime.now(UTC), TOMORROW)
+    forwarded = Publishing(Welcome(3), headers=tick.headers)
+
+    assert not mail.deliver(Welcome(1), {"user": 2}, forwarded, tick)
+    assert mail.got == [*(("raw", {"user": user}) for user in (1, 2, 3)), ("ran", None)]
 
 
 def test_handler_with_the_option_type_gets_only_that_type_and_needs_no_parameter() -> None:
