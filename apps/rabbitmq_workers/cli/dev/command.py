@@ -145,9 +145,13 @@ def _watch_files() -> Iterator[list[str]]:
     """Yield the saved Python files below this folder, or an empty list every POLL_MS."""
     import watchfiles  # Workers don't need it.
 
+    class OwnPythonFilter(watchfiles.PythonFilter):
+        # It knows a virtualenv only by the name .venv.
+        ignore_dirs = (*watchfiles.PythonFilter.ignore_dirs, "site-packages")
+
     for changes in watchfiles.watch(
         Path.cwd(),
-        watch_filter=watchfiles.PythonFilter(),
+        watch_filter=OwnPythonFilter(),
         rust_timeout=POLL_MS,
         yield_on_timeout=True,
         ignore_permission_denied=True,

@@ -114,6 +114,8 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     def publish(key: str, body: str) -> subprocess.CompletedProcess[str]:
         return program.run("publish", key, body, "--exchange", "shop", MQ_URL=url)
 
+    packages = tmp_path / "venv/lib/python3.13/site-packages"
+    packages.mkdir(parents=True)
     save(tmp_path, "v1")
     with dev(tmp_path, "--url", url) as terminal:
         terminal.expect(r"shop.py:10: it publishes to the queue 'receipts'.*declare_queue")
@@ -129,6 +131,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         unbound = publish("order.new", "{}")
         assert (unbound.returncode, "has no queue for the key" in unbound.stderr) == (3, True)
 
+        (packages / "library.py").touch()
         save(tmp_path, "v3")
         terminal.expect("Reloading: shop.py changed(.|\n)*connected")
         publish("order.new", '{"n": 4}')
@@ -137,6 +140,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     assert terminal.process.returncode == 0
     assert "guest:guest" not in terminal.text
     assert "KeyboardInterrupt" not in terminal.text
+    assert "library.py" not in terminal.text
 
 
 def test_app_in_src_runs_from_the_root_also_in_a_pool_of_processes(
