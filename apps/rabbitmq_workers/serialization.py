@@ -7,7 +7,6 @@ from collections.abc import Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from datetime import datetime
 from functools import lru_cache
-from types import GenericAlias
 from typing import Any, NamedTuple
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
@@ -38,6 +37,12 @@ def serialize(payload: object) -> bytes:
     It reads the JSON back, since there are too many ways to lose data to list them: a SecretStr,
     an excluded field, a subclass in a field, infinity, a validator that changes its value again.
     """
+    if isinstance(payload, list) and payload and is_record(type(payload[0])):
+        raise BadMessageError(
+            f"a list has no type, so its {type(payload[0]).__name__} could reach another class's"
+            " handler; use publish_many() for a message each, or put the list in a class"
+        )
+
     try:
         body = to_json(payload, by_alias=True, round_trip=True)
     except (PydanticSerializationError, ValueError) as error:
@@ -52,29 +57,16 @@ def serialize(payload: object) -> bytes:
 def _read_back(payload: object, body: bytes) -> object:
     """Return what a handler of the payload's own class would get."""
     try:
-        annotation = _find_annotation(payload)
-        if annotation is None:
+        if isinstance(payload, dict | list):
             return from_json(body)
-        return _create_adapter(annotation).validate_json(body)
+        kind: Any = type(payload)
+        return _create_adapter(kind).validate_json(body)
     except ValidationError as error:
         reason = format_errors(error)
     except Exception as error:  # from a validator, or for an annotation that pydantic can't use
         reason = f"{type(error).__name__}: {error}".splitlines()[0]
 
     raise BadMessageError(f"no handler could read this {type(payload).__name__}: {reason}")
-
-
-def _find_annotation(payload: object) -> Any:
-    """Return the class of a record, that of a list of like records, or None for plain JSON."""
-    if isinstance(payload, dict):
-        return None
-    if not isinstance(payload, list):
-        return type(payload)
-
-    classes: list[Any] = list({type(item) for item in payload})
-    if len(classes) == 1 and is_record(classes[0]):
-        return GenericAlias(list, classes[0])
-    return None
 
 
 @lru_cache(maxsize=1024)  # Building one takes longer than a publish.

@@ -102,7 +102,7 @@ def sent_and_read(payload: Any, annotation: Any = None) -> Any:
         (job(SecretBytes, SECRET), "Job.value is a secret"),
         (job(dict[str, list[SecretStr]], {"a": [SECRET]}), "Job.value.a.0 is a secret"),
         ({"login": job(SecretStr, SECRET)}, "dict.login would arrive as dict, not Job"),
-        ([job(SecretStr, SECRET)], "list.0.value is a secret"),
+        (job(list[SecretStr], [SECRET]), "Job.value.0 is a secret"),
         (job(float | None, inf), "Job.value would arrive as None"),
         (job(float, nan), "no handler could read this Job: value: Input should be a valid number"),
         (job(str, SECRET, Field("", exclude=True)), "Job.value would arrive with another value"),
@@ -120,7 +120,8 @@ def sent_and_read(payload: Any, annotation: Any = None) -> Any:
         ({"at": NOON}, "dict.at would arrive as str, not datetime; convert it, or give it a field"),
         ({"ids": {1}}, "dict.ids would arrive as list, not set"),
         ({"by_id": {1: "a"}}, "dict.by_id has a key of type int, which would arrive as str"),
-        ([Placed(1), Cancelled(1)], "list.0 would arrive as dict, not Placed"),
+        ({"job": Placed(1)}, "dict.job would arrive as dict, not Placed"),
+        ([Placed(1), Placed(2)], "a list has no type, so its Placed could reach another class's"),
     ],
 )
 def test_payload_that_would_arrive_altered_is_refused_without_quoting_it(
@@ -162,4 +163,4 @@ def test_values_that_never_equal_their_copy_are_not_refused() -> None:
 
 def test_tuple_and_list_are_both_a_json_array() -> None:
     assert sent_and_read({"pair": (1, 2)}) == {"pair": [1, 2]}
-    assert sent_and_read([Placed(1)], tuple[Placed, ...]) == (Placed(1),)
+    assert sent_and_read([{"id": 1}], tuple[Placed, ...]) == (Placed(1),)
