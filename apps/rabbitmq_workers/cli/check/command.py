@@ -18,7 +18,7 @@ from rabbitmq_workers.app import (
     select_consumers,
 )
 from rabbitmq_workers.cli.check.static import check_static
-from rabbitmq_workers.cli.check.trial import try_consumer, try_source
+from rabbitmq_workers.cli.check.trial import hide_retries, try_consumer, try_source
 from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.terminal import header, positive
 from rabbitmq_workers.dispatch import Handler, HandlerTable
@@ -48,6 +48,7 @@ def check(arguments: argparse.Namespace) -> Exit:
     Example: workers check orders:handle --body '{"id": 1}'
     """
     logs.set_up("warning", "human", sys.stderr)
+    hide_retries()
     Capture().__enter__()  # Until the process ends: a handler may outlive its timeout.
 
     if _check(arguments, list(_messages(arguments))):

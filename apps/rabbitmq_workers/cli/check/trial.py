@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any
@@ -40,6 +41,20 @@ class TrialBroker(MemoryBroker):
 
     def _wait_for(self, work: Callable[[Caller], Returned]) -> Returned:
         return work(TrialCaller(self._loop))
+
+
+def hide_retries() -> None:
+    """Keep the log from saying that the retries ran out: only a trial has none."""
+
+    def hide(record: logging.LogRecord) -> bool:
+        if record.name != logs.NAME:
+            return True
+
+        getattr(record, "fields", {}).pop("retry", None)
+        return getattr(record, "event", None) != "dead_lettered"
+
+    for handler in logging.getLogger().handlers:
+        handler.addFilter(hide)
 
 
 def try_consumer(app: App, spec: ConsumerSpec, messages: Sequence[Message], seconds: float) -> bool:

@@ -134,6 +134,15 @@ def test_handler_exception_is_reported_with_source_line(handler: str, end: str) 
     assert checked.code == 1
 
 
+def test_log_of_a_failure_does_not_claim_that_its_retries_ran_out() -> None:
+    checked = Checked("json:loads", "--body", "1")
+
+    assert "retry: TypeError" in checked.lines[-1]
+    assert "Traceback" in checked.errors
+    assert "none left" not in checked.errors
+    assert "dead_lettered" not in checked.errors
+
+
 def test_batch_handler_result_is_reported_per_message() -> None:
     bodies = [word for body in ("1!", "3!", "7!", "9!") for word in ("--body", body)]
     checked = Checked("trial:fail_poison_of_many", *bodies)
