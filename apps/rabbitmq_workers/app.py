@@ -241,7 +241,7 @@ class App:
 
         `workers values` turns it into a CronJob, which publishes a message for each run. A run
         that hasn't succeeded when the next is due is skipped, unless it is under way. The function
-        takes nothing, or the Message. The options that aren't listed here are those of `consumer`.
+        gets the Message if it asks, and no other argument. For more options, see `consumer`.
 
         Args:
             schedule: Five cron fields, or a macro such as `@daily`.
@@ -470,18 +470,18 @@ def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
 
 
 def _check_periodic_parameters(function: Callable[..., Any]) -> None:
-    parameters = loader.parameters(function) or []
-    if not parameters:
+    if handlers.needs_no_argument(function):
         return
 
     with suppress(ConfigError):
         signature = handlers.Signature.from_handler(function)
-        if signature.payload is Message and not signature.takes_batches:
+        if signature.payload in (Message, Message | None) and not signature.takes_batches:
             return
 
+    names = ", ".join(repr(parameter.name) for parameter in loader.parameters(function) or [])
     raise ConfigError(
-        f"{loader.name(function)}: it is periodic, but takes {parameters[0].name!r}; expected no"
-        f" parameter, or message: Message{loader.defined_at(function)}"
+        f"{loader.name(function)}: it is periodic, but takes {names}; expected only parameters with"
+        f" defaults, or message: Message{loader.defined_at(function)}"
     )
 
 

@@ -47,7 +47,7 @@ class Signature:
     takes_message: bool = False
     """True if a second parameter gets the Message, or the list of them."""
     takes_nothing: bool = False
-    """True if it has no parameter: the message's type says it all."""
+    """True if it gets no argument: the message's type says it all."""
 
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
@@ -94,7 +94,8 @@ class HandlerSpec:
 
     def read_signature(self) -> Signature:
         """Raises ConfigError, without a location."""
-        if self.types and loader.parameters(self.function) == []:
+        has_no_parameter = self.types and loader.parameters(self.function) == []
+        if has_no_parameter or (self.is_periodic and needs_no_argument(self.function)):
             _check_callable(self.function)
             return Signature(takes_nothing=True)
 
@@ -137,6 +138,14 @@ def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
             annotation = _resolve_annotation(function, parameter)
             return Message in (annotation, *get_args(annotation))
     return parameter.name in ("message", "messages")
+
+
+def needs_no_argument(function: Callable[..., Any]) -> bool:
+    """Return True if all parameters are optional, and the first doesn't ask for the Message."""
+    parameters = loader.parameters(function) or []
+    if parameters and is_message(function, parameters[0]):
+        return False
+    return loader.describe_mismatch(function, arguments=0) is None
 
 
 def _check_callable(handler: Callable[..., Any]) -> None:

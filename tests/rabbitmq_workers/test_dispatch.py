@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, make_dataclass
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
 
 import pytest
@@ -255,6 +256,25 @@ def test_handler_without_a_class_keeps_its_messages_when_a_schedule_joins_its_qu
 
     assert not mail.deliver(Welcome(1), {"user": 2}, forwarded, tick)
     assert mail.got == [*(("raw", {"user": user}) for user in (1, 2, 3)), ("ran", None)]
+
+
+def test_periodic_handler_keeps_the_defaults_of_its_parameters() -> None:
+    app, got = App(), list[object]()
+
+    @app.periodic("@daily", queue="mail")
+    def cleanup(days: int = 30) -> None:
+        got.append(days)
+
+    @app.periodic("@daily", queue="mail")
+    def digest(message: Message | None = None) -> None:
+        got.append(message and message.type)
+
+    app.periodic("@weekly", queue="mail", name="purge")(partial(cleanup, days=7))
+
+    with MemoryBroker(app) as broker:
+        for name in app.schedules:
+            broker.trigger(name)
+    assert got == [30, "digest", 7]
 
 
 def test_handler_with_the_option_type_gets_only_that_type_and_needs_no_parameter() -> None:
