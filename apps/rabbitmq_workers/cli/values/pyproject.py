@@ -74,7 +74,7 @@ class Project:
         """Yield a warning if the project doesn't run on the pods' default Python."""
         excluded = self._excluded_pythons()
         allowed = [python for python in PYTHONS if python not in excluded]
-        found = f"{PYPROJECT} requires Python {self._python_specifiers()}"
+        found = f"{PYPROJECT} requires Python {' or '.join(map(str, self._python_ranges()))}"
         if not allowed:
             yield f"{found}, but workers support {PYTHONS[0]} to {PYTHONS[-1]}; widen that range"
         elif DEFAULT_PYTHON in excluded:
@@ -101,11 +101,12 @@ class Project:
         """Return a table by the normal form of its names."""
         return {canonicalize_name(name): value for name, value in self._get(key, {}).items()}
 
-    def _python_specifiers(self) -> SpecifierSet:
+    def _python_ranges(self) -> list[SpecifierSet]:
         try:
             if standard := self._get("project.requires-python", ""):
-                return SpecifierSet(standard)
-            return poetry.to_specifiers(self._get("tool.poetry.dependencies.python", "*"))
+                return [SpecifierSet(standard)]
+            alternatives = re.split(r"\|\|?", self._get("tool.poetry.dependencies.python", "*"))
+            return list(map(poetry.to_specifiers, alternatives))
         except ValueError:
             raise ConfigError(
                 f"{PYPROJECT}: can't read the versions of Python; expected project.requires-python"
@@ -113,11 +114,11 @@ class Project:
             ) from None
 
     def _excluded_pythons(self) -> list[str]:
-        specifiers = self._python_specifiers()
+        ranges = self._python_ranges()
         return [
             python
             for python in PYTHONS
-            if not any(f"{python}.{patch}" in specifiers for patch in range(50))
+            if not any(f"{python}.{patch}" in each for each in ranges for patch in range(50))
         ]
 
     def _requirements(self, extras: Sequence[str]) -> list[Requirement]:
@@ -219,18 +220,23 @@ class Project:
         return requirement
 
     def _warn_about_indexes(self) -> None:
-        for key, default in (
+        settings: tuple[tuple[str, object], ...] = (
             ("tool.uv.index", []),
             ("tool.uv.index-url", ""),
             ("tool.uv.extra-index-url", []),
+            ("tool.uv.find-links", []),
             ("tool.poetry.source", []),
             ("tool.pdm.source", []),
-        ):
-            if self._get(key, default):
-                self._warnings.append(
-                    f"pods ignore {key} in {PYPROJECT}; set workerDefaults.packageIndex.url, or"
-                    " they get whatever has those packages' names on PyPI"
-                )
+        )
+        places = [f"{key} in {PYPROJECT}" for key, default in settings if self._get(key, default)]
+        if (self._folder / "uv.toml").exists():
+            places.append("uv.toml, and any index in it")
+
+        for place in places:
+            self._warnings.append(
+                f"pods ignore {place}; set workerDefaults.packageIndex.url, or they get whatever"
+                " has those packages' names on PyPI"
+            )
 
 
 def _parse(key: str, lines: object) -> list[Requirement]:

@@ -34,6 +34,7 @@ LOCAL_PATH = re.compile(
     (?:
         [./~] | [a-z]:[\\/] | \w[\w.-]*[/\\]           # a path
         | (?:\w+\+)?file:
+        | \{(?:root|home):                             # as Hatch writes it
         | [\w.+-]+\.(?:whl|zip|tar\.gz)(?!\S)          # an archive
     )
     | \s*(?:-e|--editable)[\s=]+[\w-]+(?![^\s\[])      # a folder's bare name

@@ -121,6 +121,7 @@ def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: s
         ('[project]\nrequires-python = "3.12"', "can't read the versions of Python"),
         (project("a", "https://hunter2@example.com"), r"dependencies\[1\] is invalid"),
         (project("a @ file:///a"), "a: pods can't install a local path"),
+        (project("a @ {root:uri}/a"), "a: pods can't install a local path"),
         (project("a") + UV + "a = {workspace = true}", "a comes from a local path"),
         (project("a") + POETRY + 'a = {path = "../a"}', "a comes from a local path"),
         (project("a") + UV + 'a = {url = "https://a/a.whl", marker = "x"}', "has conditions"),
@@ -144,8 +145,10 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
     [
         (project() + 'requires-python = ">=3.14"', "set reconciler.image.tag to 3.14-slim"),
         (project() + 'requires-python = "==3.12.4"', "set reconciler.image.tag to 3.12-slim"),
+        (POETRY + 'python = "~3.9 || ~3.12"', "set reconciler.image.tag to 3.12-slim"),
         (POETRY + 'python = "~3.9"', "workers support 3.11 to 3.14"),
         (project("a") + '[[tool.uv.index]]\nurl = "https://a"', "pods ignore tool.uv.index"),
+        (project("a") + '[tool.uv]\nfind-links = ["wheels"]', "pods ignore tool.uv.find-links"),
         (project("a @ http://host/a.tar.gz"), "a: each pod runs this URL's build code"),
         (project("a @ git+https://host/a"), "the default images have no git"),
     ],
@@ -153,6 +156,11 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
 def test_what_may_differ_in_a_pod_gets_a_warning(tmp_path: Path, text: str, warning: str) -> None:
     (printed,) = bundle(tmp_path, text).warnings
     assert warning in printed
+
+
+def test_settings_file_of_uv_gets_a_warning_since_it_may_name_an_index(tmp_path: Path) -> None:
+    (tmp_path / "uv.toml").write_text('[[index]]\nurl = "https://a"')
+    assert "pods ignore uv.toml" in bundle(tmp_path, project("a")).warnings[0]
 
 
 def test_lock_file_gets_a_warning_until_it_is_exported(tmp_path: Path) -> None:
