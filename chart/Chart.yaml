@@ -22,9 +22,11 @@ annotations:
   artifacthub.io/prerelease: "true"
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
+    - {kind: added, description: "Releases can share a broker, ours or a managed one"}
+    - {kind: added, description: "Schedules, and delay queues for retries"}
+    - {kind: added, description: "RabbitMQ checks its new configuration before an upgrade"}
     - {kind: changed, description: "worker is now workerDefaults, and all workers have one shape"}
     - {kind: changed, description: "queue is now queueDefaults; bindings are maps, and time limits are seconds"}
-    - {kind: changed, description: "The release Secret is smaller, and code that would not fit is refused"}
     - {kind: removed, description: "handlerCode, sourceCode and their ConfigMaps: use workerDefaults.code.files"}
     - {kind: removed, description: "Upgrades from 0.2.0: go through 0.3.0"}
   artifacthub.io/images: |

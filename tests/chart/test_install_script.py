@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -134,9 +135,10 @@ def image(index: Index, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) -> None:
     usage = subprocess.check_output([image / "bin/workers", "--help"], text=True, env={})
-    assert usage == subprocess.check_output(
+    complete = subprocess.check_output(
         [sys.executable, "-m", "rabbitmq_workers", "--help"], text=True, env={}
     )
+    assert usage == re.sub(r"    values .*\n", "", complete)  # No pod runs that command.
     printed = subprocess.check_output([image / "bin/workers", "--version"], text=True, env={})
     assert printed == f"workers {read_project()['version']}\n"
     for name, version in pinned_versions().items():

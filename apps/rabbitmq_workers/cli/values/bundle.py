@@ -145,7 +145,7 @@ def _add_pyproject(
     bundle: Bundle, folder: Path, lists: dict[str, str], extras: Sequence[str]
 ) -> None:
     """Generate requirements.txt, or say what the folder's own lacks. Raises ConfigError."""
-    from rabbitmq_workers.cli.values.pyproject import Project  # Pods lack its library.
+    from rabbitmq_workers.cli.values.pyproject import Project  # Keeps start-up short.
 
     if lists:
         with suppress(ConfigError):  # requirements.txt is the way around what we can't read.

@@ -172,7 +172,7 @@ def test_async_handlers_run_as_tasks_without_a_thread_each() -> None:
         counts.append(threading.active_count())
 
     assert len(consume(meet, ["x"] * 100).acked) == 100
-    assert max(counts) <= before + 2  # the event loop and the lifespan
+    assert max(counts) <= before + 3  # the event loop, the lifespan and MemoryBroker's worker
 
 
 def test_plain_handler_that_returns_an_awaitable_keeps_its_concurrency() -> None:
