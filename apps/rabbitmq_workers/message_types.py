@@ -76,7 +76,9 @@ def is_named(record: type) -> bool:
 
 
 def is_record(annotation: object) -> bool:
-    """Return True for the classes whose messages have a type: models and dataclasses."""
+    """Return True for the classes whose messages have a type: models, dataclasses, TypedDicts."""
     if not isinstance(annotation, type):
         return False
-    return issubclass(annotation, BaseModel) or is_dataclass(annotation)
+
+    is_typed_dict = hasattr(annotation, "__required_keys__")  # of typing or typing_extensions
+    return is_typed_dict or issubclass(annotation, BaseModel) or is_dataclass(annotation)

@@ -9,6 +9,7 @@ from typing import Annotated, Any, Generic, Literal, NewType, TypeVar
 
 import pytest
 from pydantic import BaseModel, Field
+from typing_extensions import TypedDict
 
 from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
@@ -133,6 +134,17 @@ def test_only_handler_never_gets_another_type(annotation: Any, body: Any) -> Non
     [letter] = mail.deliver(body)
 
     assert not mail.got
+    assert letter["x-exception-type"] == "UnknownTypeError"
+
+
+def test_only_handler_of_a_typed_dict_takes_dicts_but_no_other_type() -> None:
+    class Invite(TypedDict):
+        user: int
+
+    mail = Mail(invite=Invite)
+    [letter] = mail.deliver({"user": 1}, DeleteAccount(2))
+
+    assert [job for _, job in mail.got] == [{"user": 1}]
     assert letter["x-exception-type"] == "UnknownTypeError"
 
 
