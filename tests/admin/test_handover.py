@@ -8,7 +8,7 @@ import pytest
 
 from admin.actual import OLD_RECORD
 from admin.findings import FOREIGN, REFUSED
-from tests.admin.deployment import Deployment, Values
+from tests.admin.deployment import AUTH, Deployment, Values
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -69,6 +69,7 @@ def declare_as_the_previous_chart(deployment: Deployment) -> None:
         policy = {"pattern": pattern, "definition": {"message-ttl": 600_000}}
         deployment.send("PUT", "policies", "/", name, **policy)
     deployment.send("PUT", "users", "app", password="pw", tags=[])
+    deployment.send("PUT", "users", "admin", password=AUTH["password"], tags=["administrator"])
 
 
 def test_upgrade_from_the_previous_chart_marks_what_the_values_name(deployment: Deployment) -> None:
@@ -84,6 +85,22 @@ def test_upgrade_from_the_previous_chart_marks_what_the_values_name(deployment: 
     deployment.upgrade({"queues": {"jobs": {}}})
     assert (marks(deployment), deployment.get("users", "app")) == ([], None)
     assert deployment.depth("jobs") == 3
+
+
+def test_second_upgrade_after_a_rollback_to_the_previous_chart_restores_the_policies(
+    deployment: Deployment,
+) -> None:
+    values = VALUES | {"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}}
+    deployment.upgrade(values)
+    before = deployment.get("policies")
+
+    declare_as_the_previous_chart(deployment)
+    for policy in before:  # As the upgrade notes say.
+        deployment.send("DELETE", "policies", "/", policy["name"])
+
+    assert deployment.upgrade(values) == []
+    assert sorted(deployment.get("policies"), key=str) == sorted(before, key=str)
+    assert marks(deployment) == [{"x-owner": "chart"}]
 
 
 def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -> None:

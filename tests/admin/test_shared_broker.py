@@ -127,6 +127,9 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
     with OldBroker(management=True) as broker:
         add_deployer(broker, "guest:guest", VHOST)
         assert broker.ask(f"/api/policies/{VHOST}/default", "PUT", CATCH_ALL)[0] == 201
+        # RabbitMQ 3 needs no setting on a dead-letter queue, but such a policy would drop its head.
+        short = {"pattern": "dead$", "priority": 2, "definition": {"max-length": 5}}
+        assert broker.ask(f"/api/policies/{VHOST}/short", "PUT", short)[0] == 201
         service = Service(chart, broker, VHOST, "billing")
 
         with closing(service.pod):

@@ -171,7 +171,7 @@ def test_consumed_classic_queue_gets_dead_letters_but_no_quorum_keys(render: Ren
 def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> None:
     release = render(consuming({"deliveryLimit": -1}, broker={"image": {"tag": "3.13.7"}}))
     assert policy(release, "orders", "delivery-limit") == {}
-    assert "orders.dead" not in declared(release, "policies")
+    assert policy(release, "orders.dead", "delivery-limit") == {}
     assert declared(release, "queues")["orders.dead"]["arguments"] == {"x-queue-type": "quorum"}
 
 

@@ -106,6 +106,8 @@ def _add_dead_letter_queue(found: Definitions, name: str, version: Version) -> N
     if version >= (4, 0):
         arguments["x-delivery-limit"] = -1
         found["policies"].append(_policy(name, {"delivery-limit": -1}))
+    else:
+        found["policies"].append(_policy(name, {"overflow": "reject-publish"}))
 
     found["queues"].append(_queue(name, arguments))
     found["exchanges"].append(_exchange(name, "fanout"))

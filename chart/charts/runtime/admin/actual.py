@@ -13,7 +13,7 @@ from admin.errors import ApiError, UnreachableError
 from admin.management import Management, path
 from admin.marks import find_owned
 from admin.notes import APPLIED_POLICIES, IMPORTED, MATCHED, Notes
-from admin.settings import PRIVATE_VHOST, Release
+from admin.settings import ADMINISTRATOR, PRIVATE_VHOST, Release
 
 OLD_RECORD = "rabbitmq-workers.owned"
 """The global parameter in which chart 0.3.0 lists its objects. Its content is never believed."""
@@ -63,8 +63,11 @@ def read_actual(api: Management, release: Release) -> Actual:
         objects[Key("import", "", name)] = {"checksum": checksum}
         owned[Key("import", "", name)] = IMPORT_ROLE
 
-    is_unmarked = not release.is_external and (MATCHED not in notes or OLD_RECORD in parameters)
-    applied = _parse_applied(notes.get(APPLIED_POLICIES))
+    # Any policymaker can forge that record, but chart 0.3.0 also takes the mark off its users.
+    has_old_users = OLD_RECORD in parameters and ADMINISTRATOR not in owned.values()
+    was_rolled_back = has_old_users and MATCHED in notes
+    is_unmarked = not release.is_external and (MATCHED not in notes or was_rolled_back)
+    applied = {} if was_rolled_back else _parse_applied(notes.get(APPLIED_POLICIES))
     return Actual(objects, owned, applied, notes, is_unmarked, topology_error)
 
 
@@ -107,7 +110,10 @@ def _list(api: Management, collection: str, vhost: str, query: str = "") -> list
     except ApiError as error:
         reason = f"RabbitMQ can't list the {collection} of the virtual host {vhost}: {error}"
         if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
-            reason += ". A name that isn't UTF-8 does that, or a routing key with ~ and arguments"
+            reason += (
+                ". A name that isn't UTF-8 does that, or a routing key with ~ and arguments."
+                f" The broker's owner finds it with rabbitmqctl list_{collection}"
+            )
         raise ApiError(error.status, reason) from None
 
 

@@ -24,7 +24,7 @@ def admit(settings: Settings) -> bool:
         with closing(connect(settings, release)) as api:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))
-            findings = [*plan.conflicts, *find_missing_rights(api, release, plan.changes)]
+            findings = [*plan.conflicts.values(), *find_missing_rights(api, release, plan.changes)]
     except LoginError as error:
         findings = [login_finding(error, is_external=True)]
     except AdminError as error:

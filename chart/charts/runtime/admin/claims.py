@@ -6,17 +6,18 @@ if it is missing, and goes to the first release that claims it.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from admin import marks
 from admin.actual import Actual
-from admin.definitions import Body, Key, applies, escape, key_of, of_kind, queue_type
+from admin.definitions import APPLY_TO, Body, Key, applies, escape, key_of, of_kind, queue_type
 from admin.desired import Desired
 from admin.findings import EDITED, FOREIGN, REFUSED, Finding
 from admin.notes import MATCHED
 from admin.overrides import LOST_ROUTE, loses_dead_letters
 from admin.topology import Family
+
+BY_TYPE = APPLY_TO.values()
 
 
 @dataclass
@@ -28,8 +29,8 @@ class Share:
     """What an earlier owner made for a queue that is now this release's."""
     consumed: list[Key] = field(default_factory=list)
     """The queues of its consumers, owned or not."""
-    conflicts: list[Finding] = field(default_factory=list)
-    """While there is one, no topology changes."""
+    conflicts: dict[Key, Finding] = field(default_factory=dict)
+    """While there is one, nothing changes in its virtual host."""
     notices: list[Finding] = field(default_factory=list)
 
 
@@ -58,7 +59,8 @@ class _Division:
         self._divide_bindings()
         self._supersede_policies()
         self._keep_claims_of_leftovers()
-        self._share.conflicts += self._exchange_conflicts()
+        self._report_foreign_bindings()
+        self._check_exchanges()
         if self._owner != marks.BROKER_OWNER:
             self._check_priorities()
         return self._share
@@ -73,14 +75,15 @@ class _Division:
             self._leave_alone(queue)
 
         if head not in blocked:
-            self._share.conflicts += [self._conflict(queue, family) for queue in blocked]
             for queue in family.queues:
-                if queue not in blocked:
+                if queue in blocked:
+                    self._refuse_foreign(queue, family)
+                else:
                     self._take(queue, family, family.claims)
             return
 
         if family.claims and (head in self._claimants or family.is_described):
-            self._share.conflicts.append(self._conflict(head, family))
+            self._refuse_foreign(head, family)
         elif family.claims or family.is_described:
             self._share.notices.append(self._used_unchanged(head))
 
@@ -109,7 +112,7 @@ class _Division:
         self._ours.add(queue)
         found = self._actual.objects.get(queue)
         is_inherited = found is not None and marks.creator_of(found) != self._owner
-        if claims or (is_inherited and family.adopt is not False):
+        if claims or is_inherited:
             self._share.objects.update([marks.claim(queue, self._owner)])
 
         if self._adopts(family):
@@ -143,33 +146,51 @@ class _Division:
                 self._share.superseded.append(twin)
 
     def _supersede_policies(self) -> None:
-        exchanges = (key.name for key, _ in of_kind(self._actual.objects, "exchange"))
+        objects, superseded = self._actual.objects, self._share.superseded
+        exchanges = (key.name for key, _ in of_kind(objects, "exchange"))
         owners = {name[len(marks.PREFIX) :] for name in exchanges if name.startswith(marks.PREFIX)}
 
-        candidates = []
         for queue in sorted(self._ours):
-            candidates += [marks.queue_policy(queue, name) for name in owners - {self._owner}]
-            twin = queue._replace(kind="policy")
-            pattern = self._actual.objects.get(twin, {}).get("pattern")
-            if queue in self._adopted and pattern == f"^{escape(queue.name)}$":
-                candidates.append(twin)
+            candidates = [marks.queue_policy(queue, name) for name in owners - {self._owner}]
+            # An entry of the platform's `policies` may be named like the queue.
+            candidates = [
+                key for key in candidates if objects.get(key, {}).get("apply-to") in BY_TYPE
+            ]
+            if queue in self._adopted:
+                candidates.append(queue._replace(kind="policy"))
+
+            pattern = f"^{escape(queue.name)}$"
+            superseded += [k for k in candidates if objects.get(k, {}).get("pattern") == pattern]
 
         if self._actual.is_unmarked:
-            candidates += self._desired.listed_policies
-        self._share.superseded += [key for key in candidates if key in self._actual.objects]
+            superseded += [key for key in self._desired.listed_policies if key in objects]
 
     def _keep_claims_of_leftovers(self) -> None:
         for queue, claimants in self._claimants.items():
             if claimants[0] == self._owner and queue not in self._desired.objects:
                 self._share.objects.update([marks.claim(queue, self._owner)])
 
-    def _exchange_conflicts(self) -> Iterator[Finding]:
+    def _report_foreign_bindings(self) -> None:
+        """An earlier owner may be uninstalled, and then nobody removes its routes to our queue."""
+        for key, binding in of_kind(self._actual.objects, "binding"):
+            queue = Key(binding["destination_type"], key.vhost, binding["destination"])
+            if queue not in self._ours or key in self._actual.owned or marks.is_claim(binding):
+                continue
+
+            owner = (binding.get("arguments") or {}).get(marks.OWNER)
+            own = key_of("binding", marks.mark("binding", binding, self._owner))
+            if isinstance(owner, str) and own not in self._desired.objects:
+                message = f"it is not in the values, and belongs to {marks.describe_owner(owner)}"
+                step = "If that release is gone, delete the binding in the management UI."
+                self._share.notices.append(Finding("warning", FOREIGN, str(key), message, step))
+
+    def _check_exchanges(self) -> None:
         for key, exchange in of_kind(self._share.objects, "exchange"):
             found = self._actual.objects.get(key, exchange)["type"]
             if found != exchange["type"]:
                 message = f"its type is {found} and can't change; the values say {exchange['type']}"
                 step = "Use its type, or a new name. Others may publish to it, so don't delete it."
-                yield Finding("error", REFUSED, str(key), message, step)
+                self._refuse(key, message, step)
 
     def _check_priorities(self) -> None:
         """A queue obeys only one policy, and managed brokers come with one for all queues."""
@@ -197,17 +218,23 @@ class _Division:
             # Somebody may be fighting a fire with it, so upgrades go on.
             self._share.notices.append(Finding("error", EDITED, str(queue), message, step))
         else:
-            self._share.conflicts.append(Finding("error", REFUSED, str(queue), message, step))
+            self._refuse(queue, message, step)
 
-    def _conflict(self, queue: Key, family: Family) -> Finding:
+    def _refuse(self, key: Key, message: str, step: str) -> None:
+        self._share.conflicts[key] = Finding("error", REFUSED, str(key), message, step)
+
+    def _refuse_foreign(self, queue: Key, family: Family) -> None:
         adopt = f"queues.{family.queues[0].name}.adopt"
         if family.adopt:
-            step = f"It has adopted the queue since. Remove the queue or {adopt} from one release."
+            step = (
+                "It has adopted the queue since. Remove the queue from these values. "
+                f"To take it back, upgrade with {adopt}: false, and then with true."
+            )
         elif queue == family.queues[0]:
             step = f"Rename it, or set {adopt}: true to take it over, or false to use it as it is."
         else:
             step = f"Rename {family.queues[0].name}, or set {adopt}: true to take this one over."
-        return Finding("error", REFUSED, str(queue), self._belongs(queue), step)
+        self._refuse(queue, self._belongs(queue), step)
 
     def _used_unchanged(self, queue: Key) -> Finding:
         message = f"{self._belongs(queue)}, so it gets no limit, binding or dead-letter route here"

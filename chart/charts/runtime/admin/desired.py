@@ -93,7 +93,7 @@ def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
     key = Key("user", "", login.username)
     existing = desired.objects.get(key, {})
     if existing.get("password") == login.password and existing["role"] == ADMINISTRATOR:
-        return  # A Secret with one login foreverything.
+        return  # A Secret with one login for everything.
 
     problem = _check_username(user, login, existing)
     if problem:

@@ -10,6 +10,8 @@ from admin.marks import queue_policy
 
 LIMITS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. The others protect them."""
+PORTABLE = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
+"""Those that both classic and quorum queues have. A policy with a wrong key doesn't apply."""
 PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
 STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
 """Definitions that drop no message, since a policy can't be empty."""
@@ -27,7 +29,8 @@ def find_retained(desired: Definitions, actual: Actual, owner: str) -> dict[Key,
 def _retained_policies(
     desired: Definitions, actual: Actual, owner: str
 ) -> Iterator[tuple[Key, Body]]:
-    queues = [key for key in actual.owned if key.kind == "queue"]
+    found = of_kind(actual.objects, "queue")
+    queues = [key for key, _ in found if key in actual.owned or key in desired]
     own_policies = {queue_policy(queue, owner) for queue in queues}
     policies = dict(of_kind(actual.objects, "policy"))
     shared = {key: policy for key, policy in policies.items() if key not in own_policies}
@@ -39,8 +42,13 @@ def _retained_policies(
             continue
 
         if queue in desired:
-            if key in policies and queue_type(desired[queue]) != type_:
+            if queue_type(desired[queue]) == type_:
+                continue
+            if key in policies:
                 yield from _policy_for_other_type(key, policies[key], desired)
+            elif key in desired and type_ != "stream":
+                # A queue that was taken over loses its earlier policy, and needs its route.
+                yield from _policy_for_other_type(key, _portable(desired[key], type_), desired)
         elif key not in desired:
             candidates = dict(shared)
             if key in policies:
@@ -88,6 +96,11 @@ def _policy_for_other_type(
     definition = _without_limits(policy) | limits
     if definition:
         yield key, {**policy, "definition": definition}
+
+
+def _portable(policy: Body, type_: str) -> Body:
+    definition = {name: value for name, value in policy["definition"].items() if name in PORTABLE}
+    return {**policy, "apply-to": APPLY_TO[type_], "definition": definition}
 
 
 def _without_limits(policy: Body) -> dict[str, object]:

@@ -77,7 +77,8 @@ def claim(queue: Key, owner: str) -> tuple[Key, Body]:
 
 def is_claim(body: Body) -> bool:
     """Return whether an object is a claim."""
-    return body.get("routing_key") == "claim" and body["source"].startswith(PREFIX)
+    is_to_queue = body.get("destination_type") == "queue"
+    return is_to_queue and body["routing_key"] == "claim" and body["source"].startswith(PREFIX)
 
 
 def queue_policy(queue: Key, owner: str) -> Key:

@@ -68,7 +68,10 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
     )
 
     if key.kind == "exchange":
-        step = "Use a new name, or delete it in the management UI to have it declared again."
+        step = (
+            "Use a new name. Or, if nobody else uses it, delete it in the management UI "
+            "to have it declared again."
+        )
     else:
         command = _delete_command(key, release)
         step = f"Use a new name, or empty it and have it declared again: {command}"

@@ -83,8 +83,8 @@ class Plan:
     leftovers: list[Key]
     differences: list[Difference]
     edits: list[Edit]
-    conflicts: list[Finding]
-    """While there is one, only existing users may change."""
+    conflicts: dict[Key, Finding]
+    """While there is one, nothing changes in its virtual host."""
     notices: list[Finding]
     queues: list[Key]
     """Those that the release owns or consumes."""

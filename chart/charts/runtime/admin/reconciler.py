@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from http import HTTPStatus
 from time import monotonic
@@ -157,7 +157,8 @@ class Pass:
         self._nodes = nodes
         self._first_node = min((node.name for node in nodes), key=ordinal, default="")
         self._notes = Notes(api, release)
-        self._refusals: Sequence[Finding] = ()
+        self._conflicts: Mapping[Key, Finding] = {}
+        self._missing_rights: Sequence[Finding] = ()
         self._tried: set[tuple[str, Key]] = set()
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
@@ -176,8 +177,11 @@ class Pass:
             if PAUSED_SINCE in actual.notes:
                 return plan, actual
 
-            self._refusals = plan.conflicts or self._missing_rights(plan)
-            if not self._refusals:
+            self._conflicts = plan.conflicts
+            if self._release.is_external and not (self._conflicts or self._tried):
+                self._missing_rights = find_missing_rights(self._api, self._release, plan.changes)
+            # On an external broker, the notes are in the virtual host that must stay unchanged.
+            if not (self._release.is_external and (self._conflicts or self._missing_rights)):
                 self._write_notes(plan, actual)
             self._reconciler.deletions = record_deletions(
                 self._notes, actual, deleted, self._desired.checksum
@@ -194,16 +198,15 @@ class Pass:
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
-        yield from self._refusals
+        yield from (*self._conflicts.values(), *self._missing_rights)
         for change in plan.changes:
             yield self._reasons.get(change.key) or _not_kept(change)
 
-    def _missing_rights(self, plan: Plan) -> Sequence[Finding]:
-        if not self._release.is_external or self._tried:
-            return [finding for finding in self._refusals if finding.subject == "login"]
-        return find_missing_rights(self._api, self._release, plan.changes)
-
     def _write_notes(self, plan: Plan, actual: Actual) -> None:
+        if actual.is_unmarked and MATCHED in actual.notes:  # Chart 0.3.0 has run since.
+            self._notes.write(APPLIED_POLICIES, None)
+            self._notes.write(MATCHED, None)
+
         if plan.applied != actual.applied:
             self._notes.write(APPLIED_POLICIES, format_applied(plan.applied))
 
@@ -211,7 +214,7 @@ class Pass:
         if imported != actual.notes.get(IMPORTED, {}):
             self._notes.write(IMPORTED, imported)
 
-        is_matched = not plan.changes and not actual.topology_error
+        is_matched = not (plan.changes or plan.conflicts or actual.topology_error)
         if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
             self._notes.write(MATCHED, self._desired.checksum)
         if is_matched and actual.is_unmarked:
@@ -272,8 +275,11 @@ class Pass:
         return ""
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
-        if self._refusals and not _is_safe_in_a_conflict(change, actual):
-            return self._refusals[0]
+        if self._missing_rights:
+            return self._missing_rights[0]
+        for key, conflict in self._conflicts.items():
+            if _is_held_back(change, key.vhost, actual):
+                return conflict
         if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
             return _waiting_to_join(self._nodes, self._release)
         if self._topology_delay and admits_clients(change):
@@ -327,15 +333,20 @@ def _up_to_claims(untried: list[Change]) -> list[Change]:
     return untried[: claims[-1] + 1] if claims else untried
 
 
-def _is_safe_in_a_conflict(change: Change, actual: Actual) -> bool:
-    """A leaked password must be replaceable at any time, and a claim that lost a race must go."""
-    if change.key.kind == "user":
-        return change.action != "create"
-    if change.action != "delete" or not marks.is_claim(change.old):
-        return False
+def _is_held_back(change: Change, vhost: str, actual: Actual) -> bool:
+    """Return whether a conflict in this virtual host stops a change.
 
-    queue = Key("queue", change.key.vhost, change.old["destination"])
-    return change.key in actual.owned and queue not in actual.owned
+    A tenant can cause one, so it stops no revocation. A claim that lost a race must go too.
+    """
+    if change.key.vhost != vhost:
+        return change.key.kind == "import"
+    if change.action != "delete":
+        return True
+    if not marks.is_claim(change.old):
+        return change.key.kind != "permission"
+
+    queue = Key("queue", vhost, change.old["destination"])
+    return change.key not in actual.owned or queue in actual.owned
 
 
 def _left_the_values(change: Change, actual: Actual) -> bool:

@@ -126,7 +126,8 @@ def _dead_letter_queue(name: str, vhost: str, series: Series) -> Body:
     """Describe NAME.dead. Dead letters keep their delivery count, so any limit would drop them."""
     queue = {"name": name, "vhost": vhost, "type": "quorum", "deliveryLimit": NO_LIMIT}
     if series < (4, 0):
-        return queue
+        # Any policy of its own keeps the limits of a broader one away.
+        return {**queue, "overflow": "reject-publish"}
 
     # The argument survives other policies. Its policy covers a queue that was declared without it.
     return {**queue, "arguments": {"x-delivery-limit": NO_LIMIT}}
