@@ -77,7 +77,7 @@ def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(
     assert code == 1
     assert "error: policy chart:bad: the broker refuses to create it: Validation failed" in output
     log = running.pod.log.read_text()
-    assert log.count("policy bad") == 1, "several passes met it"
+    assert log.count("policy chart:bad") == 1, "several passes met it"
     assert "s3cret" not in log + output
     assert metric(running, "rabbitmq_reconciler_drift", reason="refused") == 1
     assert metric(running, "rabbitmq_reconciler_changes_total") == 1

@@ -19,7 +19,7 @@ from admin.wait import revision_status
 PAUSE = 2.0
 STATISTICS_SECONDS = 15.0
 """How long a new broker or queue may take to have statistics."""
-NO_STATISTICS = "no statistics; is the metrics collector off in broker.extraConfig?"
+NO_STATISTICS = "no statistics; is the metrics collector off in rabbitmq.conf?"
 NEVER_CHECKED = "the workers' pods and handlers; see `kubectl get pods`"
 BROKER_COLUMNS = ("BROKER", "VERSION", "MEMBERS", "ALARMS", "CERTIFICATE")
 QUEUE_COLUMNS = "VHOST QUEUE TYPE READY UNACKED DELAYED DEAD CONSUMERS IN/S OUT/S REPLICAS"
