@@ -103,6 +103,18 @@ def test_second_upgrade_after_a_rollback_to_the_previous_chart_restores_the_poli
     assert marks(deployment) == [{"x-owner": "chart"}]
 
 
+def test_own_queue_that_a_client_has_declared_anew_stays_ours(deployment: Deployment) -> None:
+    deployment.upgrade({"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}})
+    quorum = {"x-queue-type": "quorum"}
+    for name in ("jobs", "jobs.dead"):
+        deployment.send("DELETE", "queues", "/", name)
+        deployment.send("PUT", "queues", "/", name, durable=True, arguments=quorum)
+
+    assert deployment.pod.reconcile() == []
+    assert deployment.bindings("amq.topic") == {("jobs", "a")}
+    assert deployment.bindings("jobs.dead") == {("jobs.dead", "")}
+
+
 def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -> None:
     deployment.send(
         "PUT", "queues", "/", "jobs", durable=True, arguments={"x-queue-type": "quorum"}

@@ -103,7 +103,10 @@ class _Division:
             return bool(family.adopt) and self._may_evict
         if marks.creator_of(self._actual.objects[queue]):
             return family.claims
-        return self._adopts(family)
+
+        # Our policy outlives a queue that somebody has deleted and declared anew.
+        was_ours = marks.queue_policy(queue, self._owner) in self._actual.owned
+        return was_ours or self._adopts(family)
 
     def _adopts(self, family: Family) -> bool:
         return self._actual.is_unmarked if family.adopt is None else family.adopt
