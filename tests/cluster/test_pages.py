@@ -137,6 +137,8 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
         "kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer",
     }
     restart_consumer(demo)
+    # This release has no schedule. test_tutorial.py starts a Job from a CronJob.
+    typed = {it for it in typed if "cronjob" not in it}
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
         assert demo.runs(filled.get(command, command.replace("<fullname>", FULLNAME))), command
 

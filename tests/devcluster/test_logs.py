@@ -106,6 +106,17 @@ def test_line_that_the_server_repeats_is_emitted_once() -> None:
     assert lines.texts() == ["one", "two"]
 
 
+def test_kubelets_error_in_place_of_a_log_hides_no_later_line() -> None:
+    pod = Container("a")
+    pod.runs[-1].append("unable to retrieve container logs for containerd://5f0c")
+    watch, lines = FakeWatch(pod), Lines()
+    with followed(watch, lines):
+        wait_until(lambda: watch.requests > 2, within_s=10)
+        pod.write(1, "one")
+        wait_until(lambda: "one" in lines.texts(), within_s=10)
+    assert lines.texts() == ["one"]
+
+
 def test_existing_pod_is_followed_from_its_recent_lines() -> None:
     pod = Container("a")
     pod.write(1, "long ago")

@@ -160,7 +160,8 @@ class _Stream:
             options["since_time"] = self.last
         for line in self._watch.log(pod, self._container, timestamps=True, **options):
             stamp, _, text = line.partition(" ")
-            if stamp > self.last:
+            # For a container that it has just removed, the kubelet sends an error as the log.
+            if stamp[:4].isdigit() and stamp > self.last:
                 self.last = stamp
                 yield text
 
