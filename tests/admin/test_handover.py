@@ -103,7 +103,7 @@ def test_second_upgrade_after_a_rollback_to_the_previous_chart_restores_the_poli
     assert marks(deployment) == [{"x-owner": "chart"}]
 
 
-def test_own_queue_that_a_client_has_declared_anew_stays_ours(deployment: Deployment) -> None:
+def test_own_queue_that_a_client_has_declared_again_stays_ours(deployment: Deployment) -> None:
     deployment.upgrade({"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}})
     quorum = {"x-queue-type": "quorum"}
     for name in ("jobs", "jobs.dead"):

@@ -104,7 +104,7 @@ class _Division:
         if marks.creator_of(self._actual.objects[queue]):
             return family.claims
 
-        # Our policy outlives a queue that somebody has deleted and declared anew.
+        # Our policy outlives a queue that somebody has deleted and declared again.
         was_ours = marks.queue_policy(queue, self._owner) in self._actual.owned
         return was_ours or self._adopts(family)
 
