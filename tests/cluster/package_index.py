@@ -11,6 +11,7 @@ from chartproof.cache import locked
 from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
+from devcluster.node.images import PYTHON_VERSION
 from devcluster.watch import connect
 from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
 from tests.cluster.visitors import NON_ROOT_USER, RESTRICTED
@@ -20,7 +21,6 @@ from tests.support.wheels import index_folder
 NAME = "package-index"
 PORT = 8000
 URL = f"http://{NAME}.{NAME}.svc:{PORT}/simple"
-PYTHON = "3.13"  # as in the chart's default image
 UNPACK = "import sys, tarfile; tarfile.open(fileobj=sys.stdin.buffer, mode='r|').extractall()"
 
 
@@ -29,7 +29,7 @@ def package_index(cluster: NodeCluster, *requirements: str) -> str:
 
     It serves what `workers` needs, and from now on `requirements` with their dependencies.
     """
-    folder = index_folder(PYTHON, *requirements)
+    folder = index_folder(PYTHON_VERSION, *requirements)
     with locked(cluster.kubeconfig.with_name(f"{NAME}.lock")), tempfile.TemporaryFile() as packed:
         _start(cluster)
         with tarfile.open(fileobj=packed, mode="w") as archive:

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
-import sys
+import shutil
 from pathlib import Path
 
 from packaging.utils import parse_wheel_filename
 
-from chartproof.shell import run
-from devcluster.cache import cache_dir, once
-from scripts.vendor import pinned_versions
+from devcluster.cache import once
+from devcluster.wheels import download_wheels
 
 
 def index_folder(python: str, *requirements: str) -> Path:
@@ -18,15 +16,12 @@ def index_folder(python: str, *requirements: str) -> Path:
 
     It has the chart's pinned packages and `requirements`, for a Python version such as 3.13.
     """
-    pins = [f"{name}=={version}" for name, version in pinned_versions().items()]
-    arguments = ["--python-version", python, "--only-binary=:all:", *pins, *requirements]
-    key = hashlib.sha256(repr(arguments).encode()).hexdigest()[:12]
+    wheels = download_wheels(python, *requirements)
 
-    def download(folder: Path) -> None:
-        run([sys.executable, "-m", "pip", "download", "--dest", folder, *arguments])
-        for wheel in list(folder.glob("*.whl")):
+    def arrange(folder: Path) -> None:
+        for wheel in wheels.iterdir():
             project = folder / "simple" / parse_wheel_filename(wheel.name)[0]
             project.mkdir(parents=True)
-            wheel.rename(project / wheel.name)
+            shutil.copy(wheel, project)
 
-    return once(cache_dir() / "wheels" / key, download)
+    return once(wheels.with_suffix(".index"), arrange)

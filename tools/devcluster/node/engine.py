@@ -20,7 +20,7 @@ from devcluster.node.api import Api
 from devcluster.node.check import machine_problem, node_error
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.components import Software
-from devcluster.node.images import BROKER_ROOT, broker_image, pause_image, python_image
+from devcluster.node.images import BROKER_ROOT, broker_image, offline_python_image, pause_image
 from devcluster.node.layout import MAX_NODES, ClusterLayout, NodeLayout, cluster_layout
 from devcluster.node.machine import containerd_unready_reason, init_pid, start_node, stop_node
 from devcluster.node.pki import kubeconfig, make_pki, save_secret
@@ -87,7 +87,7 @@ class NodeEngine:
         if brokers and not BROKER_ROOT.target.exists():
             with progress.step("download RabbitMQ"):
                 BROKER_ROOT.folder()
-        return [*map(broker_image, brokers), *map(python_image, pythons)]
+        return [*map(broker_image, brokers), *map(offline_python_image, pythons)]
 
     def start(self, progress: Progress) -> NodeCluster:
         """Start any stopped nodes, wait until all are ready, and return the cluster."""

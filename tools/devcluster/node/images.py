@@ -13,8 +13,11 @@ from devcluster.debian import Root
 from devcluster.engine import Image
 from devcluster.node.files import PAUSE_IMAGE
 from devcluster.oci import Entry
+from devcluster.wheels import download_wheels
 
-PYTHON_BASE = "localhost/python:3.13"
+PYTHON_VERSION = "3.13"
+PYTHON_BASE = f"localhost/python:{PYTHON_VERSION}"
+TUTORIAL_REQUIREMENTS = ("sqlalchemy",)
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 PYTHON_PACKAGES = (
     *("base-files", "bash", "coreutils", "dash", "findutils", "grep", "libc-bin", "sed"),
@@ -67,17 +70,34 @@ def broker_image(reference: str) -> Image:
     return _image(reference, base, entries, config)
 
 
-def python_image(reference: str = PYTHON_BASE) -> Image:
-    """Return a stand-in for the official Python image, named `reference`, with pip."""
+def python_image() -> Image:
+    """Return a stand-in for the official Python image, with pip, for builds to start from."""
+    return _python_image(PYTHON_BASE, [], [])
+
+
+def offline_python_image(reference: str) -> Image:
+    """Return that stand-in for pods, named `reference`. Raises DownloadError.
+
+    Pods can't reach a package index, so it has the wheels that the chart and the tutorial install.
+    """
+    wheels = sorted(download_wheels(PYTHON_VERSION, *TUTORIAL_REQUIREMENTS).iterdir())
+    entries = [Entry("wheels")]
+    entries += [Entry(f"wheels/{wheel.name}", wheel.read_bytes(), mode=0o644) for wheel in wheels]
+    # pip still asks the index once, because a release may name one inside the cluster.
+    return _python_image(reference, entries, ["PIP_FIND_LINKS=/wheels", "PIP_RETRIES=0"])
+
+
+def _python_image(reference: str, files: Sequence[Entry], variables: Sequence[str]) -> Image:
     base = PYTHON_ROOT.archive()
     entries = [
         Entry("usr/local/bin/python", link="/usr/bin/python3"),
         # Let pip install system-wide.
-        Entry("usr/lib/python3.13/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
+        Entry(f"usr/lib/python{PYTHON_VERSION}/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
         # pip doesn't start without this file, which Debian's install scripts would write.
         Entry("etc/ssl/certs/ca-certificates.crt", certifi.contents().encode(), mode=0o644),
+        *files,
     ]
-    config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8"]}
+    config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8", *variables]}
     return _image(reference, base, entries, config)
 
 
