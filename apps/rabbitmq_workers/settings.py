@@ -208,6 +208,7 @@ class Settings(BaseModel):
         description="maximum backoff before retrying all hosts; starts below 0.5 and doubles",
     )
     heartbeat: int = Field(10, ge=1, le=65535, description="heartbeat timeout")
+    health_host: str = Field("", description="IPv4 address of the health port; default: all")
     health_port: int | None = Field(
         None,
         ge=0,

@@ -22,6 +22,7 @@ ROLES = ("producer", "consumer")
 
 CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 LEFT_OUT = {
+    "MQ_HEALTH_HOST": "the kubelet probes the address of the pod",
     "MQ_COUNT": "the pods of a Deployment are to run on; `helm test` sets it",
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
     "MQ_PREFETCH_BYTES": "the default fits the default memory limit",

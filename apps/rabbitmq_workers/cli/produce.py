@@ -26,7 +26,9 @@ def produce(_arguments: argparse.Namespace) -> Exit:
     metrics = ProducerMetrics()
     with create_producer(settings, metrics) as producer:
         process = ProcessMetrics({settings.queue: metrics})
-        health.serve(settings.health_port, process.status, process.registry)
+        health.serve(
+            settings.health_port, process.status, process.registry, host=settings.health_host
+        )
         drain = Drain(settings.shutdown_timeout)
         drain.listen()
 

@@ -104,8 +104,10 @@ class Service:
                 timeout = settings.refusal_grace
                 workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
 
-            port = self._settings.health_port
-            server = health.serve(port, process.status, process.registry, self._user_metrics())
+            host, port = self._settings.health_host, self._settings.health_port
+            server = health.serve(
+                port, process.status, process.registry, self._user_metrics(), host=host
+            )
             futures = [_start(worker) for worker in workers]
             self._supervise(futures, quota)
 

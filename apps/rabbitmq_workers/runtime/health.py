@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import socket
 from collections.abc import Sequence
@@ -158,9 +159,14 @@ def resume(descriptor: int) -> None:
 
 
 def serve(
-    port: int | None, probes: Probes, registry: Collector, users: Collector = REGISTRY
+    port: int | None,
+    probes: Probes,
+    registry: Collector,
+    users: Collector = REGISTRY,
+    *,
+    host: str = "",
 ) -> Server:
-    """Serve /livez, /readyz and /metrics.
+    """Serve /livez, /readyz and /metrics, on `host` or else on every address.
 
     Defaults to PORT, or a free one. Raises ConfigError if an explicit port is taken.
     """
@@ -169,25 +175,28 @@ def serve(
         server.probes = probes
         server.collectors = [registry, users]
     else:
-        server = Server(_open_port(port), probes, [registry, users])
+        server = Server(_open_port(host, port), probes, [registry, users])
 
     logs.event("listening", port=server.port)
     return server
 
 
-def _open_port(port: int | None) -> socket.socket:
+def _open_port(host: str, port: int | None) -> socket.socket:
     try:
-        return _listen(PORT if port is None else port)
+        return _listen(host, PORT if port is None else port)
     except OSError as error:
+        if host and error.errno not in (errno.EADDRINUSE, errno.EACCES):
+            text = f"MQ_HEALTH_HOST={host!r}: expected an IPv4 address of this machine; unset it"
+            raise ConfigError(text) from None
         if port is None:
-            return _listen(0)
+            return _listen(host, 0)
 
         reason = os.strerror(error.errno or 0)
         text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
         raise ConfigError(text) from None
 
 
-def _listen(port: int) -> socket.socket:
-    dual = socket.has_dualstack_ipv6()
+def _listen(host: str, port: int) -> socket.socket:
+    dual = not host and socket.has_dualstack_ipv6()
     family = socket.AF_INET6 if dual else socket.AF_INET
-    return socket.create_server(("", port), family=family, dualstack_ipv6=dual)
+    return socket.create_server((host, port), family=family, dualstack_ipv6=dual)

@@ -8,7 +8,7 @@ from rabbitmq_workers import Message
 from rabbitmq_workers.runtime import health
 
 
-def broken(*_: Any) -> int:
+def broken(*_: Any, **__: Any) -> int:
     raise RuntimeError("a bug")
 
 

@@ -11,6 +11,7 @@ from time import monotonic
 import pytest
 from prometheus_client import CollectorRegistry
 
+from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.health import MAX_CONNECTIONS
 from rabbitmq_workers.telemetry.status import LIVE_WITHIN, ProcessStatus, Status
@@ -85,6 +86,11 @@ def test_health_port_in_use_exits_with_2(harness: WorkerHarness) -> None:
     assert [line["line"] for line in second.lines] == [
         f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"
     ]
+
+
+def test_health_host_of_another_machine_is_refused() -> None:
+    with pytest.raises(ConfigError, match=r"MQ_HEALTH_HOST='192\.0\.2\.1': expected an IPv4"):
+        health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry(), host="192.0.2.1")
 
 
 def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(

@@ -31,7 +31,7 @@ def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     loop = Loop(Reconciler(settings))
-    Server(loop, arguments.port)
+    Server(loop, arguments.host, arguments.port)
     loop.run()
 
 
@@ -65,6 +65,7 @@ def _build_parser() -> argparse.ArgumentParser:
     resume_command.set_defaults(run=lambda settings, _: resume(settings))
 
     reconcile = commands.add_parser("reconcile", help="make the broker match the values")
+    reconcile.add_argument("--host", default="", help="IPv4 address to listen on; default: all")
     reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
     reconcile.set_defaults(run=_reconcile)
 

@@ -27,20 +27,20 @@ LABEL_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n"})
 
 
 class Server(ThreadingTCPServer):
-    """Serves a loop's state in the background, on every address of the pod."""
+    """Serves a loop's state in the background, on `host` or else on every address."""
 
     daemon_threads = True
 
-    def __init__(self, loop: Loop, port: int) -> None:
-        super().__init__(("", port), Handler, bind_and_activate=False)
+    def __init__(self, loop: Loop, host: str, port: int) -> None:
+        super().__init__((host, port), Handler, bind_and_activate=False)
         # The base class can't listen on IPv4 and IPv6 at once, so replace its socket.
         self.socket.close()
-        if socket.has_dualstack_ipv6():
+        if not host and socket.has_dualstack_ipv6():
             self.socket = socket.create_server(
                 ("", port), family=socket.AF_INET6, dualstack_ipv6=True
             )
         else:
-            self.socket = socket.create_server(("", port))
+            self.socket = socket.create_server((host, port))
 
         self.loop = loop
         Thread(target=self.serve_forever, args=[5.0], daemon=True).start()
