@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import gc
+import os
+import shutil
+from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING
 
@@ -13,9 +16,9 @@ from hypothesis import settings
 # pytest rewrites a module.
 import chartproof.chart.fake_api  # noqa: F401
 from chartproof.errors import ChartproofError
-from devcluster.debian import install_missing
 from tests.support import needs, schedule
 from tests.support.isolation import isolate
+from tests.support.tools import GIT
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -32,10 +35,13 @@ settings.load_profile("without deadline")
 
 
 def pytest_configure() -> None:
-    """Make the run independent of the caller's shell, and install what a minimal Debian lacks."""
+    """Make the run independent of the caller's shell, and download git if it is missing."""
     isolate()
+    if shutil.which("git"):
+        return
+
     try:
-        install_missing("git", "ps")
+        os.environ["PATH"] += f"{os.pathsep}{GIT.path().parent}"
     except ChartproofError as error:
         raise pytest.UsageError(str(error)) from error
 
@@ -49,9 +55,24 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
             pytest.skip(f"{what}: {reason}")
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """End with each reason for a skip, and the files whose tests it concerns."""
+    skipped: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for report in terminalreporter.stats.get("skipped", []):
+        _file, _line, reason = report.longrepr
+        skipped[reason.removeprefix("Skipped: ")][report.fspath] += 1
+
+    terminalreporter.section("skipped" if skipped else "nothing was skipped")
+    for reason, files in sorted(skipped.items()):
+        terminalreporter.line(reason)
+        for file, count in sorted(files.items()):
+            terminalreporter.line(f"  {count} in {file}")
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Give a test its tier, and the group that it shares a process with."""
-    if needs.BUILT.intersection(needs.requirements(item)):
+    if needs.SLOW.intersection(needs.requirements(item)):
         item.add_marker("slow")
     if not item.get_closest_marker("xdist_group"):
         item.add_marker(pytest.mark.xdist_group(schedule.group(item)))

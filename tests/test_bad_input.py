@@ -87,16 +87,18 @@ def test_a_url_without_a_password_is_refused_by_the_workers() -> None:
     assert "password" in output
 
 
-@pytest.mark.needs("root")
-def test_up_without_root_and_without_an_engine_says_what_would_help() -> None:
+@pytest.mark.needs("namespaces")
+def test_up_that_needs_a_cluster_without_root_or_an_engine_says_what_would_help() -> None:
     assert_up_without_root_is_refused(os.environ["DEVCLUSTER_NAME"])
 
 
 def assert_up_without_root_is_refused(cluster: str) -> None:
-    """Run `up` for this cluster as a user who has no tools."""
+    """Ask for three nodes of this cluster as a user who has no tools."""
     with tempfile.TemporaryDirectory() as home:
         Path(home).chmod(0o777)
         no_tools = {"PATH": home, "HOME": home, "DEVCLUSTER_NAME": cluster}
-        output = refused("python", "-m", "devcluster", "up", prefix=UNPRIVILEGED, env=no_tools)
-    for engine in ("k3d", "kind", "node", "processes"):
+        output = refused(
+            "python", "-m", "devcluster", "up", "--nodes=3", prefix=UNPRIVILEGED, env=no_tools
+        )
+    for engine in ("k3d", "kind", "node"):
         assert engine in output

@@ -13,6 +13,7 @@ from admin.settings import PRIVATE_VHOST, RECONCILER_USER, Login
 from admin.status import Status
 from admin.topology import delay_queue_names
 from chartproof import Chart, Release, render
+from devcluster.broker import install_newest
 from tests.admin.pod import Secrets
 from tests.chart.running import ChartBroker
 
@@ -40,8 +41,8 @@ class Deployment:
         self.add_operator()
 
     def render(self, values: Values) -> Release:
-        """Render the chart with fixed passwords, unless the values have others."""
-        broker = values.get("broker", {})
+        """Render the chart with fixed passwords and the broker's version, unless given others."""
+        broker = {"image": {"tag": install_newest().version}} | values.get("broker", {})
         auth = broker.get("auth", {})
         auth = auth if "existingSecret" in auth else AUTH | auth
         return render(self._chart, values | {"broker": broker | {"auth": auth}})

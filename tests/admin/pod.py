@@ -6,8 +6,10 @@ import json
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 from collections.abc import Mapping
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -18,14 +20,13 @@ from admin.settings import Settings
 from admin.status import Status, fetch_status
 from admin.topology import build_topology
 from chartproof import Release
-from devcluster.processes import container
-from devcluster.processes.container import Container, Mount
-from devcluster.processes.images import local_image
-from tests.support.broker import free_ports
+from devcluster.forward import free_ports
+from devcluster.process_group import ProcessGroup
 from tests.support.waiting import wait_until
 
 Secrets = Mapping[str, Mapping[str, str]]
-MOUNT = "/run/secrets/rabbitmq"
+# As in the pod, there are no installed packages, and no bytecode is written.
+PYTHON = (sys.executable, "-S", "-B")
 
 
 def desired(release: Release) -> dict[str, Any]:
@@ -87,8 +88,7 @@ def mounted(
 class ReconcilerPod:
     """A release's reconciler for a broker on loopback.
 
-    `reconcile` runs a pass in this process. `start` runs the chart's own command instead, as the
-    pod's user and with read-only files.
+    `reconcile` runs a pass in this process. `start` runs the chart's own command instead.
     """
 
     def __init__(self, management_port: int | None) -> None:
@@ -110,11 +110,11 @@ class ReconcilerPod:
         if self._management_url:
             self.variables["MANAGEMENT_URL"] = self._management_url
         code = release.get("ConfigMap", "reconciler").body["data"]
-        write_files(self._root / "code", code)
+        write_files(self._root / "code/admin", code)
         self.mount(mounted(release, others))
-        self.settings = Settings.from_environment(
-            self.variables | {"SECRETS_DIR": str(self.folder)}
-        )
+        folders = {"SECRETS_DIR": str(self.folder), "PYTHONPATH": str(self._root / "code")}
+        self._environment = self.variables | folders
+        self.settings = Settings.from_environment(self._environment)
         self.reconciler = Reconciler(self.settings)
         if was_running:
             self.start()
@@ -129,9 +129,11 @@ class ReconcilerPod:
 
     def start(self) -> None:
         """Start the pod's process, and wait until it listens."""
-        command = [*self._spec["containers"][0]["command"], f"--port={self.port}"]
+        _python, *arguments = self._spec["containers"][0]["command"]
+        command = [*PYTHON, *arguments, "--host=127.0.0.1", f"--port={self.port}"]
+        self._group = ProcessGroup()
         with self.log.open("ab") as log:
-            self._process = container.start(self._container(command), log)
+            self._process = self._group.start(command, self._environment, self._root, log)
         wait_until(self._listens, every_s=0.02)
 
     def status(self) -> Status:
@@ -140,29 +142,33 @@ class ReconcilerPod:
 
     def run(self, *words: str) -> tuple[int, str]:
         """Run `python3 -m admin` as `kubectl exec` does, and return its exit code and output."""
-        command = self._container(["python3", "-m", "admin", *words])
-        with container.start(command, subprocess.PIPE) as process:
-            assert process.stdout
-            output = process.stdout.read().decode()
-            return process.wait(), output
+        done = subprocess.run(
+            [*PYTHON, "-m", "admin", *words],
+            env=self._environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        return done.returncode, done.stdout
 
     @property
     def pid(self) -> int:
-        """The root of the pod's process tree."""
+        """The id of the pod's process."""
         assert self._process is not None, "the reconciler is not running"
         return self._process.pid
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
         """End the process, if there is one. It has the pod's grace period."""
         if self._process is not None:
-            with self._process as process:
-                self._process = None
+            process, self._process = self._process, None
+            with closing(self._group):
                 process.send_signal(how)
                 process.wait(self._spec["terminationGracePeriodSeconds"])
 
     def close(self) -> None:
         """End the process, and delete the files."""
-        self.stop(container.KILL)
+        self.stop(signal.SIGKILL)
         self._temporary.cleanup()
 
     def _listens(self) -> bool:
@@ -170,18 +176,6 @@ class ReconcilerPod:
         assert self._process.poll() is None, self.log.read_text()
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self.port)) == 0
-
-    def _container(self, command: list[str]) -> Container:
-        image = local_image()
-        own = [Mount(str(self._root / "code"), "/code/admin"), Mount(str(self.folder), MOUNT)]
-        # -S hides every installed package: the official image has none.
-        return Container(
-            command=[command[0], "-S", *command[1:]],
-            mounts=[*image.mounts, *own],
-            env={**image.env, **self.variables},
-            user=self._spec["securityContext"]["runAsUser"],
-            group=self._spec["securityContext"]["runAsGroup"],
-        )
 
 
 def write_files(folder: Path, files: Mapping[str, str]) -> None:

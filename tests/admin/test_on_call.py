@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from signal import SIGKILL
 
 import pytest
 from pika.exceptions import ConnectionClosedByBroker
@@ -13,7 +14,6 @@ from admin.management import Management
 from admin.notes import Notes
 from admin.plan import Change
 from devcluster import REPOSITORY
-from devcluster.processes.container import KILL
 from tests.admin.deployment import AUTH, Deployment, Values
 from tests.admin.test_commands import deploy, metric
 from tests.docs.guide import Command, section, steps
@@ -31,7 +31,7 @@ def limit(deployment: Deployment) -> object:
 
 
 def restart_reconciler(deployment: Deployment) -> None:
-    deployment.pod.stop(KILL)
+    deployment.pod.stop(SIGKILL)
     deployment.pod.start()
     deployment.pod.status()
 

@@ -1,6 +1,6 @@
 """Random sequences of changes to a release. After each step, the broker must equal a model.
 
-The reconciler runs as its pod would: the chart's command, as an unprivileged user.
+The reconciler runs as a process, by the chart's own command.
 SEQUENCES=20 STEPS=100 gives a long run.
 """
 
@@ -10,6 +10,7 @@ import os
 import time
 from collections import Counter
 from copy import deepcopy
+from signal import SIGKILL
 from typing import Any
 
 import pytest
@@ -26,7 +27,6 @@ from hypothesis.stateful import (
 
 from admin.findings import EDITED, LEFTOVER, REFUSED
 from admin.pause import pause, resume
-from devcluster.processes.container import KILL
 from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
 
 PASSWORDS = ("one", "two", "three")
@@ -137,13 +137,13 @@ class Upgrades(RuleBasedStateMachine):
         if is_refused:
             assert [finding.code for finding in pod.status().drift] == [REFUSED]
         time.sleep(seconds)
-        pod.stop(KILL)
+        pod.stop(SIGKILL)
         self._upgrade()
         pod.start()
 
     @rule()
     def restart_reconciler(self) -> None:
-        self.deployment.pod.stop(KILL)
+        self.deployment.pod.stop(SIGKILL)
         self.deployment.pod.start()
 
     @precondition(lambda self: len(self.history) > 5 and not self.has_restarted)

@@ -26,7 +26,7 @@ from tests.admin.deployment import EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, add_deployer, consuming, topology
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.worker_process import ask
-from tests.support.old_broker import OldBroker
+from tests.support.broker import OldBroker
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
@@ -124,7 +124,7 @@ def test_output_of_workers_values_installs_and_loses_no_failing_message(
 def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
     chart: Chart, tmp_path: Path
 ) -> None:
-    with OldBroker(management=True) as broker:
+    with OldBroker() as broker:
         add_deployer(broker, "guest:guest", VHOST)
         assert broker.ask(f"/api/policies/{VHOST}/default", "PUT", CATCH_ALL)[0] == 201
         # RabbitMQ 3 needs no setting on a dead-letter queue, but such a policy would drop its head.

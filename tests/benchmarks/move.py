@@ -30,9 +30,7 @@ CASES = {
 class ShovelBroker(Broker):
     """A broker with the shovel plugin."""
 
-    def _prepare(self) -> None:
-        plugins = "[rabbitmq_management, rabbitmq_shovel].\n"
-        (self._path / "settings/enabled_plugins").write_text(plugins)
+    plugins = ("rabbitmq_management", "rabbitmq_shovel")
 
 
 def wait_for_depth(broker: Broker, queues: Sequence[str], depth: int) -> None:

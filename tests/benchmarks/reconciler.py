@@ -56,7 +56,7 @@ def measure(deployment: Deployment, values: dict[str, Any]) -> dict[str, float]:
         pass
     first_pass = monotonic() - began
 
-    process = reconciler_process(pod.pid)
+    process = Path(f"/proc/{pod.pid}")
     cpu_before = cpu_seconds(process)
     sleep(IDLE_SECONDS)
     idle_cpu = cpu_seconds(process) - cpu_before
@@ -109,13 +109,6 @@ def process_tree(pid: int) -> Iterator[Path]:
     for task in Path(f"/proc/{pid}/task").iterdir():
         for child in (task / "children").read_text().split():
             yield from process_tree(int(child))
-
-
-def reconciler_process(pid: int) -> Path:
-    """Return /proc/PID of the innermost process, below the container's wrappers."""
-    while children := Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
-        pid = int(children[0])
-    return Path(f"/proc/{pid}")
 
 
 def cpu_seconds(process: Path) -> float:

@@ -15,12 +15,12 @@ from admin.loop import Loop
 from admin.reconciler import Reconciler
 from admin.settings import Settings
 from chartproof import Release
+from devcluster.forward import free_ports
 from tests.rabbitmq_workers.worker_process import WorkerProcess, ask
 from tests.support import promql
-from tests.support.broker import Broker, free_ports
+from tests.support.broker import Broker
 
 QUEUE = "watched"
-PLUGINS = "[rabbitmq_management, rabbitmq_prometheus].\n"
 
 Shown = dict[str, set[str]]
 
@@ -28,12 +28,11 @@ Shown = dict[str, set[str]]
 class WatchedBroker(Broker):
     """A broker that shows metrics."""
 
+    plugins = ("rabbitmq_management", "rabbitmq_prometheus")
+
     def __init__(self) -> None:
         (self.metrics_port,) = free_ports(1)
         super().__init__()
-
-    def _prepare(self) -> None:
-        (self._path / "settings/enabled_plugins").write_text(PLUGINS)
 
     def _configuration(self) -> str:
         port = f"prometheus.tcp.ip = 127.0.0.1\nprometheus.tcp.port = {self.metrics_port}\n"

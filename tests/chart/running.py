@@ -15,8 +15,9 @@ from pika.exceptions import AMQPConnectionError
 from admin.findings import Finding
 from admin.status import Status
 from chartproof import Release
-from tests.admin.pod import MOUNT, ReconcilerPod, Secrets, desired, mounted
-from tests.support.broker import SETTINGS, Broker
+from devcluster.processes import BROKER_HOME, SECRETS
+from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted
+from tests.support.broker import Broker
 
 
 def erlang(release: Release, folder: Path, addresses: str) -> list[str]:
@@ -38,8 +39,6 @@ class ChartBroker(Broker):
 
     `others` are the Secrets that the release refers to and doesn't have.
     """
-
-    command = ("bash", f"{SETTINGS}/start.sh")
 
     def __init__(self, release: Release, others: Secrets | None = None) -> None:
         self._release, self._others = release, others
@@ -70,7 +69,7 @@ class ChartBroker(Broker):
     def wipe(self) -> None:
         """Restart it without its data, as after the loss of its volume."""
         self.kill()
-        shutil.rmtree(self._path / "home/mnesia")
+        shutil.rmtree(self._node.home / "mnesia")
         self.start()
 
     def close(self) -> None:
@@ -103,12 +102,16 @@ class ChartBroker(Broker):
     def _prepare(self) -> None:
         files = self._release.get("ConfigMap", "broker").body["data"]
         cookie = mounted(self._release, self._others, "broker")["erlang-cookie"]
-        (self._path / "settings/start.sh").write_text(files["start.sh"].replace(MOUNT, SETTINGS))
-        (self._path / "settings/join.sh").write_text(f"POD_NAME=broker-0\n{files['join.sh']}")
-        (self._path / "settings/replicas").write_text("1")  # It has no peers, whatever the values.
-        (self._path / "settings/erlang-cookie").write_text(cookie)
+        settings = self._node.settings
+        self.command = ("bash", str(settings / "start.sh"))
+        (settings / "start.sh").write_text(files["start.sh"].replace(SECRETS, str(settings)))
+        (settings / "join.sh").write_text(f"POD_NAME=broker-0\n{files['join.sh']}")
+        (settings / "replicas").write_text("1")  # It has no peers, whatever the values.
+        (settings / "erlang-cookie").write_text(cookie)
 
     def _configuration(self) -> str:
         settings = self._release.get("ConfigMap", "broker").body["data"]["10-chart.conf"]
         imports = [line for line in settings.splitlines(True) if line.startswith("definitions.")]
-        return super()._configuration() + "".join(imports)
+        return super()._configuration() + "".join(imports).replace(
+            BROKER_HOME, str(self._node.home)
+        )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -10,9 +11,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release
-from devcluster.processes.container import Container, Mount, start
-from devcluster.processes.images import broker_image
-from devcluster.standin import PATH
+from devcluster.broker import install_newest
 from tests.chart.pods import container
 from tests.chart.running import erlang
 
@@ -84,19 +83,13 @@ def test_schedulers_are_unbound_unless_the_user_binds_them(
     (tmp_path / "environment.sh").write_text(script)
     (tmp_path / "erl").write_text('#!/bin/sh\necho "$@"\n')
     (tmp_path / "erl").chmod(0o755)
-    image = broker_image()
-    own = {"PATH": f"/run/test:{PATH}", "RABBITMQ_CONF_ENV_FILE": "/run/test/environment.sh"}
-    broker = Container(
-        command=["rabbitmq-server"],
-        mounts=[*image.mounts, Mount(str(tmp_path), "/run/test")],
-        env={**image.env, **own, **env},
-        user=image.user,
-        group=image.user,
-    )
+    own = {
+        "PATH": f"{tmp_path}:{os.defpath}",
+        "RABBITMQ_CONF_ENV_FILE": str(tmp_path / "environment.sh"),
+    }
 
-    with start(broker, subprocess.PIPE) as process:
-        assert process.stdout
-        arguments = process.stdout.read().decode()
+    server = install_newest().scripts / "rabbitmq-server"
+    arguments = subprocess.check_output([server], env=own | env, text=True)
 
     assert f" +stbt {bind_type} " in arguments
 

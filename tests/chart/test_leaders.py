@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
-import io
-import os
+import re
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
 
 import pytest
-from rich.console import Console
 
-from chartproof import Chart, Release, RenderOptions
-from chartproof import render as render_chart
-from devcluster.processes.engine import ProcessesEngine
-from devcluster.progress import Progress
-from tests.admin.pod import described
+from chartproof import Release
+from devcluster.pods import Body, read_variables, write_volumes
+from devcluster.standin import is_broker
+from tests.admin.pod import described, pod_spec
+from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces
+from tests.support.container import Container, Mount, start
+from tests.support.images import broker_image, local_image
 from tests.support.waiting import wait_until
 
 Render = Callable[..., Release]
 
 WITHIN_S = 180
+PODS = {"0": "broker", "1": "broker", "2": "broker", "r": "reconciler", "p": "producer"}
+"""The workload of each pod, by the end of the pod's name."""
+DOMAIN = "default.svc.cluster.local"
 COUNT_LEADERS = """
 import collections, http.client, json, ssl, time
 while True:
@@ -35,27 +40,58 @@ def test_spread_leaders_on_or_off_is_passed_to_the_reconciler(render: Render, is
     assert described(render({"broker": {"spreadLeaders": is_on}}))["spread_leaders"] is is_on
 
 
-@pytest.fixture
-def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
-    """Give an engine of the test's own; whatever it started is gone afterwards."""
-    monkeypatch.setenv("DEVCLUSTER_NAME", f"leaders-{os.getpid()}")
-    engine = ProcessesEngine()
-    yield engine
-    engine.stop()
+@contextmanager
+def on_ipv6(release: Release, folder: Path) -> Iterator[None]:
+    """Run PODS, which know each other only by IPv6 addresses. The tests' Kubernetes has none."""
+    with NetworkNamespaces(list(PODS)) as network, ExitStack() as running:
+        addresses = {pod: network.add_ipv6_address(pod) for pod in PODS}
+        hosts = ["::1 localhost"]
+        for pod in "012":
+            names = f"mq-broker-{pod}.mq-broker-nodes.{DOMAIN} mq-broker-{pod} mq-broker"
+            hosts.append(f"{addresses[pod]} {names}")
+        (folder / "hosts").write_text("\n".join(hosts))
+
+        for pod, workload in PODS.items():
+            spec = pod_spec(release, workload)
+            name = f"mq-{workload}-{pod}"
+            fields = {"POD_NAME": name, "POD_NAMESPACE": "default", "POD_IPS": addresses[pod]}
+            for body in spec.get("initContainers", []) + spec["containers"]:
+                write_volumes(release, spec, body, folder / name)
+                wanted = container(release, body, fields, folder, network.namespace(pod))
+                with (folder / f"{body['name']}.log").open("ab") as log:
+                    process = running.enter_context(start(wanted, log))
+                if body not in spec["containers"]:
+                    assert process.wait(WITHIN_S) == 0
+        yield
 
 
-def last_line(engine: ProcessesEngine, container: str) -> str:
-    """Return the last line in the log of one of the producer's containers."""
-    (log,) = (each for each in engine.logs("producer") if each.name.endswith(f".{container}.log"))
+def container(
+    release: Release, body: Body, fields: dict[str, str], folder: Path, network: Path
+) -> Container:
+    """Return a rendered container, with the variables that come from its pod's `fields`."""
+    image = broker_image() if is_broker(body["image"]) else local_image()
+    mounts = [*image.mounts, Mount(str(folder / "hosts"), "/etc/hosts")]
+    for mount in body.get("volumeMounts", []):
+        path = mount["mountPath"]
+        mounts.append(Mount(f"{folder}/{fields['POD_NAME']}{path}", path, read_only=False))
+
+    variables = {**image.env, **fields}
+    for name, text in read_variables(release, body).items():
+        variables[name] = re.sub(r"\$\((\w+)\)", lambda found: fields[found[1]], text)
+    user = image.user
+    return Container(
+        body["command"], mounts, variables, user, user, fields["POD_NAME"], str(network)
+    )
+
+
+def last_line(log: Path) -> str:
     return log.read_text().strip().rpartition("\n")[2]
 
 
-@pytest.mark.slow
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_over_tls(
-    engine: ProcessesEngine, chart: Chart, monkeypatch: pytest.MonkeyPatch
+    render: Render, tmp_path: Path
 ) -> None:
-    monkeypatch.setenv("DEVCLUSTER_POD_NETWORK", "fd00:244::/112")
     sidecar = {"name": "leaders", "image": "python", "command": ["python3", "-c", COUNT_LEADERS]}
     values = {
         "audit": True,
@@ -67,9 +103,8 @@ def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_o
         # Nine quorum queues: four, their dead-letter queues, and that of `helm test`.
         "queues": {"stream": {"type": "stream"}, **{name: {} for name in "abcd"}},
     }
-    release = render_chart(chart, values, RenderOptions(f"leaders-{os.getpid()}", "market"))
-    engine.run(release, Progress(Console(file=io.StringIO())))
-    # A message in a stream is confirmed once most brokers have it.
-    wait_until(lambda: "confirmed" in last_line(engine, "producer"), WITHIN_S, every_s=0.5)
-    wait_until(lambda: last_line(engine, "leaders") == "[3, 3, 3]", WITHIN_S, every_s=0.5)
-    assert "error: " not in engine.logs("reconciler")[0].read_text().rpartition("matches")[2]
+    with on_ipv6(render(values), tmp_path):
+        # A message in a stream is confirmed once most brokers have it.
+        wait_until(lambda: "confirmed" in last_line(tmp_path / "producer.log"), WITHIN_S, 0.5)
+        wait_until(lambda: last_line(tmp_path / "leaders.log") == "[3, 3, 3]", WITHIN_S, 0.5)
+        assert "error: " not in (tmp_path / "reconciler.log").read_text().rpartition("matches")[2]

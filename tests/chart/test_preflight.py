@@ -11,14 +11,16 @@ from typing import Any
 import pytest
 
 from chartproof import Manifest, Release, RenderOptions
-from devcluster.processes import container
-from devcluster.processes.container import Container, Mount
-from devcluster.processes.images import broker_image
-from tests.support.broker import SETTINGS, Broker, free_ports
+from devcluster.forward import free_ports
+from tests.support import container
+from tests.support.broker import Broker
+from tests.support.container import Container, Mount
+from tests.support.images import broker_image
 
 Render = Callable[..., Release]
 Preflight = Callable[..., tuple[int, str]]
 
+SETTINGS = "/run/settings"
 PLUGIN_VOLUME = {
     "extraVolumes": [{"name": "plugins", "emptyDir": {}}],
     "extraVolumeMounts": [{"name": "plugins", "mountPath": "/opt/plugins"}],
@@ -64,7 +66,7 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
     return run
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -> None:
     lines = [
         "management.tcp.idle_timout = 1",
@@ -85,8 +87,7 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
     assert "log.console.level" not in output
 
 
-@pytest.mark.slow
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 @pytest.mark.parametrize(
     ("values", "error"),
     [
@@ -104,7 +105,7 @@ def test_unreadable_configuration_is_refused(
     assert (code, error in output) == (1, True), output
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 def test_valid_configuration_passes_and_starts_no_shovel(
     preflight: Preflight, broker: Broker
 ) -> None:
@@ -133,15 +134,13 @@ def test_valid_configuration_passes_and_starts_no_shovel(
     broker.delete("preflight")
 
 
-@pytest.mark.slow
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 def test_settings_of_a_mounted_plugin_pass_as_not_checked(preflight: Preflight) -> None:
     code, output = preflight(**PLUGIN_VOLUME, plugins=["mine"], extraConfig="mine.size = 1")
     assert (code, "the settings were not checked" in output) == (0, True), output
 
 
-@pytest.mark.slow
-@pytest.mark.needs("broker")
+@pytest.mark.needs("namespaces", "debian")
 def test_typo_beside_a_mounted_certificate_is_refused(preflight: Preflight) -> None:
     volume = {**PLUGIN_VOLUME, "extraVolumeMounts": [{"name": "plugins", "mountPath": "/ldap-ca"}]}
     code, output = preflight(**volume, extraConfig="hartbeat = 1")

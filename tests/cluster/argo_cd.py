@@ -11,12 +11,12 @@ from typing import Any
 
 import yaml
 
+from devcluster.forward import free_ports
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.machine import init_pid
 from devcluster.node.pki import kubeconfig, save_secret
 from tests.cluster.operators import Operator
 from tests.cluster.releases import create_target, end
-from tests.support.broker import free_ports
 from tests.support.helm import homes
 from tests.support.tools import ARGO_CD, HELM3, REDIS
 from tests.support.words import Words

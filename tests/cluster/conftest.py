@@ -14,6 +14,7 @@ import pytest
 
 from chartproof.cache import locked
 from devcluster.cache import cache_dir
+from devcluster.debian import install_missing
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.engine import NodeEngine
 from tests.cluster import addons
@@ -88,6 +89,7 @@ def _alone(used: IO[str]) -> bool:
 def traces(name: str) -> list[str]:
     """Return what is left of a cluster: processes, mounts, namespaces, cgroups and folders."""
     folder = cache_dir() / "clusters" / name / "node"
+    install_missing("ps")
     processes = subprocess.check_output(["ps", "-eo", "args"], text=True).splitlines()
     mounts = Path("/proc/mounts").read_text().splitlines()
     found = [line for line in [*processes, *mounts] if str(folder) in line]

@@ -15,11 +15,11 @@ from chartproof.chart.render import render
 from chartproof.cli.scaffold import create
 from devcluster import oci
 from devcluster.engine import Image
+from devcluster.forward import free_ports
 from devcluster.node.cluster import NodeCluster
 from devcluster.oci import Entry
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for
-from tests.support.broker import free_ports
 from tests.support.tools import BUSYBOX
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

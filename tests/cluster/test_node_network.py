@@ -8,7 +8,7 @@ from devcluster.node import network
 from devcluster.node.layout import cluster_layout
 
 
-@pytest.mark.needs("root")
+@pytest.mark.needs("cluster")
 def test_disconnected_node_can_be_connected_again_at_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from devcluster.forward import free_ports
 from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
 from devcluster.progress import Progress
@@ -20,7 +21,6 @@ from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end, wait_for
 from tests.docs.guide import File, section, steps
-from tests.support.broker import free_ports
 from tests.support.tools import KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

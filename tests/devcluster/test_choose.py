@@ -10,7 +10,7 @@ import yaml
 
 from chartproof.errors import InputError
 from devcluster import choose as module
-from devcluster.choose import candidates, choose, running_engine
+from devcluster.choose import NoClusterError, candidates, choose, running_engine
 from devcluster.context import find
 from devcluster.down import remove_clusters, remove_release
 from devcluster.engine import Problem
@@ -58,9 +58,7 @@ def offer(monkeypatch: pytest.MonkeyPatch) -> Offer:
 
 
 def test_first_usable_engine_is_chosen(offer: Offer) -> None:
-    assert (
-        choose(offer(Recorded("k3d", NO), Recorded("node"), Recorded("processes"))).name == "node"
-    )
+    assert choose(offer(Recorded("k3d", NO), Recorded("node"), Recorded("other"))).name == "node"
 
 
 def test_running_engine_is_chosen_before_a_usable_one(offer: Offer) -> None:
@@ -71,14 +69,14 @@ def test_running_engine_is_chosen_before_a_usable_one(offer: Offer) -> None:
 
 
 def test_no_usable_engine_is_an_error_with_every_remedy(offer: Offer) -> None:
-    with pytest.raises(InputError, match="no engine can run here") as refused:
+    with pytest.raises(NoClusterError) as refused:
         choose(offer(Recorded("k3d", NO), Recorded("node", NO)))
     assert str(refused.value).count("install [red] Docker") == 2
 
 
 def test_candidates_are_the_local_engines_unless_one_is_named() -> None:
     names = [engine.name for engine in candidates(None, None)]
-    assert names == ["k3d", "kind", "node", "processes"]
+    assert names == ["k3d", "kind", "node"]
     assert [engine.name for engine in candidates(None, "kind")] == ["kind"]
     assert [engine.name for engine in candidates("production", None)] == ["context"]
     with pytest.raises(InputError, match="did you mean kind"):

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import subprocess
 import sys
 from collections import namedtuple
 from pathlib import Path
@@ -11,7 +12,7 @@ import pytest
 from chartproof.cache import locked
 from chartproof.errors import ChartproofError
 from devcluster.engine import Problem
-from devcluster.node.check import node_error
+from devcluster.node.check import namespaces_problem, node_error
 from devcluster.node.engine import NodeEngine
 from devcluster.node.layout import NodeLayout, cluster_layout
 
@@ -49,7 +50,8 @@ def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPat
     """Give a machine that meets every requirement, with an empty cache."""
     monkeypatch.setenv("DEVCLUSTER_CACHE", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "linux")
-    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr("devcluster.node.check.namespaces_problem", lambda: None)
+    monkeypatch.setattr("devcluster.node.check.file_system", lambda _: "xfs")
     monkeypatch.setattr("devcluster.node.check.packages_problem", lambda: None)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: Usage(10**12, 0, 10**12))
     return monkeypatch
@@ -67,8 +69,25 @@ def test_machine_without_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) ->
 
 
 def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
+    machine.setattr("devcluster.node.check.namespaces_problem", namespaces_problem)
     machine.setattr(os, "geteuid", lambda: 1000)
     assert NodeEngine().problem() == Problem("needs root, this is user 1000", "run it with sudo")
+
+
+@pytest.mark.needs("namespaces")
+@pytest.mark.parametrize("capability", ["sys_admin", "net_admin"])
+def test_root_without_a_capability_is_sent_to_a_privileged_container(capability: str) -> None:
+    ask = "from devcluster.node.check import namespaces_problem; print(namespaces_problem())"
+    without = ["setpriv", f"--bounding-set=-{capability}", "--inh-caps=-all"]
+    output = subprocess.check_output([*without, sys.executable, "-c", ask], text=True)
+    assert "use a privileged container" in output
+
+
+def test_cache_on_overlayfs_is_sent_to_a_volume(machine: pytest.MonkeyPatch) -> None:
+    machine.setattr("devcluster.node.check.file_system", lambda _: "overlayfs")
+    problem = NodeEngine().problem()
+    assert problem
+    assert problem.remedy == "set DEVCLUSTER_CACHE to a folder on a disk or a volume"
 
 
 def test_full_disk_is_noticed_before_any_download(
@@ -81,8 +100,10 @@ def test_full_disk_is_noticed_before_any_download(
     assert "DEVCLUSTER_CACHE" in problem.remedy
 
 
-@pytest.mark.needs("root")
-def test_stop_is_refused_while_another_process_starts_the_cluster(cache: Path) -> None:
+def test_stop_is_refused_while_another_process_starts_the_cluster(
+    cache: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
     assert cache.name in str(cluster_layout().lock)
     with locked(cluster_layout().lock), pytest.raises(ChartproofError, match="stop that one first"):
         NodeEngine().stop()

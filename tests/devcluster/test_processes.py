@@ -1,160 +1,147 @@
-"""Releases that really run as processes: messages flow, failures heal, and nothing is left."""
+"""The last resort of `make up`, and the plain processes that it shares with the tests' brokers."""
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
-from functools import partial
 from pathlib import Path
 
-import httpx
-import pika
 import pytest
-import yaml
 
-from chartproof import Chart
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, InputError
-from devcluster import CHART, DEFAULT_NAMESPACE
-from devcluster.cache import cache_dir
-from devcluster.ledger import auditing
-from devcluster.processes.engine import ProcessesEngine
-from devcluster.processes.ports import administrator_login
+from devcluster import REPOSITORY
 from devcluster.progress import Progress
-from devcluster.status import following
-from tests.support.inline import write_chart
+from devcluster.up import Request, up
+from tests.benchmarks.measure import descendants
+from tests.rabbitmq_workers.cli.dev.test_dev import is_running
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
-REPOSITORY = Path(__file__).parents[2]
-eventually = partial(wait_until, within_s=180, every_s=0.2)
-# Must be unique on this machine, because the test kills processes by this name.
-RELEASE = f"test-{os.getpid()}"
-FULL_NAME = f"{RELEASE}-rabbitmq-workers"
-FAILING = """
-apiVersion: apps/v1
-kind: Deployment
-metadata: {name: shop}
-spec:
-  template:
-    spec:
-      containers:
-        - name: till
-          image: workers
-          command: [sh, -c, "echo no change left; exit 3"]
-          readinessProbe: {httpGet: {port: 80}}
-"""
+pytestmark = [pytest.mark.needs("broker"), pytest.mark.usefixtures("logs")]
+
+HANDLER = "def handle(message): print('own handler')"
+# As /proc/net/tcp and tcp6 write 127.0.0.1 and ::1, and the state LISTEN.
+LOOPBACK = {"0100007F", "00000000000000000000000001000000"}
+LISTENING = "0A"
 
 
 @pytest.fixture
-def engine(monkeypatch: pytest.MonkeyPatch) -> Iterator[ProcessesEngine]:
-    """Give an engine of the test's own; whatever it started is gone afterwards."""
-    monkeypatch.setenv("DEVCLUSTER_NAME", RELEASE)
-    engine = ProcessesEngine()
-    yield engine
-    engine.stop()
+def logs(monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    """Provide the folder for the logs of this test's release."""
+    folder = REPOSITORY / "build/logs" / f"tests-{os.getpid()}"
+    monkeypatch.setenv("DEVCLUSTER_NAME", folder.name)
+    monkeypatch.delenv("KUBERNETES_VERSION", raising=False)
+    yield folder
+    shutil.rmtree(folder, ignore_errors=True)
 
 
-def as_nobody(*words: str) -> str:
-    """Run devcluster as an unprivileged user, and return its output."""
-    user = ["unshare", "--user", "--map-user=65534", "--map-group=65534"]
-    command = [*user, sys.executable, "-m", "devcluster", *words]
-    done = subprocess.run(command, cwd=REPOSITORY, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+def listening_addresses(processes: list[int]) -> set[str]:
+    """Return the addresses on which some processes listen."""
+    sockets = set()
+    for process in processes:
+        for descriptor in Path(f"/proc/{process}/fd").glob("*"):
+            with suppress(OSError):
+                sockets.add(str(descriptor.readlink()))
+
+    tables = "".join(file.read_text() for file in Path("/proc/net").glob("tcp*"))
+    return {
+        row[1].partition(":")[0]
+        for row in map(str.split, tables.splitlines())
+        if row[3] == LISTENING and f"socket:[{row[9]}]" in sockets
+    }
 
 
-def processes_of(pod: str) -> list[int]:
-    """Return the ids of all processes whose environment names the pod."""
-    found = []
-    for folder in Path("/proc").glob("[0-9]*"):
-        with suppress(OSError):
-            if f"HOSTNAME={FULL_NAME}-{pod}\0".encode() in (folder / "environ").read_bytes():
-                found.append(int(folder.name))
-    return found
+def path_without(folder: Path, *programs: str) -> str:
+    """Return a PATH that has all of the current one's programs but these."""
+    folder.mkdir()
+    for place in os.get_exec_path():
+        for program in Path(place).glob("*"):
+            if program.name not in programs:
+                with suppress(FileExistsError):
+                    (folder / program.name).symlink_to(program)
+    return str(folder)
+
+
+def test_up_without_any_engine_loses_nothing_on_loopback_says_why_and_leaves_no_process(
+    logs: Path, tmp_path: Path
+) -> None:
+    values = "consumer.replicas=2,consumer.handler=own:handle"
+    values += f",workerDefaults.code.files.own\\.py={HANDLER}"
+    command = [sys.executable, "-m", "devcluster", "up", "--set", values]
+    environment = os.environ | {"PATH": path_without(tmp_path / "bin", "docker", "apt-get")}
+
+    def both_consumers_work() -> bool:
+        return ["own handler" in log.read_text() for log in logs.glob("consumer-*")] == [True, True]
+
+    with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as process:
+        wait_until(lambda: both_consumers_work() or process.poll() is not None, 600, every_s=0.2)
+        started = list(descendants(process.pid))
+        addresses = listening_addresses(started)
+        output, _ = process.communicate()
+
+    assert process.returncode == 0, output
+    assert both_consumers_work()
+    assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", output, re.M)
+    assert re.search("No Kubernetes ran, because:\n  k3d: .*\n  kind: .*\n  node: .*apt", output)
+    assert addresses
+    assert addresses <= LOOPBACK
+    wait_until(lambda: not any(map(is_running, started)))
 
 
 @pytest.mark.slow
-def test_unprivileged_release_survives_failures_and_down_leaves_nothing(
-    engine: ProcessesEngine,
+def test_up_without_apt_or_a_cache_loses_nothing_on_rabbitmq_4_2(
+    logs: Path, tmp_path: Path
 ) -> None:
-    # The only consumer has a custom name.
-    workers = ("producer.rate=200", "consumer.enabled=false", "workers.more.role=consumer")
-    sets = [word for each in workers for word in ("--set", each)]
-    output = as_nobody("up", "--engine", "processes", "--release", RELEASE, *sets)
-    assert ", 0 lost" in output
-    assert "It runs as processes, without Kubernetes" in output
-    assert_broker_is_published(output)
-    with subprocess.Popen(
-        [sys.executable, "-m", "devcluster", "logs", "more", "--release", RELEASE],
-        stdout=subprocess.PIPE,
-    ) as logs:
-        assert logs.stdout
-        assert any(b"Hello World" in line for line in logs.stdout)
-        logs.terminate()
-    assert {status.component for status in engine.statuses()} == {
-        "broker",
-        "reconciler",
-        "producer",
-        "more",
+    variables = {
+        "PATH": path_without(tmp_path / "bin", "docker", "apt-get"),
+        "DEVCLUSTER_CACHE": str(tmp_path / "cache"),
     }
-
-    with auditing(engine) as ledger:
-        killed = {f"{FULL_NAME}-more-0", f"{FULL_NAME}-broker-0"}
-        for process in [*processes_of("more-0"), *processes_of("broker-0")]:
-            with suppress(ProcessLookupError):  # it ended with the first of its container
-                os.kill(process, signal.SIGKILL)
-        eventually(lambda: restarted(engine) == killed)
-        eventually(lambda: all(status.ready for status in engine.statuses()))
-        before = ledger.confirmed()
-        eventually(lambda: ledger.confirmed() > before + 100)
-        result = ledger.settle()
-    assert result.lost == 0, result.lost_lines()
-    assert restarted(engine) == killed
-    assert_broker_is_published(output)
-
-    assert (cache_dir() / "processes" / RELEASE).stat().st_mode & 0o777 == 0o700
-    with pytest.raises(InputError, match="no component mroe; choose from broker, more,"):
-        following("mroe", None, "processes", DEFAULT_NAMESPACE, RELEASE)
-    again = RenderOptions(RELEASE, DEFAULT_NAMESPACE, objects=engine.secrets())
-    assert (
-        administrator_login(render(Chart.load(CHART), {}, again)) == engine.login_file.read_text()
-    )
-    as_nobody("down", "--release", "another")
-    assert engine.running()
-    as_nobody("down", "--engine", "processes", "--release", RELEASE)
-    assert not processes_of("broker-0")
-    assert (engine.running(), engine.statuses(), engine.logs("broker")) == (False, [], [])
+    command = [sys.executable, "-m", "devcluster", "up"]
+    assert ", 0 lost" in subprocess.check_output(command, env=os.environ | variables, text=True)
+    assert "Starting RabbitMQ 4.2." in (logs / "broker.log").read_text()
 
 
-def assert_broker_is_published(output: str) -> None:
-    """Log in over AMQP and HTTP, with only what `up` printed."""
-    (file,) = re.findall(r"^  cat (.*)$", output, re.MULTILINE)
-    login = yaml.load(Path(file).read_text(), yaml.BaseLoader)  # noqa: S506 - builds only strings
-    (page,) = re.findall(r"^Management page: (.*)$", output, re.MULTILINE)
-    answer = httpx.get(f"{page}/api/whoami", auth=(login["user"], login["password"]))
-    assert answer.json()["name"] == "admin"
-    (amqp,) = re.findall(r"^AMQP: amqp://(.*)$", output, re.MULTILINE)
-    url = f"amqp://{login['user']}:{login['password']}@{amqp}"
-    with pika.BlockingConnection(pika.URLParameters(url)) as connection:
-        connection.channel().queue_declare("test", passive=True)
+@pytest.mark.slow
+def test_worker_that_cannot_start_fails_up_with_the_end_of_its_log(progress: Progress) -> None:
+    with pytest.raises(ChartproofError, match=r"(?s)^consumer-0: exit code 2\n.*no_such_module"):
+        up(Request(engine="processes", sets=["consumer.handler=no_such_module:handle"]), progress)
 
 
-def restarted(engine: ProcessesEngine) -> set[str]:
-    """Return the pods that were started again."""
-    return {status.name for status in engine.statuses() if status.restarts}
-
-
-def test_a_container_that_keeps_failing_is_reported_with_its_last_lines(
-    engine: ProcessesEngine, progress: Progress, tmp_path: Path
+@pytest.mark.parametrize(
+    ("values", "found"),
+    [
+        ("broker.tls.enabled=true", "broker.tls.enabled is true"),
+        ("broker.replicas=3", "broker.replicas is 3"),
+        ("broker.enabled=false,externalBroker.existingSecret=mine", "broker.enabled is false"),
+        ("broker.auth.existingSecret=mine", "the existing Secret mine"),
+        ("consumer.env.TOKEN.secretKeyRef.name=mine,consumer.env.TOKEN.secretKeyRef.key=a", "mine"),
+    ],
+)
+def test_values_that_need_kubernetes_are_refused_with_the_reason_why_none_ran(
+    progress: Progress, values: str, found: str
 ) -> None:
-    chart = write_chart(tmp_path, {"templates/all.yaml": FAILING})
-    with pytest.raises(ChartproofError) as caught:
-        engine.run(render(chart), progress)
-    output = str(caught.value).splitlines()
-    assert output[0].startswith("shop-0: till ")
-    assert output[-1] == "  shop-0.till: no change left"
+    with pytest.raises(InputError, match=f"{found}, which needs Kubernetes. No .*\n  you chose"):
+        up(Request(engine="processes", sets=[values]), progress)
+
+
+def test_several_nodes_are_refused_without_kubernetes(progress: Progress) -> None:
+    with pytest.raises(InputError, match=r"--nodes .* need Kubernetes"):
+        up(Request(engine="processes", nodes=3), progress)
+
+
+def test_process_group_ends_with_its_children_when_its_owner_is_killed() -> None:
+    script = """
+import os, sys
+from devcluster.process_group import ProcessGroup
+group = ProcessGroup()
+group.start(["sh", "-c", "sleep 600 & echo $!; wait"], os.environ, ".", sys.stdout).wait()
+"""
+    with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE) as owner:
+        assert owner.stdout
+        grandchild = int(owner.stdout.readline())
+        assert is_running(grandchild)
+        owner.send_signal(signal.SIGKILL)
+    wait_until(lambda: not is_running(grandchild))

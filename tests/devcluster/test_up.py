@@ -13,13 +13,11 @@ from chartproof import Chart
 from chartproof.chart.render import render
 from chartproof.errors import ChartproofError, InputError
 from devcluster import CHART, choose, messages
-from devcluster.engine import Image, PodStatus, Problem
+from devcluster.engine import Image, PodStatus
 from devcluster.images import image_references, image_values
 from devcluster.ledger import Ledger
 from devcluster.logs import Line
 from devcluster.messages import check_messages
-from devcluster.node.engine import NodeEngine
-from devcluster.processes.engine import ProcessesEngine
 from devcluster.progress import Progress
 from devcluster.status import Status, table
 from devcluster.up import Request, make_command, up
@@ -107,15 +105,6 @@ def test_make_command_has_only_the_options_that_differ_from_the_defaults(
         "make down DEVCLUSTER_NAME=second ARGS='--context work --release blue --namespace shop'"
     )
     assert make_command("down", Request(release="blue")) == "make down DEVCLUSTER_NAME=second"
-
-
-def test_processes_refuse_several_nodes_and_say_why_there_is_no_cluster(
-    progress: Progress, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(ProcessesEngine, "running", lambda _: True)
-    monkeypatch.setattr(NodeEngine, "problem", lambda: Problem("needs 3 GB", "free some"))
-    with pytest.raises(InputError, match=r"need Kubernetes\. .* needs 3 GB; free some"):
-        up(Request(engine="processes", nodes=3), progress)
 
 
 def test_a_status_is_good_only_if_every_pod_is_ready() -> None:

@@ -25,7 +25,7 @@ from tests.support.waiting import wait_until
 if TYPE_CHECKING:
     from tests.support.broker import Broker
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 PAGE = (REPOSITORY / "docs/workers/databases.md").read_text("utf-8")
 APPS = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}

@@ -11,9 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from devcluster.forward import free_ports
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import check_page
-from tests.support.broker import Broker, free_ports
+from tests.support.broker import Broker
 from tests.support.servers import running
 from tests.support.tools import installed
 

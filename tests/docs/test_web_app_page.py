@@ -15,7 +15,7 @@ from tests.docs.test_databases_page import DJANGO_PROJECT, queue  # noqa: F401 -
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.support.postgres import Postgres
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 RECIPES = read_files("workers/web-app.md")
 # It lasts long enough for a second process to begin it too, unless that waits for the lock.

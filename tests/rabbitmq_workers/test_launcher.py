@@ -21,7 +21,7 @@ def test_garbage_collector_is_on_again_when_a_command_runs() -> None:
     assert subprocess.check_output([sys.executable, "-c", REPORTS_COLLECTOR], text=True) == "True\n"
 
 
-@pytest.mark.needs("root")
+@pytest.mark.needs("namespaces")
 def test_worker_as_pid_1_exits_on_sigterm_while_loading_handler(
     tmp_path: Path,
 ) -> None:

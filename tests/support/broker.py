@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import json
-import random
 import signal
-import socket
 import subprocess
 import tempfile
 import time
@@ -22,9 +20,9 @@ import pika
 from pika.adapters.blocking_connection import BlockingChannel
 from pika.exceptions import AMQPError
 
-from devcluster.processes import container
-from devcluster.processes.container import Container, Mount
-from devcluster.processes.images import broker_image
+from devcluster.broker import Installation, Node, install_from_conda_forge, install_newest
+from devcluster.forward import free_ports
+from devcluster.process_group import ProcessGroup
 from tests.support.certificates import Authority
 
 LOGIN = "guest"
@@ -35,11 +33,11 @@ STOP_TIMEOUT_SECONDS = 30
 REGISTERED_SECONDS = 1.5
 POLL_SECONDS = 0.1
 LAST_LINES = 30
-SETTINGS = "/run/settings"
+NO_SPINNING = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+"""Erlang's flags for rabbitmqctl, as in the chart."""
 SERVER_NAME = "broker.example"
 """The name in the broker's certificate, besides localhost."""
 Made = TypeVar("Made")
-EPHEMERAL_PORTS = Path("/proc/sys/net/ipv4/ip_local_port_range")
 # Before it reads its configuration, RabbitMQ adds its 80 folders to the code path again, uncached.
 # Erlang then tries 30,000 files that don't exist. So turn the cache back on once that is done:
 # https://www.erlang.org/doc/apps/kernel/code.html#module-code-path-cache
@@ -52,30 +50,29 @@ end)"""
 
 
 class Broker:
-    """A broker that listens from construction until `close`.
-
-    Its configuration is in the folder `settings`, which the broker sees as SETTINGS.
-    """
+    """A broker that listens from construction until `close`. By default, the newest version."""
 
     command: tuple[str, ...] = ("env", f"ERL_AFLAGS=-eval '{CACHE_CODE_PATH}'", "rabbitmq-server")
+    plugins: tuple[str, ...] = ("rabbitmq_management",)
     address = "127.0.0.1"
     vhost = "/"
     """The virtual host for queues and for `url`."""
 
-    def __init__(self) -> None:
+    def __init__(self, installation: Installation | None = None) -> None:
+        installation = installation or install_newest()
         self.amqp_port, self.amqps_port, self.management_port = free_ports(3)
-        self._epmd_port, self._node_port = free_ports(2)
         self._folder = tempfile.TemporaryDirectory(prefix="broker-")
-        self._path = Path(self._folder.name)
-        self.log = self._path / "broker.log"
+        folder = Path(self._folder.name)
+        self.log = folder / "broker.log"
         self._process: subprocess.Popen[bytes] | None = None
         self._declared_at = 0.0
-        (self._path / "home").mkdir()
-        self.authority = Authority(self._path / "settings")
+
+        self.authority = Authority(folder / "certificates")
         """Signs the broker's certificate and those of its TLS clients."""
-        self.authority.issue(SERVER_NAME, "localhost")
-        (self._path / "settings/rabbitmq.conf").write_text(self._configuration())
-        (self._path / "settings/enabled_plugins").write_text("[rabbitmq_management].\n")
+        self._node = Node(installation, folder, self.amqp_port, self.management_port, self.address)
+        self._node.environment["RABBITMQ_CTL_ERL_ARGS"] += f" {NO_SPINNING}"
+        (self._node.settings / "tests.conf").write_text(self._configuration())
+        (self._node.settings / "enabled_plugins").write_text(f"[{', '.join(self.plugins)}].\n")
         self._prepare()
         try:
             self.start()
@@ -147,8 +144,9 @@ class Broker:
     def start(self) -> None:
         """Start it and wait until it serves clients. Fails with the end of its log."""
         assert self._process is None, "the broker is already running"
+        self._group = ProcessGroup()
         with self.log.open("ab") as log:
-            self._process = container.start(self._container(*self.command), log)
+            self._process = self._node.start(self._group, log, self.command)
         end = time.monotonic() + START_TIMEOUT_SECONDS
         while not self.serves():
             code = self._process.poll()
@@ -224,7 +222,7 @@ class Broker:
     def kill(self) -> None:
         """Kill all the broker's processes and keep its data."""
         time.sleep(max(0, self._declared_at + REGISTERED_SECONDS - time.monotonic()))
-        self._end(container.KILL)
+        self._end(signal.SIGKILL)
 
     @property
     def pid(self) -> int:
@@ -234,17 +232,17 @@ class Broker:
 
     def ctl(self, *words: str) -> str:
         """Run rabbitmqctl on it and return what it prints."""
-        command = self._container("rabbitmqctl", "--quiet", *words)
-        with container.start(command, subprocess.PIPE) as process:
-            assert process.stdout
-            output = process.stdout.read().decode()
-        assert process.returncode == 0, output
-        return output
+        command = ["rabbitmqctl", "--quiet", *words]
+        done = subprocess.run(
+            command, env=self._node.environment, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
 
     def close(self) -> None:
         """Stop the broker if it is running, and delete its data."""
         if self._process is not None:
-            self._end(container.KILL)
+            self._end(signal.SIGKILL)
         self._folder.cleanup()
 
     def _inside(self, connect: Callable[[], Made]) -> Made:
@@ -256,65 +254,31 @@ class Broker:
 
     def _end(self, signal_number: int) -> None:
         assert self._process is not None, "the broker is not running"
-        with self._process as process:
-            self._process = None
+        process, self._process = self._process, None
+        with closing(self._group):
             process.send_signal(signal_number)
             process.wait(STOP_TIMEOUT_SECONDS)
 
-    def _container(self, *command: str) -> Container:
-        own = [
-            Mount(str(self._path / "home"), "/var/lib/rabbitmq", read_only=False),
-            Mount(str(self._path / "settings"), SETTINGS),
-        ]
-        image = broker_image()
-        unbound = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}  # as in the chart
-        return Container(
-            command=command,
-            mounts=[*image.mounts, *own],
-            env={**image.env, **unbound, **self._environment()},
-            user=image.user,
-            group=image.user,
-        )
-
-    def _environment(self) -> dict[str, str]:
-        return {
-            "RABBITMQ_NODENAME": f"rabbit{self.amqp_port}@localhost",
-            "RABBITMQ_DIST_PORT": str(self._node_port),
-            "RABBITMQ_CONFIG_FILE": f"{SETTINGS}/rabbitmq.conf",
-            "RABBITMQ_ENABLED_PLUGINS_FILE": f"{SETTINGS}/enabled_plugins",
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1}",
-            # As in the chart: idle schedulers would spin.
-            "RABBITMQ_CTL_ERL_ARGS": "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none",
-            "ERL_EPMD_PORT": str(self._epmd_port),
-            "ERL_EPMD_ADDRESS": "127.0.0.1",
-        }
-
     def _configuration(self) -> str:
+        certificate, key = self.authority.issue(SERVER_NAME, "localhost")
         return f"""\
-listeners.tcp.1 = 127.0.0.1:{self.amqp_port}
 listeners.ssl.1 = 127.0.0.1:{self.amqps_port}
-ssl_options.cacertfile = {SETTINGS}/ca.crt
-ssl_options.certfile = {SETTINGS}/{SERVER_NAME}.crt
-ssl_options.keyfile = {SETTINGS}/{SERVER_NAME}.key
+ssl_options.cacertfile = {self.authority.ca}
+ssl_options.certfile = {certificate}
+ssl_options.keyfile = {key}
 ssl_options.verify = verify_peer
 ssl_options.fail_if_no_peer_cert = true
-management.tcp.ip = 127.0.0.1
-management.tcp.port = {self.management_port}
-log.console = true
 """
 
 
-def free_ports(count: int) -> list[int]:
-    """Return free loopback ports.
+class OldBroker(Broker):
+    """RabbitMQ 3.13, the oldest version that the workers are tested with."""
 
-    They are outside the ephemeral range: a client that keeps retrying an ephemeral port while the
-    broker is down eventually connects to itself.
-    """
-    first_ephemeral = int(EPHEMERAL_PORTS.read_text().split()[0])
-    found: list[int] = []
-    while len(found) < count:
-        port = random.randrange(10_000, first_ephemeral)  # noqa: S311 - no secret
-        with socket.socket() as trial, suppress(OSError):
-            trial.bind(("127.0.0.1", port))
-            found.append(port)
-    return found
+    command = ("rabbitmq-server",)
+
+    def __init__(self) -> None:
+        super().__init__(install_from_conda_forge("3.13.7"))
+
+    def serves(self) -> bool:
+        """Return whether it has started. It has no health check for that."""
+        return "Server startup complete" in self.log.read_text()

@@ -21,7 +21,6 @@ REMOVED = (
     # They change what commands print or write.
     "*COLOR*",
     "COLUMNS",
-    "DEVCLUSTER_POD_NETWORK",
     "DJANGO_*",
     "GIT_AUTHOR_*",
     "GIT_COMMITTER_*",

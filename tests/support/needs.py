@@ -16,7 +16,9 @@ from importlib.util import find_spec
 
 import pytest
 
+from devcluster.broker import NEWEST_ON_CONDA_FORGE, install_newest
 from devcluster.debian import packages_problem
+from devcluster.node.check import machine_problem, namespaces_problem
 
 REQUIRE = "CHARTPROOF_REQUIRE"
 OLDEST_NODE = 20
@@ -66,11 +68,6 @@ def missing_command(command: str, package: str) -> Callable[[], str | None]:
     return missing
 
 
-def missing_cables() -> str | None:
-    """Return why linked network namespaces cannot be created here, or None."""
-    return missing_root() or (None if shutil.which("ip") else "it needs ip")
-
-
 def missing_gnupg() -> str | None:
     """Return why GnuPG is unavailable, or None."""
     return None if shutil.which("gpg") and shutil.which("gpg-agent") else "it needs GnuPG"
@@ -97,23 +94,35 @@ def missing_packages() -> str | None:
 
 
 @cache
-def missing_containers() -> str | None:
+def missing_namespaces() -> str | None:
     """Return why this user cannot create namespaces, or None."""
-    from devcluster.processes.check import container_error
+    problem = namespaces_problem()
+    return f"it {problem.reason}" if problem else None
 
-    return container_error() if sys.platform == "linux" else f"it needs Linux, not {sys.platform}"
+
+@cache
+def missing_cluster() -> str | None:
+    """Return why the `node` engine cannot run here, or None."""
+    problem = machine_problem()
+    return problem.reason if problem else None
 
 
-def first_missing(*checks: Callable[[], str | None]) -> Callable[[], str | None]:
-    """Combine checks into one that returns the first failure."""
-    return lambda: next((reason for check in checks if (reason := check())), None)
+def missing_rabbitmq_4_3() -> str | None:
+    """Return why the tests' broker is older than the chart's, or None."""
+    version = install_newest().version
+    if version != NEWEST_ON_CONDA_FORGE:
+        return None
+    return f"without Debian's packages, the broker is conda-forge's {version}"
 
 
 NEEDS: Mapping[str, Callable[[], str | None]] = {
     "root": missing_root,
-    "broker": first_missing(missing_debian, missing_containers),
-    "cluster": first_missing(missing_root, missing_debian),
-    "helm3": lambda: None,  # prebuilt for every platform
+    "namespaces": missing_namespaces,
+    "debian": missing_debian,
+    "cluster": missing_cluster,
+    "rabbitmq-4.3": missing_rabbitmq_4_3,
+    "broker": lambda: None,  # prebuilt for every Linux
+    "helm3": lambda: None,
     "helm4": lambda: None,
     "argocd": lambda: None,
     "cosign": lambda: None,
@@ -127,13 +136,14 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "chromium": missing_command("chromium", "chromium"),
     "go": missing_go,
     "gnupg": missing_gnupg,
-    "cables": missing_cables,
     "node": missing_node,
     "packages": missing_packages,
 }
 
-BUILT = frozenset(
+SLOW = frozenset(
     (
+        "cluster",
+        "namespaces",
         "helm3",
         "helm4",
         "argocd",
@@ -150,7 +160,7 @@ BUILT = frozenset(
         "node",
     )
 )
-"""Third-party programs, built or fetched on first use. Their tests run only in `make test-all`."""
+"""Privileges and third-party programs. Their tests run only in `make test-all`."""
 
 
 def requirements(item: pytest.Item) -> list[str]:

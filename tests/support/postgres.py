@@ -9,11 +9,11 @@ from typing import Any
 
 import psycopg
 
-from devcluster.processes import container
-from devcluster.processes.container import Container, Mount
-from devcluster.processes.images import local_image
+from devcluster.forward import free_ports
 from devcluster.programs import Program
-from tests.support.broker import free_ports
+from tests.support import container
+from tests.support.container import Container, Mount
+from tests.support.images import local_image
 from tests.support.waiting import wait_until
 
 POSTGRES = Program("postgres", "postgresql", "17.6")
@@ -65,14 +65,12 @@ class Postgres:
 
     def _run(self, program: str, *arguments: str) -> subprocess.Popen[bytes]:
         prefix = POSTGRES.path().parents[1]
-        # Its files name the folder that they were installed into, before that was renamed.
-        installed = prefix.with_name(f"part-{prefix.name}")
         mounts = [
             *local_image().mounts,
-            Mount(str(prefix), str(installed)),
+            Mount(str(prefix), str(prefix)),
             Mount(str(self._folder), "/data", read_only=False),
             Mount(str(self._folder / "passwd"), "/etc/passwd"),
         ]
-        command = [str(installed / "bin" / program), "-D", "/data/postgres", *arguments]
+        command = [str(prefix / "bin" / program), "-D", "/data/postgres", *arguments]
         with (self._folder / "log").open("ab") as log:
             return container.start(Container(command, mounts, user=USER, group=USER), log)

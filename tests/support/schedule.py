@@ -38,7 +38,6 @@ LONGEST = (
     "test_cert_manager",
     "test_published",
     "test_leaders",
-    "test_processes",
     "test_ready_ci",
 )
 """Groups that wait for minutes. They start first, while other processes run the quick tests."""

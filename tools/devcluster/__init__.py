@@ -4,5 +4,6 @@ from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 CHART = REPOSITORY / "chart"
-DEFAULT_RELEASE = "demo"
+# The docs install `demo` and `shop` beside it.
+DEFAULT_RELEASE = "hello"
 DEFAULT_NAMESPACE = "rabbitmq-workers"

@@ -6,17 +6,20 @@ from chartproof.errors import InputError, did_you_mean
 from devcluster.context import ContextEngine
 from devcluster.docker import K3dEngine, KindEngine
 from devcluster.node.engine import NodeEngine
-from devcluster.processes.engine import ProcessesEngine
 
-ClusterEngine = K3dEngine | KindEngine | NodeEngine | ContextEngine
-Engine = ClusterEngine | ProcessesEngine
-# In order of preference: fastest first, least realistic last.
+Engine = K3dEngine | KindEngine | NodeEngine | ContextEngine
+# In order of preference: fastest first.
 ENGINES: Mapping[str, Callable[[int], Engine]] = {
     "k3d": K3dEngine,
     "kind": KindEngine,
     "node": NodeEngine,
-    "processes": lambda _: ProcessesEngine(),
 }
+PROCESSES = "processes"
+"""As `--engine`, it rules out every cluster."""
+
+
+class NoClusterError(InputError):
+    """No engine can run here. It has a line for what each one lacks."""
 
 
 def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
@@ -26,11 +29,10 @@ def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[
     if context:
         return [ContextEngine(context)]
 
-    if engine and engine not in ENGINES:
-        hint = did_you_mean(engine, ENGINES)
-        raise InputError(
-            f"--engine {engine}: no such engine{hint}; choose from {', '.join(ENGINES)}"
-        )
+    names = [*ENGINES, PROCESSES]
+    if engine and engine not in names:
+        hint = did_you_mean(engine, names)
+        raise InputError(f"--engine {engine}: no such engine{hint}; choose from {', '.join(names)}")
     return [make(nodes) for name, make in ENGINES.items() if engine in (None, name)]
 
 
@@ -48,7 +50,7 @@ def running_engine(context: str | None, engine: str | None) -> Engine | None:
 def choose(engines: Sequence[Engine]) -> Engine:
     """Return the running engine, or else the first usable one.
 
-    Raises InputError with what each one lacks if none is usable.
+    Raises NoClusterError if none is usable.
     """
     for engine in engines:
         if engine.running():
@@ -60,7 +62,4 @@ def choose(engines: Sequence[Engine]) -> Engine:
         if problem is None:
             return engine
         problems.append(f"{engine.name}: {problem.reason}; {problem.remedy}")
-
-    if len(problems) == 1:
-        raise InputError(problems[0])
-    raise InputError("\n  ".join(["no engine can run here:", *problems]))
+    raise NoClusterError("\n".join(problems))

@@ -22,28 +22,27 @@ def download_clients(version: str, progress: Progress) -> None:
         kubectl(version).path()
 
 
-def write_clients(target: Target, version: str) -> Path:
-    """Write the two scripts into `build/CONTEXT`, and return that folder."""
+def write_clients(target: Target, version: str, folder: Path) -> None:
+    """Write the two scripts into a folder."""
     cluster = target.cluster
-    folder = _folder(cluster.context)
     folder.mkdir(parents=True, exist_ok=True)
 
     options = [f"--kubeconfig={cluster.kubeconfig.absolute()}", f"--namespace={target.namespace}"]
     _write_script(folder, HELM, [*options, f"--kube-context={cluster.context}"])
     _write_script(folder, kubectl(version), [*options, f"--context={cluster.context}"])
-    return folder
 
 
-def remove_clients(context: str) -> None:
-    """Remove the scripts of a context: on PATH, they would hide the user's own tools."""
+def remove_clients(name: str) -> None:
+    """Remove the scripts of a cluster: on PATH, they would hide the user's own tools."""
     for program in (HELM, kubectl()):
-        (_folder(context) / program.command).unlink(missing_ok=True)
+        (clients_folder(name) / program.command).unlink(missing_ok=True)
     with suppress(OSError):  # It is missing, or has other files.
-        _folder(context).rmdir()
+        clients_folder(name).rmdir()
 
 
-def _folder(context: str) -> Path:
-    return REPOSITORY / "build" / re.sub(r"[^\w-]", "-", context)
+def clients_folder(name: str) -> Path:
+    """Return `build/NAME`, for the scripts of a local cluster or a context."""
+    return REPOSITORY / "build" / re.sub(r"[^\w-]", "-", name)
 
 
 def _write_script(folder: Path, program: Program, options: Sequence[str]) -> None:

@@ -7,6 +7,7 @@ import shutil
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from chartproof.cache import locked
 from chartproof.errors import ChartproofError
@@ -86,8 +87,28 @@ def _compile_python_library(root: Path) -> None:
     run(["chroot", root, "python3", *compileall, *libraries])
 
 
+def unpack(suite: str, package: str) -> Path:
+    """Return a cached folder with the files of one package alone. Raises ChartproofError."""
+
+    def make(folder: Path) -> None:
+        with TemporaryDirectory(prefix="apt-") as name:
+            work = Path(name)
+            _fetch(*_open_suite(work, suite), "download", package, folder=work)
+            run(["dpkg-deb", "--extract", *work.glob("*.deb"), folder])
+
+    return once(cache_dir() / "debian" / f"{package}-{suite}", make)
+
+
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
     """Download packages and their dependencies, ignoring what is installed here."""
+    options = _open_suite(work, suite)
+    run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
+    _fetch(*options, "--yes", "--download-only", "install", *packages)
+    return sorted((work / "cache/archives").glob("*.deb"))
+
+
+def _open_suite(work: Path, suite: str) -> list[str]:
+    """Download a suite's index into `work`, and return the options that make apt-get use it."""
     site = mirror()
     if not KEYRING.exists():
         raise ChartproofError(f"{KEYRING}: not found; install debian-archive-keyring")
@@ -114,9 +135,7 @@ def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]
 
     options = [f"--option={name}={value}" for name, value in settings.items()]
     _fetch(*options, "update")
-    run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
-    _fetch(*options, "--yes", "--download-only", "install", *packages)
-    return sorted((work / "cache/archives").glob("*.deb"))
+    return options
 
 
 def packages_problem() -> Problem | None:
@@ -188,9 +207,9 @@ def _update() -> None:
     _fetch(*_WAIT_FOR_LOCK, "update")
 
 
-def _fetch(*arguments: str) -> None:
+def _fetch(*arguments: str, folder: Path | None = None) -> None:
     """Run an apt-get command that downloads. Raises DownloadError with apt's first error."""
-    result = run(["apt-get", *arguments], env={"LC_ALL": "C"}, check=False)
+    result = run(["apt-get", *arguments], env={"LC_ALL": "C"}, cwd=folder, check=False)
     if result.returncode == 0:
         return
 

@@ -5,8 +5,6 @@ from devcluster.clients import remove_clients
 from devcluster.engine import cluster_name
 from devcluster.helm import Target
 from devcluster.install import uninstall
-from devcluster.node.engine import NodeEngine
-from devcluster.processes.engine import ProcessesEngine
 from devcluster.progress import Progress
 
 
@@ -18,17 +16,10 @@ def remove_clusters(engine: str | None, progress: Progress) -> bool:
             was_running = True
             with progress.step(f"stop the {candidate.name} engine"):
                 candidate.stop()
-            remove_clients(_context_name(candidate.name))
+            remove_clients(cluster_name())
         elif candidate.problem() is None:
             candidate.stop()  # An interrupted start or stop may have left something behind.
     return was_running
-
-
-def _context_name(engine: str) -> str:
-    """Return the kubeconfig context of an engine's cluster. k3d and kind add their prefix."""
-    if engine == NodeEngine.name:
-        return cluster_name()
-    return f"{engine}-{cluster_name()}"
 
 
 def remove_release(
@@ -38,8 +29,4 @@ def remove_release(
     running = running_engine(context, engine)
     if running is None:
         return False
-    if not isinstance(running, ProcessesEngine):
-        return uninstall(Target(running.connect(), namespace, release), progress)
-    if running.release() != f"{release} in {namespace}":
-        return False
-    return remove_clusters(running.name, progress)  # It runs nothing but this release.
+    return uninstall(Target(running.connect(), namespace, release), progress)

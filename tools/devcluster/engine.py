@@ -56,7 +56,7 @@ class Image:
 
 @dataclass(frozen=True)
 class PodStatus:
-    """The status of one pod, on any engine."""
+    """The status of one pod."""
 
     name: str
     component: str

@@ -1,10 +1,11 @@
-"""Forwards TCP connections into an isolated network.
+"""Finds free ports, and forwards TCP connections into an isolated network.
 
 A listening socket stays in the network namespace that created it. So a process inside that
 inherits one can be reached from the host, on that port only.
 """
 
 import errno
+import random
 import socket
 import threading
 import time
@@ -14,8 +15,22 @@ from contextlib import suppress
 LOOPBACK = "127.0.0.1"
 RETRY_SECONDS = 0.1
 BUFFER_BYTES = 256 * 1024
+# Below Linux's ephemeral ports: a client that keeps retrying one of those while its server is down
+# eventually connects to itself.
+SERVER_PORTS = range(10_000, 32_768)
 
 Address = tuple[str, int]
+
+
+def free_ports(count: int) -> list[int]:
+    """Return different loopback ports that are free now."""
+    found: set[int] = set()
+    while len(found) < count:
+        port = random.choice(SERVER_PORTS)  # noqa: S311 - no secret
+        with socket.socket() as trial, suppress(OSError):
+            trial.bind((LOOPBACK, port))
+            found.add(port)
+    return list(found)
 
 
 def listen(preferred_port: int = 0) -> socket.socket:

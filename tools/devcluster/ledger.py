@@ -21,7 +21,8 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Any
 
-from devcluster.logs import Line, Place, follower
+from devcluster.helm import Target
+from devcluster.logs import Line, follower
 
 SHOWN_LOST = 10
 POLL_SECONDS = 0.5
@@ -176,10 +177,10 @@ class Ledger:
 
 
 @contextmanager
-def auditing(place: Place) -> Iterator[Ledger]:
+def auditing(target: Target) -> Iterator[Ledger]:
     """Keep a ledger of a release's messages while the block runs."""
     ledger = Ledger()
-    with follower(place, ledger.record):
+    with follower(target, ledger.record):
         yield ledger
 
 

@@ -2,13 +2,18 @@
 
 import ctypes
 import enum
+import fcntl
 import os
 import signal
+import socket
+import struct
 from pathlib import Path
 
 _LIBC = ctypes.CDLL(None, use_errno=True)
 _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 _MNT_DETACH = 2  # sys/mount.h
+_SIOCSIFFLAGS = 0x8914  # linux/sockios.h
+_IFF_UP = 1  # linux/if.h
 _SYS_PIDFD_OPEN = 434  # asm/unistd.h, the same on amd64 and arm64
 
 
@@ -36,6 +41,14 @@ class _Mount(enum.IntFlag):
 def unshare(namespaces: Namespace) -> None:
     """Enter new namespaces; a PID namespace applies only to children. Raises OSError."""
     _check(_LIBC.unshare(int(namespaces)), "unshare")
+
+
+def try_namespaces() -> None:
+    """Enter new namespaces, and use the privileges that a node needs there. Raises OSError."""
+    unshare(Namespace.MOUNT | Namespace.NETWORK | Namespace.PROCESS)
+    keep_mounts_private()
+    with socket.socket() as probe:  # `ip link set lo up`, where ip may be missing
+        fcntl.ioctl(probe, _SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", _IFF_UP))
 
 
 def open_process(pid: int) -> int:

@@ -13,7 +13,6 @@ from typing import Any
 import kr8s
 
 from devcluster.helm import Target
-from devcluster.processes.engine import ProcessesEngine
 from devcluster.watch import (
     API_ERRORS,
     COMPONENT,
@@ -49,15 +48,12 @@ class Line:
 
 
 Emit = Callable[[Line], None]
-Place = Target | ProcessesEngine
 
 
-def follower(place: Place, emit: Emit, component: str = "") -> PodFollower | FileFollower:
+def follower(target: Target, emit: Emit, component: str = "") -> PodFollower:
     """Return a context manager that follows the logs of a release, or of one component."""
-    if isinstance(place, ProcessesEngine):
-        return FileFollower(lambda: place.logs(component), emit)
     selector = f"{COMPONENT}={component}" if component else ""
-    return PodFollower(Watch(place), selector, emit, HISTORY_SECONDS)
+    return PodFollower(Watch(target), selector, emit, HISTORY_SECONDS)
 
 
 class PodFollower:

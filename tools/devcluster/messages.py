@@ -1,6 +1,7 @@
 """The last step of `up`: messages flow, and none is lost."""
 
 import time
+from collections.abc import Callable
 
 from chartproof.chart.manifest import Manifest
 from chartproof.chart.release import Release
@@ -14,11 +15,13 @@ WATCH_SECONDS = 10
 FIRST_MESSAGE_SECONDS = 60
 
 
-def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
+def check_messages(
+    release: Release, ledger: Ledger, progress: Progress, poll: Callable[[], None] = lambda: None
+) -> str:
     """Watch messages flow, and return the result in one line.
 
-    Raises ChartproofError if a confirmed message is never handled, or if a producer that should
-    keep publishing has none confirmed.
+    Calls `poll` every second, which may raise to give up. Raises ChartproofError if a confirmed
+    message is never handled, or if a producer that should keep publishing has none confirmed.
     """
     producers = workloads(release, "produce")
     if not producers:
@@ -30,6 +33,7 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
     with progress.step("watch the messages") as show:
         for second in range(1, FIRST_MESSAGE_SECONDS + 1):
             time.sleep(1)
+            poll()
             show(f"{ledger.confirmed():,} confirmed")
             if second >= WATCH_SECONDS and (ledger.confirmed() or is_finite):
                 break
@@ -44,8 +48,7 @@ def check_messages(release: Release, ledger: Ledger, progress: Progress) -> str:
         if is_finite:
             return "The producer's Job published nothing new, so no messages were checked."
         raise ChartproofError(
-            f"no message was confirmed in {FIRST_MESSAGE_SECONDS} s; "
-            "see the producer's log with: make logs ARGS=producer"
+            f"no message was confirmed in {FIRST_MESSAGE_SECONDS} s; see the producer's log"
         )
 
 

@@ -26,7 +26,7 @@ class Program:
     @property
     def prefix(self) -> Path:
         """The folder that has the package and its dependencies, once it is installed."""
-        return cache_dir() / "programs" / f"{self.package}-{self.version}"
+        return cache_dir() / "conda/environments" / f"{self.package}-{self.version}"
 
     def path(self) -> Path:
         """Return the command, downloading it on first use.
@@ -51,13 +51,19 @@ class Program:
                 virtual_packages=rattler.VirtualPackage.detect(),
             )
             await rattler.install(
-                records, prefix, downloads / "packages", client=client, show_progress=False
+                records,
+                prefix,
+                downloads / "packages",
+                client=client,
+                show_progress=False,
+                alternative_target_prefix=self.prefix,  # Files name the folder after its renaming.
             )
         except exceptions.SolverError as error:
-            raise InputError(
-                f"{CHANNEL} has no {self.package} {self.version} for this machine; "
-                f"Kubernetes {OLDEST_KUBERNETES} and {DEFAULT_KUBERNETES} are known to work"
-            ) from error
+            message = f"{CHANNEL} has no {self.package} {self.version} for this machine"
+            if self.command.startswith("kube"):
+                known = f"{OLDEST_KUBERNETES} and {DEFAULT_KUBERNETES}"
+                message += f"; Kubernetes {known} are known to work"
+            raise InputError(message) from error
         except (exceptions.GatewayError, exceptions.InstallerError) as error:
             root_cause = str(error).rpartition("Caused by: ")[2]
             raise DownloadError(f"{self.package} {self.version}", root_cause) from error

@@ -15,7 +15,6 @@ from devcluster.choose import Engine, running_engine
 from devcluster.engine import PodStatus
 from devcluster.helm import Helm, Target
 from devcluster.logs import Line, follower
-from devcluster.processes.engine import ProcessesEngine
 from devcluster.watch import API_ERRORS, COMPONENT, Watch, is_hook, pod_status
 
 METRICS_PORT = 15692
@@ -38,11 +37,6 @@ class Status:
 def release_status(context: str | None, engine: str | None, namespace: str, release: str) -> Status:
     """Return a release's status. Raises ChartproofError if nothing is up."""
     running = _running(context, engine)
-    if isinstance(running, ProcessesEngine):
-        if running.release() != f"{release} in {namespace}":
-            return Status(f"no release {release} in namespace {namespace}", ())
-        return Status(f"{running.release()} as processes", running.statuses())
-
     target = Target(running.connect(), namespace, release)
     watch = Watch(target)
     history = Helm(target).history()
@@ -94,8 +88,6 @@ def following(
         raise InputError(f"no component {component}; choose from {', '.join(components)}")
 
     running = _running(context, engine)
-    if isinstance(running, ProcessesEngine):
-        return follower(running, write, component)
     return follower(Target(running.connect(), namespace, release), write, component)
 
 

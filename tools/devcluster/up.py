@@ -4,9 +4,10 @@ import os
 import re
 import shlex
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
+from textwrap import indent
 
 from chartproof import Chart
 from chartproof.chart.options import RenderOptions
@@ -14,11 +15,11 @@ from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
-from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE
-from devcluster.choose import ClusterEngine, candidates, choose
-from devcluster.clients import download_clients, write_clients
+from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE, REPOSITORY
+from devcluster.choose import PROCESSES, Engine, NoClusterError, candidates, choose
+from devcluster.clients import clients_folder, download_clients, write_clients
 from devcluster.context import ContextEngine
-from devcluster.engine import Cluster, Image, requested_version
+from devcluster.engine import Cluster, Image, cluster_name, requested_version
 from devcluster.helm import Target
 from devcluster.images import (
     build_worker_image,
@@ -32,7 +33,8 @@ from devcluster.messages import check_messages, workloads
 from devcluster.node.engine import NodeEngine, cluster_version
 from devcluster.node.layout import cluster_layout
 from devcluster.parallel import in_parallel
-from devcluster.processes.engine import ProcessesEngine
+from devcluster.pods import NeedsKubernetesError
+from devcluster.processes import run_as_processes
 from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from devcluster.watch import connect
@@ -68,7 +70,8 @@ class Outcome:
 def up(request: Request, progress: Progress) -> Outcome:
     """Start a cluster if needed, install the chart, test it, and check its messages.
 
-    Raises InputError for bad input or if no engine is usable, and ChartproofError for failures.
+    Where no cluster can run, it checks the release as plain processes. Raises InputError for bad
+    input, and ChartproofError for failures.
     """
     requested_version()  # Refuse a malformed one before anything starts.
     if request.build and not (request.build / "Dockerfile").is_file():
@@ -82,18 +85,23 @@ def up(request: Request, progress: Progress) -> Outcome:
     options = RenderOptions(release=request.release, namespace=request.namespace)
     release = render(Chart.load(CHART), values, options)
 
-    engine = choose(candidates(request.context, request.engine, request.nodes))
-    if request.build and isinstance(engine, ProcessesEngine | ContextEngine):
-        raise InputError(
-            f"--build: the {engine.name} engine can't load images; use k3d, kind or node"
-        )
-    if isinstance(engine, ProcessesEngine):
-        return _up_as_processes(engine, release, request, progress)
+    engines = candidates(request.context, request.engine, request.nodes)
+    if request.engine == PROCESSES:
+        return _up_as_processes(release, request, f"you chose --engine {PROCESSES}", progress)
+    try:
+        engine = choose(engines)
+    except NoClusterError as error:
+        if request.context or request.engine:
+            raise
+        return _up_as_processes(release, request, str(error), progress)
+
+    if request.build and isinstance(engine, ContextEngine):
+        raise InputError("--build: the context engine can't load images; use k3d, kind or node")
     return _up_on_cluster(engine, release, request, progress)
 
 
 def _up_on_cluster(
-    engine: ClusterEngine, release: Release, request: Request, progress: Progress
+    engine: Engine, release: Release, request: Request, progress: Progress
 ) -> Outcome:
     values = release.values
     version = requested_version() or DEFAULT_KUBERNETES
@@ -114,7 +122,8 @@ def _up_on_cluster(
 
     _check_version(cluster)
     target = Target(cluster, request.namespace, request.release)
-    clients = Path(os.path.relpath(write_clients(target, version)))
+    clients = clients_folder(request.context or cluster_name())
+    write_clients(target, version, clients)
 
     # Start the ledger first, so that it also covers the rollout.
     with auditing(target) as ledger:
@@ -129,16 +138,15 @@ def _up_on_cluster(
     if consumers := workloads(release, "run"):
         kubectl_arguments = ["logs", f"deploy/{consumers[0].name}", "--tail=10"]
     commands = [
-        shlex.join([str(clients / "kubectl"), *kubectl_arguments]),
-        shlex.join([str(clients / "helm"), "status", request.release]),
+        f'export PATH="$PWD/{os.path.relpath(clients)}:$PATH"',
+        shlex.join(["kubectl", *kubectl_arguments]),
+        shlex.join(["helm", "status", request.release]),
         make_command("down", request),
     ]
     return Outcome(result, commands)
 
 
-def _start_cluster(
-    engine: ClusterEngine, release: Release, version: str, progress: Progress
-) -> Cluster:
+def _start_cluster(engine: Engine, release: Release, version: str, progress: Progress) -> Cluster:
     """Return a running cluster that has, or can pull, every image but the worker's."""
     download_clients(version, progress)
     if not isinstance(engine, NodeEngine):
@@ -168,34 +176,19 @@ def _worker_image(build: Path | None, progress: Progress) -> Image:
     return extend_worker_image(image, build, progress) if build else image
 
 
-def _up_as_processes(
-    engine: ProcessesEngine, release: Release, request: Request, progress: Progress
-) -> Outcome:
-    if request.nodes > 1 or requested_version():
-        raise InputError(f"--nodes and KUBERNETES_VERSION need Kubernetes. {_why_no_cluster()}")
+def _up_as_processes(release: Release, request: Request, why: str, progress: Progress) -> Outcome:
+    no_cluster = f"No Kubernetes ran, because:\n{indent(why, '  ')}"
+    if request.build or request.nodes > 1 or requested_version():
+        raise InputError(f"--build, --nodes and KUBERNETES_VERSION need Kubernetes. {no_cluster}")
 
-    # As in an upgrade, the chart finds the passwords that it generated before.
-    options = replace(release.options, objects=engine.secrets())
-    ports = engine.run(render(release.chart, release.values, options), progress)
-    with auditing(engine) as ledger:
-        result = [check_messages(release, ledger, progress)]
+    logs = Path(os.path.relpath(REPOSITORY / "build/logs" / cluster_name()))
+    try:
+        messages = run_as_processes(release, logs, progress)
+    except NeedsKubernetesError as error:
+        raise InputError(f"{error}. {no_cluster}") from error
 
-    result += ["It runs as processes, without Kubernetes.", _why_no_cluster()]
-    for port in ports:
-        label = "AMQP" if port.url.startswith("amqp") else "Management page"
-        result.append(f"{label}: {port.url}")
-
-    first = make_command("status", request)
-    if engine.login_file.exists():
-        first = shlex.join(["cat", str(engine.login_file)])
-    return Outcome(result, [first, make_command("logs", request), make_command("down", request)])
-
-
-def _why_no_cluster() -> str:
-    problem = NodeEngine.problem()
-    if problem is None:
-        return "For a cluster, run make down, and then make up without --engine."
-    return f"The node engine can't run: {problem.reason}; {problem.remedy}."
+    stopped = "The release ran as plain processes, and has stopped."
+    return Outcome([messages, "", stopped, no_cluster], [f"tail -n 3 {logs}/*.log"])
 
 
 def make_command(target: str, request: Request) -> str:

@@ -9,6 +9,7 @@ from threading import Thread
 
 import pytest
 
+from devcluster.forward import free_ports
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
@@ -20,7 +21,6 @@ from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
 from tests.rabbitmq_workers.fault_proxy import RESET, FaultProxy
-from tests.support.broker import free_ports
 
 TIMEOUT = 0.5
 

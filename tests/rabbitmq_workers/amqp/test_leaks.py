@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from devcluster.forward import free_ports
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.backoff import Backoff
@@ -30,7 +31,6 @@ from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.support.broker import free_ports
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -15,8 +15,7 @@ from pika import BasicProperties
 from rabbitmq_workers import Publisher, Publishing, UnroutableError
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
-from tests.support.broker import Broker
-from tests.support.old_broker import OldBroker
+from tests.support.broker import Broker, OldBroker
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
@@ -58,7 +57,7 @@ TYPED = """
 """
 
 
-@pytest.fixture(params=["4.3", pytest.param("3.13", marks=pytest.mark.slow)])
+@pytest.fixture(params=["newest", pytest.param("3.13", marks=pytest.mark.slow)])
 def both_types(
     request: pytest.FixtureRequest, broker: Broker, tmp_path: Path
 ) -> Iterator[AppHarness]:

@@ -6,22 +6,20 @@ import json
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
-from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
 from typing import TypeVar
 from urllib.parse import quote
 
-from devcluster.processes.container import Container, Mount
 from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces, inside
-from tests.support.broker import LOGIN, SETTINGS, START_TIMEOUT_SECONDS, Broker
+from tests.support.broker import LOGIN, START_TIMEOUT_SECONDS, Broker
 from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")
-AMQP, MANAGEMENT = 5672, 15672
 COOKIE = "one cookie for all three"
 # Seconds; the default of 60 is how long a dead member may go unnoticed by the others.
 TICK_S = 8
+ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {TICK_S}"
 LOOK_S = 0.2
 Made = TypeVar("Made")
 
@@ -35,18 +33,17 @@ class Member(Broker):
         self._cables = cables
         self._is_made = False
         super().__init__()
-        self.amqp_port, self.management_port = AMQP, MANAGEMENT
         self._is_made = True
 
     @property
     def node(self) -> str:
         """Its name in the cluster."""
-        return f"rabbit@{self.name}"
+        return self._node_name(self.name)
 
     def start(self) -> None:
         """Start it, once there are all of them."""
         if self._is_made:
-            super().start()
+            inside(self._cables.namespace(self.name), super().start)
 
     def leader(self, queue: str) -> str:
         """Return the node that leads a queue, or nothing while there is none."""
@@ -61,39 +58,27 @@ class Member(Broker):
         return inside(self._cables.hub, connect)
 
     def _prepare(self) -> None:
-        cookie = self._path / "home/.erlang.cookie"
+        cookie = self._node.home / ".erlang.cookie"
         cookie.write_text(COOKIE.replace(" ", "-"))
         cookie.chmod(0o400)
-        hosts = [f"{self._cables.address(name, 'cluster')} {name}\n" for name in NAMES]
-        (self._path / "hosts").write_text("127.0.0.1 localhost\n" + "".join(hosts))
-
-    def _container(self, *command: str) -> Container:
-        plain = super()._container(*command)
-        return replace(
-            plain,
-            mounts=[*plain.mounts, Mount(str(self._path / "hosts"), "/etc/hosts")],
-            hostname=self.name,
-            network=str(self._cables.namespace(self.name)),
-        )
-
-    def _environment(self) -> dict[str, str]:
-        return {
+        self._node.environment |= {
+            "ERL_EPMD_ADDRESS": self._cables.address(self.name, "cluster"),
+            "ERL_EPMD_PORT": "4369",  # Erlang expects the same one on every host.
             "RABBITMQ_NODENAME": self.node,
-            "RABBITMQ_CONFIG_FILE": f"{SETTINGS}/rabbitmq.conf",
-            "RABBITMQ_ENABLED_PLUGINS_FILE": f"{SETTINGS}/enabled_plugins",
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"-kernel net_ticktime {TICK_S}",
+            "RABBITMQ_USE_LONGNAME": "true",
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": ERLANG_FLAGS,
         }
+
+    def _node_name(self, member: str) -> str:
+        return f"rabbit@{self._cables.address(member, 'cluster')}"
 
     def _configuration(self) -> str:
         nodes = [
-            f"cluster_formation.classic_config.nodes.{number} = rabbit@{name}\n"
+            f"cluster_formation.classic_config.nodes.{number} = {self._node_name(name)}\n"
             for number, name in enumerate(NAMES, 1)
         ]
         return f"""\
-listeners.tcp.default = {AMQP}
-management.tcp.port = {MANAGEMENT}
 loopback_users.guest = false
-log.console = true
 cluster_formation.peer_discovery_backend = classic_config
 cluster_formation.target_cluster_size_hint = {len(NAMES)}
 {"".join(nodes)}"""
@@ -118,7 +103,7 @@ class BrokerCluster:
     @cached_property
     def url(self) -> str:
         """The address of all three for MQ_URL."""
-        hosts = ",".join(f"{member.address}:{AMQP}" for member in self.members)
+        hosts = ",".join(f"{member.address}:{member.amqp_port}" for member in self.members)
         return f"amqp://{LOGIN}:{LOGIN}@{hosts}/"
 
     def at(self, broker: str) -> Member:

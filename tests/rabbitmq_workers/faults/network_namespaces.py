@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import TypeVar
 
 from devcluster import linux
+from devcluster.debian import install_missing
 
 KEPT = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}
@@ -25,6 +26,7 @@ class NetworkNamespaces:
     """A hub, which workers are in, and a namespace for each member."""
 
     def __init__(self, members: Sequence[str]) -> None:
+        install_missing("ip")
         self._members = list(members)
         self._hub = f"faults-{os.getpid()}"
         self.hub = KEPT / self._hub
@@ -61,6 +63,12 @@ class NetworkNamespaces:
         """Return a member's address."""
         return f"{NETWORKS[network]}.{FIRST + self._members.index(member)}"
 
+    def add_ipv6_address(self, member: str) -> str:
+        """Give a member an IPv6 address in the network `cluster`, and return it."""
+        address = f"fd00:78::{FIRST + self._members.index(member)}"
+        _ip("-n", self._name(member), "address", "add", f"{address}/64", "dev", "cluster", "nodad")
+        return address
+
     @contextmanager
     def pulled(self, member: str, network: str) -> Iterator[None]:
         """Pull a member's cable for a while; neither end is told, packets just go nowhere."""
@@ -87,7 +95,7 @@ class NetworkNamespaces:
 
 
 def inside(namespace: Path, connect: Callable[[], Made]) -> Made:
-    """Make a connection in another network; it can be used from here."""
+    """Make a connection or start a process in another network; it can be used from here."""
     # The namespace is a thread's own, and so is that of the sockets that it makes.
     with ThreadPoolExecutor(1, initializer=linux.join, initargs=(namespace,)) as thread:
         return thread.submit(connect).result()

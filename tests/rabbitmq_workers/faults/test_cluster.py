@@ -11,7 +11,7 @@ from tests.rabbitmq_workers.faults.broker_cluster import BrokerCluster, running
 from tests.rabbitmq_workers.faults.conftest import DELIVERY_LIMIT, WAIT
 from tests.rabbitmq_workers.faults.flow import Flow
 
-pytestmark = [pytest.mark.needs("broker", "cables"), pytest.mark.slow]
+pytestmark = [pytest.mark.needs("broker", "namespaces"), pytest.mark.slow]
 
 ELECTED_WITHIN = 25.0
 """Seconds from the loss of a broker: the others have to miss it and to elect a leader."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from devcluster.forward import free_ports
 from rabbitmq_workers.amqp.session import Role
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import load_settings
 from rabbitmq_workers.telemetry.metrics import Metrics
-from tests.support.broker import free_ports
 
 
 def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) -> None:

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import sys
+from pathlib import Path
 
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
@@ -28,8 +29,8 @@ def machine_problem() -> Problem | None:
         return Problem(f"needs Linux, this is {sys.platform}", "install or start Docker")
     if problem := packages_problem():
         return problem
-    if os.geteuid() != 0:
-        return Problem(f"needs root, this is user {os.geteuid()}", "run it with sudo")
+    if problem := namespaces_problem():
+        return problem
 
     folder = cache_dir()
     free = shutil.disk_usage(folder).free
@@ -38,12 +39,33 @@ def machine_problem() -> Problem | None:
             f"needs {NEEDED_BYTES / GB:.0f} GB in {folder}, {free / GB:.1f} GB are free",
             "free some space, or set DEVCLUSTER_CACHE to a folder on another disk",
         )
-    if run(["stat", "--file-system", "--format=%T", folder]).stdout.strip() == "overlayfs":
+    if file_system(folder) == "overlayfs":
         return Problem(
             f"{folder} is on overlayfs, which cannot hold container file systems",
             "set DEVCLUSTER_CACHE to a folder on a disk or a volume",
         )
     return None
+
+
+def namespaces_problem() -> Problem | None:
+    """Return why this user can't make network, mount and process namespaces, or None.
+
+    It really makes them, because root in a container usually may not.
+    """
+    if os.geteuid() != 0:
+        return Problem(f"needs root, this is user {os.geteuid()}", "run it with sudo")
+
+    probe = "from devcluster import linux; linux.try_namespaces()"
+    if run([sys.executable, "-P", "-c", probe], check=False).returncode != 0:
+        return Problem(
+            "needs namespaces, and root may not make them here", "use a privileged container"
+        )
+    return None
+
+
+def file_system(folder: Path) -> str:
+    """Return the type of a folder's file system, such as overlayfs."""
+    return run(["stat", "--file-system", "--format=%T", folder]).stdout.strip()
 
 
 def node_error(node: NodeLayout, component: str, reason: str) -> ChartproofError:

@@ -17,7 +17,7 @@ from devcluster.engine import Image, requested_version
 from devcluster.forward import LOOPBACK, listen
 from devcluster.node import network
 from devcluster.node.api import Api
-from devcluster.node.check import machine_problem, node_error
+from devcluster.node.check import machine_problem, namespaces_problem, node_error
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.components import Software
 from devcluster.node.images import BROKER_ROOT, broker_image, offline_python_image, pause_image
@@ -67,8 +67,8 @@ class NodeEngine:
     problem = staticmethod(machine_problem)
 
     def running(self) -> bool:
-        """Return whether the control plane is running. Only root can see or use it."""
-        return os.geteuid() == 0 and init_pid(cluster_layout().node(1)) is not None
+        """Return whether the control plane is running, and this user may enter it."""
+        return namespaces_problem() is None and init_pid(cluster_layout().node(1)) is not None
 
     def stand_in_images(self, references: Sequence[str], progress: Progress) -> list[Image]:
         """Return stand-ins for the RabbitMQ and Python images, because the nodes can't pull.

@@ -2,6 +2,7 @@
 
 `start` runs this module as a wrapper that exits with the container. It forwards SIGTERM, and kills
 the container on SIGUSR1 or when its stdin closes, so that it never outlives its parent.
+Tests that use it are marked `needs("namespaces")`.
 """
 
 import os
@@ -13,13 +14,12 @@ import subprocess
 import sys
 import traceback
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
 from chartproof.errors import ChartproofError
-from devcluster import linux
+from devcluster import REPOSITORY, linux
 from devcluster.linux import Namespace
 
 FORWARDED_SIGNALS = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
@@ -34,12 +34,11 @@ DEVICES = ("null", "zero", "full", "random", "urandom")
 
 @dataclass(frozen=True)
 class Mount:
-    """A bind mount of the host's `source`, or of `sub_path` within it, at `target`."""
+    """A bind mount of the host's `source` at `target`."""
 
     source: str
     target: str
     read_only: bool = True
-    sub_path: str = ""
 
 
 @dataclass(frozen=True)
@@ -52,7 +51,6 @@ class Container:
     user: int = 0
     group: int = 0
     hostname: str = "localhost"
-    workdir: str = "/"
     network: str | None = None
     """The path of a network namespace to join."""
 
@@ -64,10 +62,7 @@ class Container:
 
         for mount in sorted(self.mounts, key=lambda mount: mount.target):
             try:
-                source = Path(mount.source)
-                if mount.sub_path:
-                    source = inside(source, mount.sub_path)
-                _place(source, inside(ROOT, mount.target.lstrip("/")), mount.read_only)
+                _place(Path(mount.source), ROOT / mount.target.lstrip("/"), mount.read_only)
             except OSError as error:
                 raise ChartproofError(f"cannot mount {mount.target}: {error.strerror}") from error
 
@@ -77,7 +72,7 @@ class Container:
         linux.make_read_only(ROOT)
 
         os.chroot(ROOT)
-        os.chdir(self.workdir)
+        os.chdir("/")
         os.dup2(os.open("/dev/null", os.O_RDONLY), sys.stdin.fileno())
         try:
             os.execvpe(self.command[0], list(self.command), self.env)  # noqa: S606 - no shell on purpose
@@ -85,25 +80,17 @@ class Container:
             raise ChartproofError(f"{self.command[0]}: {error.strerror}") from error
 
 
-def inside(folder: Path, path: str) -> Path:
-    """Resolve a path in a folder, following symlinks. Raises ChartproofError if it escapes."""
-    with suppress(OSError, RuntimeError, ValueError):  # too long, a symlink loop, a null byte
-        resolved = (folder / path).resolve()
-        if resolved.is_relative_to(folder.resolve()):
-            return resolved
-    raise ChartproofError(f"{path!r} points outside its volume: expected a path below {folder}")
-
-
 def start(container: Container, output: IO[bytes] | int) -> subprocess.Popen[bytes]:
     """Start a container, sending its stdout and stderr to `output`."""
     process = subprocess.Popen(
-        [sys.executable, "-P", "-m", __name__],
+        [sys.executable, "-m", __name__],
+        cwd=REPOSITORY,
         stdin=subprocess.PIPE,
         stdout=output,
         stderr=subprocess.STDOUT,
         start_new_session=True,
     )
-    assert process.stdin  # noqa: S101 - it is a pipe
+    assert process.stdin
     pickle.dump(container, process.stdin)
     process.stdin.flush()
     return process
@@ -165,7 +152,7 @@ def main() -> None:
 
 
 def _print_error(error: Exception) -> None:
-    print(f"devcluster: {error}", file=sys.stderr, flush=True)  # noqa: T201 - the container's log
+    print(f"container: {error}", file=sys.stderr, flush=True)
 
 
 def _place(source: Path, target: Path, read_only: bool) -> None:

@@ -1,1 +1,0 @@
-"""The last fallback: the containers of a rendered release as plain processes."""
