@@ -22,7 +22,7 @@ SAMPLE = (
     "tests/devcluster/test_programs.py::"
     "test_ctrl_c_in_a_stalled_download_exits_at_once_with_one_line",
     "tests/docs/test_make.py::test_make_up_passes_args_to_devcluster",
-    "tests/docs/test_readme.py::test_install_gives_workers_and_a_folder_beside_the_chart",
+    "tests/docs/test_readme.py::test_pip_installs_both_commands_from_a_clone",
     "tests/cluster/test_node_network.py",
 )
 """Tests that use variables, signals, ports, git, their own path or the clusters' folder."""

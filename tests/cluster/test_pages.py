@@ -1,9 +1,9 @@
-"""What README.md, chart/README.md and docs/ have a reader type at a cluster, typed at one."""
+"""What chart/README.md and docs/ have a reader type at a cluster, typed at one."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -11,19 +11,15 @@ from kr8s.objects import PersistentVolumeClaim, Pod
 
 from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.package_index import package_index
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
-from tests.cluster.releases import end, sizes, wait_for, worker_image
+from tests.cluster.releases import end, wait_for, worker_image
 from tests.docs.commands import inline_code
-from tests.docs.guide import Outcome, section
+from tests.docs.guide import section
 from tests.support.certificates import Authority
 from tests.support.servers import registry
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-INSTALL = "Try the chart"
-REFUSED = "many mistakes"
-SIZES = {"broker": 1, "reconciler": 1, "producer": 1, "consumer": 1}
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
 # Rejects what the producer of the chart's defaults sends, until it is mended.
 REJECTING_HANDLER = """\
@@ -42,58 +38,16 @@ def page(name: str) -> str:
 
 
 @pytest.fixture(scope="module")
-def installed(
-    cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[tuple[Reader, Sequence[Outcome]]]:
-    """Install the chart and test it, as README.md says, but with the cluster's worker image.
+def demo(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+    """Provide a reader with the release that the guides start from.
 
-    The tests below restart its pods often, which is quicker with an image.
+    The tests below restart its pods often, which is quicker with the cluster's worker image.
     """
-    one = reader(cluster, "readme", tmp_path_factory.mktemp("readme"))
-    text = section(page("README.md"), INSTALL).partition(REFUSED)[0]
-    yield one, one.types(text.replace(" --wait", f" --wait -f {worker_image(cluster)}"))
+    one = reader(cluster, "pages", tmp_path_factory.mktemp("pages"))
+    one.runs(f"helm install {RELEASE} chart --wait -f {worker_image(cluster)}")
+    wait_for(lambda: "Hello World" in one.runs(f"kubectl logs {CONSUMER}"))
+    yield one
     end(one.target)
-
-
-@pytest.fixture
-def demo(installed: tuple[Reader, Sequence[Outcome]]) -> Reader:
-    """Give a reader with the release of README.md."""
-    return installed[0]
-
-
-def test_readme_installs_the_chart_and_tests_it(
-    installed: tuple[Reader, Sequence[Outcome]], cluster: NodeCluster, tmp_path: Path
-) -> None:
-    demo, (install, test, _) = installed
-    assert f"NAME: {RELEASE}" in install.printed
-    assert "Succeeded" in test.printed
-    wait_for(lambda: sizes(demo.watch) == SIZES)
-    wait_for(lambda: "Hello World" in demo.runs(f"kubectl logs {CONSUMER}"))
-    assert_readme_service_runs_without_an_image(cluster, tmp_path)
-
-
-def assert_readme_service_runs_without_an_image(cluster: NodeCluster, folder: Path) -> None:
-    """Install the module of README.md from a folder beside the chart, and send it an order."""
-    text = section(page("README.md"), "Run a service")
-    text = text.replace("`shop.py`:", "`shop/shop.py`:")
-    text = text.replace("$ workers dev shop:app\n", "")  # tests/docs/test_readme.py runs it.
-    text = text.replace("$ workers values", "$ cd shop && workers values")
-    text = text.replace(
-        " --wait", f" --wait --set workerDefaults.packageIndex.url={package_index(cluster)}"
-    )
-    user = reader(cluster, "readme-service", folder)
-    try:
-        user.types(text)
-        user.runs(f"""kubectl exec {CONSUMER} -- workers publish orders '{{"item": "cup"}}'""")
-        wait_for(lambda: "booked a cup: 450 cents" in user.runs(f"kubectl logs {CONSUMER}"))
-    finally:
-        end(user.target)
-
-
-def test_conflicting_values_are_refused_as_the_readme_shows(demo: Reader) -> None:
-    refusal = section(page("README.md"), INSTALL).partition(REFUSED)[2]
-    (refused,) = demo.types(refusal, code=1)
-    assert refused.command.shows
 
 
 def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
@@ -206,8 +160,6 @@ def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
         packed = f"```console\n$ chartproof package chart -d dist --allow-dirty\n$ {publish}\n```\n"
         one.types(packed, SSL_CERT_FILE=str(authority.ca))
         text = page("chart/README.md").replace("REGISTRY", host)
-        index = f"--set workerDefaults.packageIndex.url={package_index(cluster)}"
-        text = text.replace("$ helm install", f"$ helm install {index}")
         outcomes = one.types(text, SSL_CERT_FILE=str(authority.ca))
     assert [outcome.command.words.split()[1] for outcome in outcomes] == [
         *("install", "test", "upgrade", "uninstall", "delete")

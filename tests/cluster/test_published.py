@@ -81,7 +81,10 @@ def test_publishing_guide_installs_and_upgrades_a_chart(
         monkeypatch.setenv(name, text)
     monkeypatch.setenv("KUBECONFIG", str(cluster.kubeconfig))
     monkeypatch.setenv("HELM_NAMESPACE", namespace)
-    values = {"workerDefaults": {"packageIndex": {"url": package_index(cluster)}}}
+    # The nodes' Python has no wheel of six, so the pods must reach the index.
+    code = {"files": {"requirements.txt": "six"}}
+    index = {"url": package_index(cluster, "six")}
+    values = {"workerDefaults": {"code": code, "packageIndex": index}}
     (tmp_path / "values.yaml").write_text(json.dumps(values))
     (tmp_path / "keys.gpg").write_bytes(key.public.read_bytes())
     site = tmp_path / "site"

@@ -1,27 +1,30 @@
-"""The tutorial from step 5, on one release: without an image, with one, and with a web app."""
+"""The tutorial in one shell, on one release: without an image, with one, and with a web app."""
 
 from __future__ import annotations
 
 import re
 import subprocess
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
 import yaml
 
+from devcluster.clients import write_clients
 from devcluster.forward import free_ports
 from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
+from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
-from tests.cluster.package_index import package_index
-from tests.cluster.reader import FULLNAME, Reader, reader
-from tests.cluster.releases import end, wait_for
+from tests.cluster.reader import FULLNAME
+from tests.cluster.releases import create_target, end, wait_for
+from tests.docs.commands import shell_lines
 from tests.docs.guide import File, section, steps
-from tests.support.tools import KUBECTL
+from tests.docs.shell import Shell
+from tests.support.clones import clone_project
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
@@ -39,8 +42,8 @@ def write_files(text: str, folder: Path) -> None:
 
 
 @contextmanager
-def port_forward(user: Reader, arguments: str) -> Iterator[None]:
-    command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *arguments.split()]
+def port_forward(user: Shell, arguments: str) -> Iterator[None]:
+    command = [user.runs("command -v kubectl").strip(), *arguments.split()]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout
@@ -50,40 +53,37 @@ def port_forward(user: Reader, arguments: str) -> Iterator[None]:
             process.kill()
 
 
-def wait_for_log(user: Reader, line: str) -> None:
+def wait_for_log(user: Shell, line: str) -> None:
     wait_for(lambda: line in user.runs(f"kubectl logs deploy/{FULLNAME}-consumer"))
 
 
 @pytest.fixture
-def user(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Reader]:
-    """Provide a reader in a folder next to the clone."""
-    (tmp_path / "rabbitmq-workers").symlink_to(REPOSITORY)
+def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
+    """Provide a shell in an empty folder, next to a clone with the clients of `make up`."""
+    target = create_target(cluster, "tutorial")
+    clone = clone_project(tmp_path / "rabbitmq-workers")
+    write_clients(target, DEFAULT_KUBERNETES, clone / "build/devcluster")
     (tmp_path / "shop").mkdir()
-    (tmp_path / "shop/.gitignore").write_text("/helm\n/kubeconfig\n")
-    monkeypatch.setenv("DATABASE_URL", f"sqlite:///{tmp_path}/shop.db")
-    user = reader(cluster, "tutorial", tmp_path / "shop")
-    yield user
-    end(user.target)
+    with closing(Shell(tmp_path / "shop")) as shell:
+        yield shell
+    end(target)
 
 
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
-    cluster: NodeCluster, user: Reader, tmp_path: Path
+    cluster: NodeCluster, user: Shell, tmp_path: Path
 ) -> None:
     page = read("workers/README.md") + read("workers/tutorial.md")
     page += "## Web\n" + section(read("workers/web-app.md"), "Deploy it")
     context = tmp_path / "context"
     context.mkdir()
     write_files(page, context)
-    requirements = (context / "requirements.txt").read_text().split()
-    local = {
-        "workerDefaults": {"packageIndex": {"url": package_index(cluster, *requirements)}},
-        "broker": {"resources": {"requests": {"cpu": "100m"}}},
-    }
-    (tmp_path / "local.yaml").write_text(yaml.safe_dump(local))
-    page = page.replace("/chart -f", "/chart -f ../local.yaml -f")
     port = free_ports(1)[0]
     page = page.replace("8000:", f"{port}:").replace("localhost:8000", f"localhost:{port}")
-    write_files(page.partition("## 5.")[0], user.folder)
+
+    for command in shell_lines(section(page, "1. Install")):
+        user.runs(command)
+    user.types(section(page, "2. Write the service"))
+    user.types(section(page, "4. Test it"))
 
     user.types(section(page, "5. Deploy it"))
     wait_for_log(user, "mailed a receipt for 450 cents")
@@ -91,7 +91,7 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     user.types(section(page, "6. Add a database and a nightly job"))
     wait_for_log(user, "cents in all")
 
-    shop = user.folder / "shop.py"
+    shop = tmp_path / "shop/shop.py"
     shop.write_text(shop.read_text().replace('"cup": 450', '"cup": 500'))
     user.types(section(page, "7. Change it"))
     order = """'{"id": 5, "item": "cup", "quantity": 2}'"""

@@ -1,17 +1,17 @@
-"""`make up` on a machine without Docker, in a cluster of one node that these tests break.
-
-Those that are not slow are all that `make test` asks of a real Kubernetes.
-"""
+"""`make up` on a machine without Docker, in a cluster of one node that these tests break."""
 
 from __future__ import annotations
 
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -29,6 +29,8 @@ from devcluster.watch import COMPONENT, Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
 from tests.cluster.nodes import named
 from tests.cluster.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
+from tests.docs.shell import Shell
+from tests.support.clones import clone_project
 from tests.support.make import make
 from tests.test_bad_input import assert_up_without_root_is_refused
 
@@ -79,10 +81,10 @@ def up_output(layout: ClusterLayout) -> str:
 
 
 @pytest.fixture
-def demo(layout: ClusterLayout, up_output: str) -> Target:
+def hello(layout: ClusterLayout, up_output: str) -> Target:
     """Give the release that came up."""
     assert up_output
-    return Target(NodeCluster(layout), "rabbitmq-workers", "demo")
+    return Target(NodeCluster(layout), "rabbitmq-workers", "hello")
 
 
 def test_up_ends_in_messages_flowing_and_none_lost(up_output: str) -> None:
@@ -97,14 +99,14 @@ def test_up_output_fits_one_screen(up_output: str) -> None:
 
 
 def test_next_commands_work_as_printed(up_output: str, tmp_path: Path) -> None:
-    logs, status, down = up_output.partition("Try next:\n")[2].splitlines()
+    export, logs, status, down = up_output.partition("Try next:\n")[2].splitlines()
     without_clients = {
         "PATH": os.devnull,
         "HOME": str(tmp_path),
         "HELM_KUBEAPISERVER": ANOTHER_CLUSTER,
     }
     for command, expected in ((logs, "Hello World"), (status, "STATUS: deployed")):
-        shell = ["/bin/sh", "-c", command]
+        shell = ["/bin/sh", "-c", f"{export}; {command}"]
         assert expected in subprocess.check_output(
             shell, cwd=REPOSITORY, env=without_clients, text=True
         )
@@ -118,26 +120,44 @@ def test_up_without_root_beside_a_running_cluster_says_what_would_help(
     assert_up_without_root_is_refused(layout.name)
 
 
-def test_status_shows_every_pod_ready(demo: Target) -> None:
+def test_status_shows_every_pod_ready(hello: Target) -> None:
     status = output(make("status"))
-    for pod in Watch(demo).statuses():
+    for pod in Watch(hello).statuses():
         assert pod.ready
         assert pod.name in status
 
 
-def test_second_make_up_upgrades_the_release(demo: Target) -> None:
-    assert rates(demo) == {"100"}
+def test_second_make_up_upgrades_the_release(hello: Target) -> None:
+    assert rates(hello) == {"100"}
     again = output(make("up", f"ARGS={shlex.join(GENTLE)}"))
     for step in ("upgrade the release", "run helm test", ", 0 lost"):
         assert step in again
-    assert rates(demo) == {str(GENTLE_RATE)}
+    assert rates(hello) == {str(GENTLE_RATE)}
 
 
-def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(demo: Target) -> None:
-    watch = Watch(demo)
-    with loses_nothing(demo, auditing):  # Through the kubelet, as `make up` reads the logs.
+def test_readme_works_as_typed_in_one_shell(
+    hello: Target, layout: ClusterLayout, tmp_path: Path
+) -> None:
+    # A copy of the clone, with what `make up` has left in it.
+    clone = clone_project(tmp_path / "clone")
+    (clone / ".venv").symlink_to(sys.prefix)
+    shutil.copytree(REPOSITORY / "build" / layout.name, clone / "build/devcluster")
+
+    with closing(Shell(clone)) as shell:
+        printed = shell.types((REPOSITORY / "README.md").read_text("utf-8"))
+        shop = Watch(replace(hello, release="shop"))
+        wait_for(lambda: sizes(shop) == {"broker": 1, "reconciler": 1, "consumer": 3})
+        shell.runs("helm uninstall shop")
+
+    assert len(set(re.findall(r"^\[pod/(\S+)\] .*Hello World", printed, re.M))) == 3
+    assert "snapshots unchanged" in printed
+
+
+def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(hello: Target) -> None:
+    watch = Watch(hello)
+    with loses_nothing(hello, auditing):  # Through the kubelet, as `make up` reads the logs.
         for component in ("consumer", "broker"):
-            kill_pod(demo, watch.pods(f"{COMPONENT}={component}")[-1])
+            kill_pod(hello, watch.pods(f"{COMPONENT}={component}")[-1])
             wait_for(lambda component=component: sizes(watch)[component] == 1)
 
 
@@ -147,9 +167,8 @@ def rates(target: Target) -> set[str]:
     return {each.data["MQ_RATE"] for each in settings if "MQ_RATE" in each.data}
 
 
-@pytest.mark.slow
 def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
-    demo: Target, layout: ClusterLayout, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+    hello: Target, layout: ClusterLayout, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     for node in layout.nodes():  # As if the machine was switched off.
         if process := init_pid(node):
@@ -162,7 +181,7 @@ def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
     assert "✗ upgrade the release" in failed.stdout
     assert "Traceback" not in failed.stdout + failed.stderr
 
-    config = demo.cluster.kubeconfig
+    config = hello.cluster.kubeconfig
     monkeypatch.setenv("KUBECONFIG", str(config))
     context = yaml.safe_load(config.read_text())["current-context"]
     image = tmp_path / "image.yaml"
@@ -172,9 +191,8 @@ def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
     assert ", 0 lost" in up
 
 
-@pytest.mark.slow
 def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that(
-    demo: Target, tmp_path: Path
+    hello: Target, tmp_path: Path
 ) -> None:
     (tmp_path / "Dockerfile").write_text(EXTENDED)
     (tmp_path / "orders.py").write_text("import six\ndef handle(message): ...\n")
@@ -184,4 +202,4 @@ def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only
     assert "The release has no producer, so no messages were checked." in up
     output(devcluster("down", *where))
     assert devcluster("status", *where).stdout == "no release shop in namespace shop\n"
-    assert rates(demo)
+    assert rates(hello)

@@ -1,4 +1,4 @@
-"""README.md is followed to the letter; what needs a cluster, in tests/cluster/test_pages.py."""
+"""README.md is followed to the letter; what needs a cluster, in tests/cluster/test_up.py."""
 
 from __future__ import annotations
 
@@ -14,18 +14,18 @@ import pytest
 from packaging.requirements import Requirement
 
 from scripts import screenshot
+from tests.docs.commands import inline_code
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import Command, check_page, follow, section, steps
-from tests.rabbitmq_workers.cli.dev.test_dev import url  # noqa: F401 - a fixture
+from tests.docs.guide import check_page
 from tests.support.clones import clone_project
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
 
 
 @pytest.mark.needs("broker")
-def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None:  # noqa: F811
-    assert f"$ {screenshot.DEV}\n" in PAGE
-    printed = screenshot.record(tmp_path, url)
+def test_service_prints_what_its_picture_shows(tmp_path: Path) -> None:
+    assert screenshot.DEV in inline_code(PAGE)
+    printed = screenshot.record(tmp_path)
     pieces = re.findall(r"<text [^>]*>([^<]*)</text>", screenshot.PICTURE.read_text("utf-8"))
     picture = " ".join(html.unescape("".join(pieces)).split())
     for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
@@ -35,26 +35,17 @@ def test_service_prints_what_its_picture_shows(url: str, tmp_path: Path) -> None
 
 
 @pytest.mark.slow
-def test_install_gives_workers_and_a_folder_beside_the_chart(venv: Path, tmp_path: Path) -> None:
+def test_pip_installs_both_commands_from_a_clone(venv: Path, tmp_path: Path) -> None:
     clone = clone_project(tmp_path / "clone")
-    (clone / "venv").symlink_to(venv)
-    typed = [step.words for step in steps(section(PAGE, "Install")) if isinstance(step, Command)]
-    # One shell, which keeps the activated environment and the folder.
-    script = " && ".join([*typed, "ls ../chart/Chart.yaml", "which workers"])
-    script = script.replace("python3 -m venv venv", "true")  # `venv` stands in for it.
-    (outcome,) = follow(f"```console\n$ {script}\n```\n", clone, "", Path(sys.prefix))
-    assert outcome.code == 0, outcome.printed
-    assert outcome.printed.splitlines()[-1] == str(venv / "bin/workers")
+    installs = [code for code in inline_code(PAGE) if code.startswith("pip install")]
+    uses = [
+        f"{venv}/bin/workers --help",
+        f"{venv}/bin/chartproof new ../web",
+        f"cd ../web && {venv}/bin/chartproof lint chart && {venv}/bin/chartproof test chart",
+    ]
+    page = "".join(f"```console\n$ {command}\n```\n" for command in installs + uses)
 
-
-@pytest.mark.slow
-def test_installed_chartproof_creates_and_checks_a_chart(venv: Path, tmp_path: Path) -> None:
-    clone = clone_project(tmp_path / "clone")
-    # Each command gets a new shell, so repeat the `cd`.
-    before, cd, after = section(PAGE, "Test Helm charts").partition("cd ../web")
-    page = before + cd + after.replace("\n$ ", f"\n$ {cd} && ")
-
-    assert check_page(page, clone, venv=venv) == [0, 0, 0, 0]
+    assert check_page(page, clone, venv=venv) == [0] * 5
 
 
 @pytest.mark.parametrize(

@@ -27,7 +27,8 @@ Context = Annotated[
     str | None, typer.Option(help="Use this kubeconfig context; others are never touched.")
 ]
 Engine = Annotated[
-    str | None, typer.Option(help="k3d, kind, node or processes; default: first available.")
+    str | None,
+    typer.Option(help="k3d, kind, node or processes (no cluster); default: first available."),
 ]
 Nodes = Annotated[int, typer.Option(min=1, max=MAX_NODES, help="Number of nodes.")]
 Build = Annotated[

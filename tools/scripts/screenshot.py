@@ -28,18 +28,13 @@ COLORS = {
 }
 
 
-def record(folder: Path, url: str | None = None) -> str:
-    """Run the service in `folder`, send it a good and a bad order, and return both terminals.
-
-    Without `url`, `workers dev` starts its own broker.
-    """
+def record(folder: Path) -> str:
+    """Run the service in `folder`, send it a good and a bad order, and return both terminals."""
     readme = (REPOSITORY / "README.md").read_text("utf-8")
     (module,) = re.findall(r"^`shop\.py`:\n\n```python\n(.*?)^```$", readme, re.M | re.S)
     (folder / "shop.py").write_text(module)
 
     command = shlex.split(DEV)
-    if url:
-        command += ["--url", url]
     log = folder / "terminal.log"
     with log.open("w") as output:
         dev = subprocess.Popen(
@@ -47,7 +42,7 @@ def record(folder: Path, url: str | None = None) -> str:
         )
 
     try:
-        url = url or _wait_for(log, r"export MQ_URL=(\S+)")[1]
+        url = _wait_for(log, r"export MQ_URL=(\S+)")[1]
         _wait_for(log, "connected")
 
         second = _run(folder, url, """workers publish orders '{"item": "teapot"}'""")

@@ -1,0 +1,69 @@
+"""One shell for a whole page, which keeps the folder and the variables that the page sets."""
+
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+from tests.docs.guide import Command, File, Outcome, steps
+
+END = "the command has ended with "
+
+
+class Shell:
+    """A newcomer's bash in `folder`. It has none of the tests' programs or packages."""
+
+    def __init__(self, folder: Path) -> None:
+        path = [place for place in os.get_exec_path() if place != str(Path(sys.executable).parent)]
+        inherited = {
+            name: text
+            for name, text in os.environ.items()
+            if not name.startswith(("PYTEST_", "PYTHONPATH"))
+        }
+        self._process = subprocess.Popen(
+            ["bash", "-o", "pipefail"],
+            cwd=folder,
+            env=inherited | {"PATH": os.pathsep.join(path)},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+
+    def types(self, page: str) -> str:
+        """Save a page's files and type its commands. Returns all that they printed."""
+        printed = ""
+        for step in steps(page):
+            if isinstance(step, File):
+                step.write(Path(self.runs("pwd").strip()))
+            else:
+                printed += self._type(step)
+        return printed
+
+    def runs(self, command: str) -> str:
+        """Type one command, and return what it printed."""
+        return self._type(Command(command, ()))
+
+    def close(self) -> None:
+        """End the shell."""
+        with self._process as process:
+            process.kill()
+
+    def _type(self, command: Command) -> str:
+        """Assert that a command succeeds, and prints what its page shows."""
+        assert self._process.stdin
+        assert self._process.stdout
+        script = f"eval {shlex.quote(command.words)} </dev/null; echo {END}$?"
+        print(script, file=self._process.stdin, flush=True)
+
+        output = ""
+        for line in self._process.stdout:
+            output += line
+            if END in line:
+                break
+
+        printed, _, code = output.partition(END)
+        outcome = Outcome(command, printed, int(code))
+        assert (outcome.code, outcome.missing) == (0, []), f"$ {command.words}\n{printed}"
+        return printed
