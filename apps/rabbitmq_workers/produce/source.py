@@ -295,9 +295,9 @@ class SourceReader:
                 for sequence, body in enumerate(items[:room], self._read + 1):
                     messages.append(self._build(body, sequence))
             finally:  # The messages before an invalid one are still published.
-                self._read += len(messages)
                 self._bytes_read += sum(len(message.body) for message in messages)
                 self._messages.extend(messages)
+                self._read += len(messages)  # Last, or `is_exhausted` could miss them.
 
         was_empty = len(self._messages) <= len(messages)
         if was_empty:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections import deque
 from collections.abc import Iterable, Iterator
 from threading import Event, Thread
 from time import sleep
@@ -65,6 +66,27 @@ def test_resumable_source_messages_do_not_count_as_buffered() -> None:
     wait_until(lambda: source.take(0) == [] and not source.is_exhausted)
     assert source.buffered == 0
     assert take_all(source) == [b"a"]
+
+
+def test_reader_is_not_exhausted_until_the_last_message_of_its_limit_is_taken() -> None:
+    is_watched = Event()
+    was_exhausted = []
+
+    class WatchedBuffer(deque[Outgoing]):
+        def extend(self, messages: Iterable[Outgoing]) -> None:
+            was_exhausted.append(source.is_exhausted)  # The I/O thread may look just now.
+            super().extend(messages)
+
+    def last() -> Iterator[str]:
+        is_watched.wait(TIMEOUT_SECONDS)
+        yield "last"
+
+    source = reader(last(), limit=1)
+    source._messages = WatchedBuffer()
+    is_watched.set()
+
+    assert take_all(source) == [b"last"]
+    assert was_exhausted == [False]
 
 
 def test_read_ahead_is_bounded() -> None:
