@@ -69,13 +69,14 @@ TELL_IF_LATE = @minutes=$$((($$(date +%s) - $(BEGAN)) / 60)); [ $$minutes -lt $(
 LINT_AND_COMPILE = +@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 
 ifdef ONLY
-test: .venv/ready ## lint and quick tests (10 minutes); select with ONLY="tests/chart -k tls"
+test: .venv/ready ## lint, snapshots and the quick tests (5 minutes); select with ONLY="tests/chart -k tls"
 	$(PYTEST) $(ONLY)
 else
 test: MINUTES := 10
 test: .venv/ready
 	$(LINT_AND_COMPILE)
 	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
+	@echo "Left to make test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
 	$(TELL_IF_LATE)
 endif
 

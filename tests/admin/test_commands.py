@@ -22,7 +22,7 @@ from tests.admin.pod import described
 from tests.rabbitmq_workers.worker_process import ask
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
 
@@ -106,7 +106,6 @@ def test_wait_without_a_reconciler_fails_after_its_timeout(
     assert "after 0.05 s (reconciler.timeoutSeconds)" in output
 
 
-@pytest.mark.slow
 def test_broker_restarts_without_the_reconciler_and_is_refilled_when_emptied(
     deployment: Deployment,
 ) -> None:
@@ -134,7 +133,6 @@ def test_broker_restarts_without_the_reconciler_and_is_refilled_when_emptied(
     assert kinds.count("queue") == 7
 
 
-@pytest.mark.slow
 def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes_them(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -252,7 +250,6 @@ def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(
     )
 
 
-@pytest.mark.slow
 def test_doctor_finds_an_alarm(running: Deployment, monkeypatch: pytest.MonkeyPatch) -> None:
     running.broker.ctl("set_disk_free_limit", "900000GB")
     try:

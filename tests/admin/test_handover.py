@@ -10,7 +10,7 @@ from admin.actual import OLD_RECORD
 from admin.findings import FOREIGN, REFUSED
 from tests.admin.deployment import AUTH, Deployment, Values
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 READER = {"configure": "^$", "write": "^$", "read": "^test$"}
 VALUES = {
@@ -129,7 +129,6 @@ def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -
     assert (deployment.policy("jobs") or {})["max-length"] == 1
 
 
-@pytest.mark.slow
 def test_upgrade_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
     deployment: Deployment,
 ) -> None:

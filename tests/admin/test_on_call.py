@@ -19,7 +19,7 @@ from tests.admin.test_commands import deploy, metric
 from tests.docs.guide import Command, section, steps
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 
 def jobs(**settings: object) -> Values:
@@ -70,7 +70,6 @@ def test_edit_that_drops_the_dead_letter_route_is_an_error(deployment: Deploymen
     assert "miss their dead-letter queue" in finding.next_step
 
 
-@pytest.mark.slow
 def test_policy_deleted_by_hand_stays_away_until_the_printed_command_is_run(
     deployment: Deployment,
 ) -> None:
@@ -171,7 +170,6 @@ def test_pause_without_a_login_fails_with_the_reason(deployment: Deployment) -> 
     assert output.startswith("error: the reconciler is not paused: ")
 
 
-@pytest.mark.slow
 def test_leaked_password_stays_locked_out_by_the_runbook(deployment: Deployment) -> None:
     def type_(command: Command) -> None:
         program, *words = shlex.split(command.words.partition(" -- ")[2])

@@ -186,6 +186,7 @@ def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deploy
         {"type": "stream", "maxAgeSeconds": 777600},
     ],
 )
+@pytest.mark.slow
 def test_leftover_does_not_fall_to_a_broader_policy(deployment: Deployment, queue: Values) -> None:
     broad = {"policies": {"all": {"pattern": "^au", "definition": {"max-length-bytes": 1}}}}
     deployment.upgrade(broad | {"queues": {"audit": queue}})
@@ -496,6 +497,7 @@ def test_imported_definitions_join_the_values_and_override_nothing(deployment: D
     assert "letters" in {each["name"] for each in deployment.get("definitions")["queues"]}
 
 
+@pytest.mark.slow
 def test_old_export_brings_back_no_removed_user_or_limit(deployment: Deployment) -> None:
     deployment.upgrade(
         app("leaked") | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 0.001}}}

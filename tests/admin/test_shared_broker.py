@@ -29,7 +29,7 @@ from tests.rabbitmq_workers.worker_process import ask
 from tests.support.broker import OldBroker
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 AddService = Callable[..., Service]
 VHOST = "apps"
@@ -112,7 +112,6 @@ def assert_billing_loses_no_failing_message(service: Service, folder: Path) -> N
     assert depth(service.url, "receipts") == 0
 
 
-@pytest.mark.slow
 def test_output_of_workers_values_installs_and_loses_no_failing_message(
     deployment: Deployment, billing: Service, tmp_path: Path
 ) -> None:
@@ -120,7 +119,6 @@ def test_output_of_workers_values_installs_and_loses_no_failing_message(
     assert_billing_loses_no_failing_message(billing, tmp_path)
 
 
-@pytest.mark.slow
 def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
     chart: Chart, tmp_path: Path
 ) -> None:
@@ -412,7 +410,6 @@ def test_limit_raised_by_hand_and_a_pause_hold_for_one_service_only(
     assert policies(deployment, "a")[policy["name"]]["max-length"] == 5
 
 
-@pytest.mark.slow
 def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
     shop: Service, billing: Service, channel: BlockingChannel
 ) -> None:

@@ -11,7 +11,7 @@ from admin.findings import DIFFERS, FOREIGN, REFUSED
 from tests.admin.deployment import EVERYTHING, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, consuming, topology
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 AddService = Callable[..., Service]
 QUORUM = {"durable": True, "arguments": {"x-queue-type": "quorum"}}

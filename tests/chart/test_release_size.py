@@ -66,6 +66,7 @@ def test_defaults_leave_room_for_the_code_that_is_accepted(release: Release) -> 
 
 
 @pytest.mark.parametrize("kind", CONTENTS)
+@pytest.mark.slow
 def test_most_code_that_is_accepted_fits_and_more_is_refused(render: Render, kind: str) -> None:
     def render_code(text: str) -> Release:
         return render({"workerDefaults": {"code": {"files": as_files(text, kind)}}})

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from chartproof import Chart
 from chartproof import render as render_chart
 from chartproof.chart.masks import masked
@@ -12,6 +14,7 @@ from tests.support.charts import rendering_cases
 CHART = Path(__file__).parents[2] / "chart"
 
 
+@pytest.mark.slow
 def test_two_renders_differ_only_in_masked_fields(chart: Chart) -> None:
     for case in rendering_cases(CHART):
         first, second = (

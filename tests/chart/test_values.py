@@ -86,6 +86,7 @@ OPTIONAL = """
 
 
 @pytest.mark.parametrize("path", OPTIONAL.split())
+@pytest.mark.slow
 def test_null_key_renders_like_missing_key(render: Render, path: str) -> None:
     *parents, last = (int(key) if key.isdigit() else key for key in path.split("."))
     with_null, without = deepcopy(FULL), deepcopy(FULL)

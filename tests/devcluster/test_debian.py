@@ -82,7 +82,7 @@ def test_ubuntu_without_docker_is_advised_docker_and_not_debian_sources(
     stand_ins.install("apt-get")
     advice = "needs Debian's packages, this is ubuntu; install or start Docker"
 
-    with pytest.raises(InputError, match=f"node: {advice}\n  processes: {advice}$"):
+    with pytest.raises(InputError, match=f"node: {advice}$"):
         choose(candidates(None, None))
     with pytest.raises(ChartproofError, match=f"{advice}$"):
         Root("tiny", "trixie", ["dash"]).folder()

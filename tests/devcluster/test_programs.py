@@ -14,7 +14,7 @@ from chartproof.shell import run
 from devcluster.errors import DownloadError
 from devcluster.programs import COREDNS, kubectl
 
-pytestmark = pytest.mark.usefixtures("cache")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("cache")]
 
 
 def test_failed_download_is_one_line_and_the_next_try_succeeds(

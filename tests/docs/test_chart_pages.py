@@ -28,6 +28,7 @@ def test_parent_chart_renders_the_names_on_the_page(
     assert "connection_string" in template.printed
 
 
+@pytest.mark.slow
 def test_converter_converts_the_example_values_and_definitions(tmp_path: Path) -> None:
     (tmp_path / "chart").symlink_to(REPOSITORY / "chart")
     page = (REPOSITORY / "docs/chart/converter.md").read_text("utf-8")

@@ -17,6 +17,8 @@ from tests.docs.guide import check_page, section
 from tests.support.clones import commit, git
 from tests.support.inline import write_chart
 
+pytestmark = pytest.mark.slow
+
 SAMPLES = Path(__file__).parent / "samples"
 
 

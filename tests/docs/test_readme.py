@@ -23,6 +23,7 @@ PAGE = (REPOSITORY / "README.md").read_text("utf-8")
 
 
 @pytest.mark.needs("broker")
+@pytest.mark.slow
 def test_service_prints_what_its_picture_shows(tmp_path: Path) -> None:
     assert screenshot.DEV in inline_code(PAGE)
     printed = screenshot.record(tmp_path)

@@ -26,6 +26,7 @@ CARRIED_OVER = {
 
 
 @pytest.mark.parametrize("file", sorted(HERE.glob("published/*")), ids=lambda it: it.stem)
+@pytest.mark.slow
 def test_published_values_convert_and_render(migrate: Migrate, file: Path) -> None:
     count = CARRIED_OVER[file.stem]
     code, _, findings = migrate("values", file.read_text())
@@ -55,6 +56,7 @@ def test_published_values_convert_and_render(migrate: Migrate, file: Path) -> No
         ('"\\e[2J": 1', "replicas", None, r"\x1b[2J: unknown value"),
     ],
 )
+@pytest.mark.slow
 def test_values_that_would_not_work_here_are_adjusted_or_reported(
     migrate: Migrate, old: str, name: str, new: object, note: str
 ) -> None:

@@ -110,6 +110,7 @@ def footprint(
     ]
 
 
+@pytest.mark.slow
 def test_expired_client_certificate_is_reloaded_from_files(
     harness: WorkerHarness, tmp_path: Path
 ) -> None:

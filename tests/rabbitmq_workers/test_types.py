@@ -145,6 +145,7 @@ def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str
 
 
 @pytest.mark.parametrize("name", GOOD)
+@pytest.mark.slow
 def test_valid_examples_pass_strict_type_check(name: str, errors: Counter[str]) -> None:
     assert errors[name] == 0
 

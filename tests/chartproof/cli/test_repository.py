@@ -15,6 +15,8 @@ from tests.support.clones import commit, git
 from tests.support.command_line import Run, runner
 from tests.support.inline import CHART_YAML, write_chart
 
+pytestmark = pytest.mark.slow
+
 USES_LIBRARY = "dependencies: [{name: base, version: 1.0.0, repository: file://../base}]\n"
 LIBRARY = """\
 {{- define "base.service" -}}

@@ -123,6 +123,7 @@ SCHEMAS = st.recursive(_schemas(st.just({})), _schemas, max_leaves=3)
 
 
 @given(SCHEMAS, SCHEMAS, st.lists(VALUES, min_size=1, max_size=8))
+@pytest.mark.slow
 def test_every_newly_refused_value_has_a_narrowing(
     wide: Schema, narrow: Schema, values: list[Any]
 ) -> None:

@@ -14,6 +14,8 @@ from chartproof.lint import cache
 from chartproof.lint.run import lint_with_waivers
 from tests.support.command_line import Run, runner
 
+pytestmark = pytest.mark.slow
+
 FORMATS = ("text", "json", "sarif", "junit", "github")
 CHART_YAML = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
 SERVICE = """\

@@ -57,6 +57,7 @@ def test_killed_publish_leaves_the_folder_valid_and_a_rerun_completes(
     assert content(site) == content(whole)
 
 
+@pytest.mark.slow
 def test_killed_publish_leaves_the_branch_valid_and_a_rerun_completes(
     before: Path, tmp_path: Path, archives: list[Path]
 ) -> None:

@@ -45,6 +45,7 @@ def test_scan_of_more_batches_than_the_broker_buffers_keeps_the_order(
 
 
 @pytest.mark.parametrize("queue_type", ["quorum", "classic"])
+@pytest.mark.slow
 def test_any_sequence_of_scans_that_stop_early_keeps_the_order(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch, queue_type: str
 ) -> None:

@@ -17,7 +17,7 @@ from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 LIMIT = 5
 KB = 1000
@@ -52,7 +52,6 @@ def run_sleeper(shop: AppHarness, bodies: list[bytes]) -> WorkerProcess:
     return worker
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("handler", ["scripted:handle", "scripted:handle_async"])
 def test_deadly_message_is_named_before_the_third_crash_and_dies_alone(
     harness: WorkerHarness, handler: str

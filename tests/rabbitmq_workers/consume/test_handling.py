@@ -202,6 +202,7 @@ def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
     assert harness.broker.depth(harness.queue) == 0
 
 
+@pytest.mark.slow
 def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness) -> None:
     harness.declare_delay_queues()
     harness.produce(100)

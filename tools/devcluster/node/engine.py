@@ -68,7 +68,8 @@ class NodeEngine:
 
     def running(self) -> bool:
         """Return whether the control plane is running, and this user may enter it."""
-        return namespaces_problem() is None and init_pid(cluster_layout().node(1)) is not None
+        control_plane = cluster_layout().node(1)
+        return namespaces_problem() is None and init_pid(control_plane) is not None
 
     def stand_in_images(self, references: Sequence[str], progress: Progress) -> list[Image]:
         """Return stand-ins for the RabbitMQ and Python images, because the nodes can't pull.

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from tests.rabbitmq_workers.conftest import WorkerHarness
     from tests.support.broker import Broker
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 SHOP = """\
 import rabbitmq_workers
@@ -194,7 +194,6 @@ def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> Non
     assert "hunter2" not in done.stderr
 
 
-@pytest.mark.slow
 def test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c(
     tmp_path: Path, harness: WorkerHarness
 ) -> None:

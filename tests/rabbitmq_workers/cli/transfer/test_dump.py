@@ -30,7 +30,7 @@ from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WORKERS
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 NO_PROPERTIES = b"\0\0"
 
@@ -362,7 +362,6 @@ def test_dump_leaves_out_waiting_messages_only_if_asked_to(
     assert [record.body for record in records(file.read_bytes())] == [b"now"]
 
 
-@pytest.mark.slow
 def test_user_without_permission_on_the_delay_queues_still_hears_of_their_messages(
     harness: WorkerHarness, delay_queue: str, file: Path
 ) -> None:
@@ -378,7 +377,6 @@ def test_user_without_permission_on_the_delay_queues_still_hears_of_their_messag
     assert f"1 in {delay_queue}" in refused.stderr
 
 
-@pytest.mark.slow
 def test_dumped_delay_queue_keeps_its_messages(
     harness: WorkerHarness, delay_queue: str, file: Path
 ) -> None:

@@ -29,7 +29,7 @@ from tests.rabbitmq_workers.management import serving
 from tests.support.broker import SERVER_NAME, Broker
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 QUEUE = "orders"
 TYPES = ("classic", "quorum")
@@ -373,7 +373,6 @@ def test_errors_give_location_without_leaking_password(pair: Pair) -> None:
         assert "s3cret" not in line
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("side", ["--from", "--to"])
 def test_a_connection_cut_mid_batch_loses_nothing(pair: Pair, proxy: FaultProxy, side: str) -> None:
     pair.declare(x_queue_type="quorum")
@@ -388,7 +387,6 @@ def test_a_connection_cut_mid_batch_loses_nothing(pair: Pair, proxy: FaultProxy,
     assert count_duplicates(pair, 200) <= 50
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", TYPES)
 def test_ten_kills_lose_nothing_keep_the_order_and_mark_duplicates(
     pair: Pair, proxy: FaultProxy, kind: str
@@ -506,7 +504,6 @@ def test_waiting_messages_stay_while_their_queue_has_consumers(pair: Pair) -> No
     assert pair.old.depth("orders.delay.6h") == 3
 
 
-@pytest.mark.slow
 def test_messages_that_come_due_during_a_move_are_not_left_behind(pair: Pair) -> None:
     declare_with_delay_queues(pair.old, pair.new)
     with pair.old.channel() as channel:

@@ -9,7 +9,7 @@ import pytest
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 POOLS = pytest.mark.parametrize("pool", ["threads", "processes"])
 

@@ -6,7 +6,7 @@ import pytest
 
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 COUNTING = """
     from contextvars import ContextVar

@@ -45,6 +45,7 @@ def test_unmodified_chart_has_no_errors_or_warnings(valid_release: Release, rule
 @pytest.mark.parametrize(
     ("chart", "mistake"), MISTAKES, ids=lambda it: it if isinstance(it, str) else it["rule"]
 )
+@pytest.mark.slow
 def test_planted_mistake_is_reported_on_its_object(
     chart: str, mistake: Mapping[str, str], tmp_path: Path
 ) -> None:
