@@ -147,6 +147,8 @@ def test_readme_works_as_typed_in_one_shell(
         printed = shell.types((REPOSITORY / "README.md").read_text("utf-8"))
         shop = Watch(replace(hello, release="shop"))
         wait_for(lambda: sizes(shop) == {"broker": 1, "reconciler": 1, "consumer": 3})
+        logs = "kubectl logs deploy/shop-rabbitmq-workers-consumer --all-pods"
+        wait_for(lambda: "booked a cup: 450 cents" in shell.runs(logs))
         shell.runs("helm uninstall shop")
 
     assert len(set(re.findall(r"^\[pod/(\S+)\] .*Hello World", printed, re.M))) == 3

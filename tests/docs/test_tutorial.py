@@ -30,7 +30,7 @@ FIRST_SHOP = files("2. Write the service")["shop.py"]
 
 @pytest.mark.slow
 @pytest.mark.needs("broker")
-def test_first_module_is_checked_run_and_tested(tmp_path: Path) -> None:
+def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
     (tmp_path / "venv").symlink_to(sys.prefix)  # The test on the cluster types step 1.
     check_page(section(PAGE, "2. Write the service"), tmp_path)
     publishing, shown, redriving = re.split(
