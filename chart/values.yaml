@@ -175,7 +175,7 @@ broker:
   persistence:
     # -- Store messages on a volume. Without one, deleting the pod deletes its messages
     enabled: true
-    # -- Size of each broker's volume, at least twice the memory watermark
+    # -- Size of each broker's volume: at least 3Gi, or 1.5 times the memory watermark if that is less
     size: 8Gi
     # -- Storage class; empty for the cluster's default
     storageClass: ""
@@ -199,7 +199,7 @@ broker:
       whenScaled: Retain
 
   # -- Memory use at which the broker blocks publishers: a percentage of the memory limit, such as
-  # 60%, or a whole-number quantity. Also the minimum free disk space
+  # 60%, or a whole-number quantity. Up to 2Gi, it is also the minimum free disk space
   memoryWatermark: 60%
   # -- Requests and limits. Keep memory equal in both, so that brokers aren't evicted first under
   # memory pressure
@@ -384,7 +384,7 @@ reconciler:
   resources:
     requests:
       cpu: 10m
-      memory: 48Mi
+      memory: 64Mi
     limits:
       memory: 256Mi
   # -- Labels of the pods

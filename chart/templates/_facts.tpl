@@ -17,7 +17,8 @@ Computes what the templates share, once per render, and stores it in the root co
   management              {scheme, port, number, path}: the management API, for probes and monitoring
   uiPort                  {name, number}: the management port for an Ingress or gateway
   version                 the RabbitMQ version to install; empty if unknown
-  memory                  {limit, watermark}: bytes as strings; empty if unknown
+  memory                  {limit, watermark, freeDisk}: bytes as strings; empty if unknown
+  movedDefaults           a sentence for each default request or limit that gave way
   workers, scaler         the enabled workers; whether the chart gives KEDA its login
   codeFiles               workerDefaults.code.files
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
@@ -53,6 +54,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.listeners" . -}}
 {{- include "rabbitmq-workers.facts.clientService" . -}}
 {{- include "rabbitmq-workers.facts.tls" . -}}
+{{- include "rabbitmq-workers.values.fitResources" . -}}
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
 

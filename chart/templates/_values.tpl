@@ -75,6 +75,38 @@ Usage: dict "root" $ "path" PATH "template" TEXT
 {{- $name -}}
 {{- end -}}
 
+{{/* Lets a request or limit of the broker or the reconciler be set alone, and starts `.facts.movedDefaults`. Usage: root */}}
+{{- define "rabbitmq-workers.values.fitResources" -}}
+{{- $_ := set .facts "movedDefaults" list -}}
+{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "broker" "resources" .Values.broker.resources
+      "defaults" (dict "requests.cpu" "250m" "requests.memory" "1Gi" "limits.memory" "1Gi")) -}}
+{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "reconciler" "resources" .Values.reconciler.resources
+      "defaults" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")) -}}
+{{- end -}}
+
+{{/*
+If a request is above its limit, the one that still has its default follows the other. A template can't read values.yaml,
+so the caller repeats the defaults. Usage: dict "root" $ "path" PATH "resources" MAP "defaults" MAP ["own" RESOURCES_TO_KEEP]
+*/}}
+{{- define "rabbitmq-workers.fitResources" -}}
+{{- range $key, $default := .defaults -}}
+{{- $kind := splitList "." $key | first -}}
+{{- $name := splitList "." $key | last -}}
+{{- $request := dig "requests" $name "" $.resources -}}
+{{- $limit := dig "limits" $name "" $.resources -}}
+{{- $most := include "rabbitmq-workers.amount" $limit | float64 -}}
+{{- $isOwn := get (get ($.own | default dict) $kind | default dict) $name -}}
+{{- $isDefault := and (not $isOwn) (eq (dig $kind $name "" $.resources | toString) $default) -}}
+
+{{- if and $isDefault $most (gt (include "rabbitmq-workers.amount" $request | float64) $most) -}}
+{{- $other := eq $kind "limits" | ternary $request $limit -}}
+{{- $_ := set (get $.resources $kind) $name $other -}}
+{{- $note := printf "%s.resources.%s is %s instead of %s" $.path $key (include "rabbitmq-workers.text" $other) $default -}}
+{{- $_ := set $.root.facts "movedDefaults" (append $.root.facts.movedDefaults $note) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Prints a scalar. By default, templates print large numbers as 1e+06. */}}
 {{- define "rabbitmq-workers.text" -}}
 {{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}

@@ -47,7 +47,7 @@ def test_memory_watermark_is_rendered_in_bytes(
     release = render({"broker": {"memoryWatermark": watermark, "resources": resources}})
     conf = configuration(release)
     assert conf["vm_memory_high_watermark.absolute"] == str(absolute)
-    assert conf["disk_free_limit.absolute"] == str(absolute)
+    assert conf["disk_free_limit.absolute"] == str(min(absolute, 2 * 2**30))
 
 
 UNITS = {"M": 1000**2, "G": 1000**3, "Mi": 1024**2, "Gi": 1024**3}

@@ -21,7 +21,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
     [
         (["broker.replicas=2"], ["broker.replicas is 2", "use 1 or 3"]),
         (
-            ["consumer.resources.requests.memory=1Gi"],
+            ["consumer.resources.requests.memory=1Gi", "consumer.resources.limits.memory=256Mi"],
             ["consumer.resources.requests.memory is 1Gi", "consumer.resources.limits.memory"],
         ),
         (
@@ -39,8 +39,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.terminationGracePeriodSeconds is 59", "broker.replicas 3", "at least 60"],
         ),
         (
-            ["broker.persistence.size=1258291Ki"],
-            ["broker.persistence.size is 1258291Ki", "broker.memoryWatermark", "644245094 bytes"],
+            ["broker.persistence.size=943718Ki"],
+            ["broker.persistence.size is 943718Ki", "broker.memoryWatermark", "644245094 bytes"],
         ),
         (
             ["broker.memoryWatermark=2Gi"],
@@ -80,7 +80,10 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             [f"{MAILS}.role=consumer", f"{MAILS}.podLabels.team={'t' * 64}"],
             ["workers.mails.podLabels has team", "at most 63"],
         ),
-        (["broker.resources.limits.memory=2Pi"], ["broker.resources.limits.memory", "2Pi"]),
+        (
+            ["broker.resources.limits.memory=2Pi", "broker.persistence.size=2Gi"],
+            ["broker.persistence.size is 2Gi", "at least 3072Mi"],
+        ),
         (
             [r"commonLabels.app\.kubernetes\.io/name=orders"],
             ["commonLabels has app.kubernetes.io/name", "nameOverride"],
@@ -430,7 +433,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
     with pytest.raises(ValuesError) as fault:
         render_with(
             "broker.replicas=4",
-            "broker.persistence.size=1Gi",
+            "broker.persistence.size=512Mi",
             "consumer.prefetch=100,consumer.concurrency=200",
             "externalBroker.url=amqp://user:secret@host/",
         )

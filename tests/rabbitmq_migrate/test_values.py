@@ -43,7 +43,7 @@ def test_published_values_convert_and_render(migrate: Migrate, file: Path) -> No
         ("auth: {password: '1e3'}", "auth", {"username": "user", "password": "1e3"}, "1 of 1"),
         ("resources: {requests: {memory: 2Gi}}", "resources.limits.memory", "2Gi", "no memory"),
         ("resources: {limits: {cpu: 100m}}", "resources.requests.cpu", "100m", "1 of 1"),
-        ("persistence: {size: 1Gi}", "persistence.size", "2Gi", "must hold twice"),
+        ("persistence: {size: 512Mi}", "persistence.size", "1Gi", "must hold 1.5 times"),
         ("persistence: {size: 0}", "persistence", {"enabled": False}, "no volume"),
         ("serviceAccount: {name: old}", "serviceAccount.name", None, "the old release owns"),
         ("service: {externalTrafficPolicy: Local, loadBalancerClass: a}", "service", {}, "0 of 2"),

@@ -104,8 +104,8 @@ def _fit_volume(draft: Draft, defaults: dict[str, Any]) -> None:
     if watermark.endswith("%"):
         memory = parse_size(draft.get("broker.resources.limits.memory"))
         watermark = memory * int(watermark[:-1]) / 100
-    needed = 2 * parse_size(watermark)
+    needed = 1.5 * min(parse_size(watermark), parse_size("2Gi"))
     if space < needed and draft.get("broker.persistence.enabled") is not False:
-        why = "the volume must hold twice broker.memoryWatermark"
+        why = "the volume must hold 1.5 times the free disk limit"
         gibibytes = math.ceil(needed / parse_size("1Gi"))
         draft.change("broker.persistence.size", f"{gibibytes}Gi", why)

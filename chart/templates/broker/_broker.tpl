@@ -131,7 +131,9 @@ node's memory.
 {{- else if $limit -}}
 {{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}
 {{- end -}}
-{{- $_ := set .facts "memory" (dict "limit" $limit "watermark" $watermark) -}}
+{{- /* 2Gi hold four write-ahead logs of the largest size. */ -}}
+{{- $freeDisk := and $watermark (min $watermark 2147483648 | toString) -}}
+{{- $_ := set .facts "memory" (dict "limit" $limit "watermark" $watermark "freeDisk" $freeDisk) -}}
 {{- end -}}
 
 {{/* The DNS name of one broker. Usage: dict "root" $ "ordinal" NUMBER */}}

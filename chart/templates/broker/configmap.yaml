@@ -113,16 +113,16 @@ data:
     cluster_formation.peer_discovery_backend = k8s
     cluster_formation.k8s.seed_node = $(SEED_NODE)
   30-memory.conf: |
-    {{- with .facts.memory.watermark }}
-    vm_memory_high_watermark.absolute = {{ . }}
-    # Leave enough disk space to write out everything in memory.
-    disk_free_limit.absolute = {{ . }}
-    {{- end }}
-    {{- with .facts.memory.limit }}
+    {{- with .facts.memory }}
+    vm_memory_high_watermark.absolute = {{ .watermark }}
+    # Leave enough disk space to write out the write-ahead log.
+    disk_free_limit.absolute = {{ .freeDisk }}
+    {{- $logBytes := div .freeDisk 4 }}
+    {{- with .limit }}{{ $logBytes = div . 8 | min $logBytes }}{{ end }}
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
     {{- /* 4.3 accepts the old key, but ignores it. An unknown key would stop an older broker. */}}
     {{- $isOld := include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3") }}
-    {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ div (int64 .) 8 | min 536870912 }}
+    {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
   {{- with .Values.broker.extraConfig }}
   90-user.conf: |2

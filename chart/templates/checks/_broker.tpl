@@ -155,6 +155,7 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 {{- define "rabbitmq-workers.checks.memory" -}}
 {{- $watermark := .facts.memory.watermark -}}
 {{- $limit := .facts.memory.limit -}}
+{{- $smallestVolume := div (mul 3 .facts.memory.freeDisk) 2 -}}
 {{- with .Values.broker }}
 {{- $isSized := and .persistence.enabled (not .persistence.existingClaim) }}
 {{- if and .extraConfig $isSized }}
@@ -176,8 +177,8 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 - broker.memoryWatermark is {{ .memoryWatermark }} of broker.resources.limits.memory, which is {{ $given | default "not set" }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if and $limit (ge (int64 $watermark) (int64 $limit)) }}
 - broker.memoryWatermark is {{ .memoryWatermark }}, not below broker.resources.limits.memory, {{ include "rabbitmq-workers.text" $given }}: the broker would run out of memory before it blocks publishers; lower the watermark or raise the limit
-{{- else if and $isSized (lt (include "rabbitmq-workers.bytes" .persistence.size | int64) (mul 2 (int64 $watermark))) }}
-- broker.persistence.size is {{ .persistence.size }}, less than twice the memory watermark of {{ $watermark }} bytes (broker.memoryWatermark {{ .memoryWatermark }}{{ with $given }}, broker.resources.limits.memory {{ include "rabbitmq-workers.text" . }}{{ end }}): the broker blocks publishers when free disk space falls below the watermark; use a larger volume
+{{- else if and $isSized (lt (include "rabbitmq-workers.bytes" .persistence.size | int64) $smallestVolume) }}
+- broker.persistence.size is {{ .persistence.size }}, but the broker blocks publishers unless {{ $.facts.memory.freeDisk }} bytes stay free: use at least {{ divf $smallestVolume 1048576 | ceil }}Mi, or lower broker.memoryWatermark or broker.resources.limits.memory
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -20,6 +20,9 @@ NOTE: only the broker's owner can create users, so the chart leaves out {{ sortA
 {{- end }}
 {{- end }}
 {{- include "rabbitmq-workers.warnings.workers" . }}
+{{- range .facts.movedDefaults }}
+NOTE: {{ . }}, because a request cannot be above its limit.
+{{- end }}
 {{- end -}}
 
 {{- define "rabbitmq-workers.warnings.messages" -}}

@@ -28,6 +28,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- end -}}
 
 {{- range $enabled -}}
+{{- include "rabbitmq-workers.fitResources" (dict "root" $ "path" .path "resources" .values.resources "own" .own.resources
+      "defaults" (dict "requests.cpu" "50m" "requests.memory" "64Mi" "limits.memory" "256Mi")) -}}
 {{- include "rabbitmq-workers.worker.describe" . -}}
 {{- end -}}
 {{- $_ := set .facts "workers" $enabled -}}

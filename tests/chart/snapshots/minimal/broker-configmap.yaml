@@ -31,10 +31,10 @@ data:
     cluster_formation.k8s.seed_node = $(SEED_NODE)
   30-memory.conf: |
     vm_memory_high_watermark.absolute = 268435456
-    # Leave enough disk space to write out everything in memory.
+    # Leave enough disk space to write out the write-ahead log.
     disk_free_limit.absolute = 268435456
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    quorum_queue.wal_max_size_bytes = 134217728
+    quorum_queue.wal_max_size_bytes = 67108864
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: '<masked>'

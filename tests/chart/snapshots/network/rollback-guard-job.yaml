@@ -56,7 +56,7 @@ spec:
               memory: 65536Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -98,7 +98,7 @@ spec:
               memory: 196608Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false

@@ -31,7 +31,7 @@ data:
     cluster_formation.k8s.seed_node = $(SEED_NODE)
   30-memory.conf: |
     vm_memory_high_watermark.absolute = 644245094
-    # Leave enough disk space to write out everything in memory.
+    # Leave enough disk space to write out the write-ahead log.
     disk_free_limit.absolute = 644245094
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
     raft.wal_max_size_bytes = 134217728

@@ -47,7 +47,7 @@ spec:
           memory: 256Mi
         requests:
           cpu: 10m
-          memory: 48Mi
+          memory: 64Mi
       securityContext:
         allowPrivilegeEscalation: false
         capabilities:

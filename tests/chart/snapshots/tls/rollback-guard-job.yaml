@@ -58,7 +58,7 @@ spec:
               memory: 65536Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -100,7 +100,7 @@ spec:
               memory: 196608Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false

@@ -57,7 +57,7 @@ spec:
               memory: 65536Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
@@ -99,7 +99,7 @@ spec:
               memory: 196608Ki
             requests:
               cpu: 10m
-              memory: 48Mi
+              memory: 64Mi
           restartPolicy: Always
           securityContext:
             allowPrivilegeEscalation: false

@@ -1,0 +1,97 @@
+"""One size can be set alone, and the defaults fit a namespace's rules."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import pytest
+
+from chartproof import Release, RenderOptions, load_values
+from devcluster import CHART
+from tests.chart.pods import containers, pod_specs
+from tests.chart.refusals import faults
+from tests.chart.test_broker import configuration
+
+Render = Callable[..., Release]
+
+KIB, MIB, GIB = 2**10, 2**20, 2**30
+
+
+def in_bytes(quantity: str) -> int:
+    return int(quantity[:-2]) * {"Ki": KIB, "Mi": MIB, "Gi": GIB}[quantity[-2:]]
+
+
+@pytest.mark.parametrize(
+    ("expression", "free_disk", "log"),
+    [
+        ("broker.resources.limits.memory=8Gi", 2 * GIB, 512 * MIB),
+        ("broker.resources.limits.memory=64Gi", 2 * GIB, 512 * MIB),
+        ("broker.persistence.size=1Gi", GIB * 60 // 100, 128 * MIB),
+        ("broker.memoryWatermark=256Mi", 256 * MIB, 64 * MIB),
+        ("broker.memoryWatermark=256Mi,broker.resources.limits=null", 256 * MIB, 64 * MIB),
+    ],
+)
+def test_free_disk_limit_is_at_most_2gi_and_holds_four_write_ahead_logs(
+    render_with: Render, expression: str, free_disk: int, log: int
+) -> None:
+    conf = configuration(render_with(expression))
+    assert conf["disk_free_limit.absolute"] == str(free_disk)
+    assert conf["quorum_queue.wal_max_size_bytes"] == str(log)
+
+
+def test_volume_too_small_for_the_free_disk_limit_is_refused_with_a_size_that_fits(
+    render_with: Render,
+) -> None:
+    (fault,) = faults(render_with, "broker.persistence.size=921Mi")
+    assert "use at least 922Mi" in fault
+    assert render_with("broker.persistence.size=922Mi").manifests
+
+
+@pytest.mark.parametrize("profile", ["", "dev", "ha", "external-broker"])
+@pytest.mark.parametrize("more", ["", "broker.replicas=3,broker.terminationGracePeriodSeconds=60"])
+def test_every_container_fits_a_limit_range_with_a_memory_ratio_of_4(
+    render: Render, profile: str, more: str
+) -> None:
+    files = [CHART / f"profiles/{profile}.yaml"] if profile else []
+    values = load_values(files, sets=[more] if more else [])
+    values["schedules"] = {"nightly": {"schedule": "0 0 * * *", "queue": "test"}}
+    values.setdefault("workerDefaults", {})["code"] = {"files": {"shop.py": ""}}
+
+    for release in (render(values), render(values, RenderOptions(is_upgrade=True))):
+        job = release.get("CronJob", "nightly").body["spec"]["jobTemplate"]["spec"]
+        for name, pod in [*pod_specs(release), ("nightly", job["template"]["spec"])]:
+            for each in containers(pod):
+                request = in_bytes(each["resources"]["requests"]["memory"])
+                limit = in_bytes(each["resources"]["limits"]["memory"])
+                assert request <= limit <= 4 * request, (name, each["name"])
+
+
+@pytest.mark.parametrize(
+    ("path", "kind", "name"),
+    [
+        ("broker", "StatefulSet", "broker"),
+        ("reconciler", "Deployment", "reconciler"),
+        ("consumer", "Deployment", "consumer"),
+        ("workerDefaults", "Deployment", "producer"),
+    ],
+)
+@pytest.mark.parametrize("key", ["requests.memory", "limits.memory", "limits.cpu"])
+def test_request_or_limit_set_alone_moves_the_default_that_contradicts_it(
+    render_with: Render, path: str, kind: str, name: str, key: str
+) -> None:
+    low_memory = "512Mi" if path == "broker" else "48Mi"
+    quantity = {"requests.memory": "2Gi", "limits.memory": low_memory, "limits.cpu": "5m"}[key]
+
+    release = render_with(f"{path}.resources.{key}={quantity}")
+
+    found = release.get(kind, name).body["spec"]["template"]["spec"]["containers"][0]["resources"]
+    resource = key.partition(".")[2]
+    assert found["requests"][resource] == found["limits"][resource] == quantity
+
+
+def test_broker_limit_that_follows_its_request_sets_the_watermark_and_is_noted(
+    render_with: Render,
+) -> None:
+    release = render_with("broker.resources.requests.memory=2Gi")
+    assert configuration(release)["vm_memory_high_watermark.absolute"] == str(2 * GIB * 60 // 100)
+    assert "broker.resources.limits.memory is 2Gi instead of 1Gi" in release.notes
