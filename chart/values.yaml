@@ -95,8 +95,8 @@ broker:
     scalerPassword: ""
     # -- Shared secret that authenticates brokers to each other; generated once if empty
     erlangCookie: ""
-    # -- Existing Secret with all of these credentials. Argo CD needs one: see
-    # docs/chart/gitops.md. Password changes apply within two minutes
+    # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
+    # see docs/chart/gitops.md. Password changes apply within two minutes
     existingSecret: ""
     # Have the External Secrets operator create existingSecret from an external store.
     externalSecret:

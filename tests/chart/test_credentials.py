@@ -274,11 +274,11 @@ def test_pods_are_not_made_to_wait_for_a_key_that_a_secret_has_not_got(
 ) -> None:
     """One of a public authority has no ca.crt."""
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
-    data = {"tls.crt": "YQ==", "tls.key": "YQ=="}
+    data = {"tls.crt": "YQ==", "tls.key": "YQ==", "other-name": "YQ=="}
     options = RenderOptions(objects=(json.dumps({**secret, "data": data}),))
     (found,) = faults(render, values, options=options)
     assert fault in found
-    assert "tls.crt, tls.key" in found
+    assert "other-name" in found
 
 
 def test_nothing_that_others_may_read_is_made_from_a_secret(render: Render) -> None:

@@ -88,18 +88,24 @@
 
 {{/*
 Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to the cluster.
-Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "needed" (list of keys in secretKeys)
+Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
+With `values`, KEYS are those of its secretKeys.
 */}}
 {{- define "rabbitmq-workers.checks.secretKeys" -}}
-{{- $path := .path -}}
-{{- $secret := .secret -}}
-{{- $keys := .values.secretKeys -}}
-{{- $needed := .needed -}}
-{{- with $present := and $secret (include "rabbitmq-workers.lookup.secret" (dict "root" .root "name" $secret) | fromJson).data }}
-{{- range $key := $needed }}
-{{- $name := get $keys $key }}
+{{- with and .secret (include "rabbitmq-workers.lookup.secret" (dict "root" .root "name" .secret) | fromJson) }}
+{{- $present := .data | default dict }}
+{{- $names := dig "values" "secretKeys" dict $ }}
+{{- /* Never offer a key that has another purpose, such as the password for the cookie. */}}
+{{- $unused := keys $present | sortAlpha }}
+{{- range $names }}{{ $unused = without $unused . }}{{ end }}
+
+{{- range $key := $.needed }}
+{{- $name := dig $key $key $names }}
 {{- if and $name (not (hasKey $present $name)) }}
-- {{ $path }}.existingSecret is {{ $secret }}, which has no key {{ $name }}: add it, or set {{ $path }}.secretKeys.{{ $key }} to one of {{ keys $present | sortAlpha | join ", " }}{{ if eq $key "ca" }}, or to "" for a publicly trusted CA{{ end }}
+- {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key {{ $name }}: add it
+{{- if regexMatch "Password|Cookie" $key }}, with 32 random letters and digits{{ end }}
+{{- if and $names $unused }}, or set {{ $.path }}.secretKeys.{{ $key }} if it has another name there ({{ join ", " $unused }}){{ end }}
+{{- if eq $key "ca" }}. For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to ""{{ end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -113,11 +119,18 @@ Usage: dict "root" $ "path" "broker.tls" "values" VALUES_AT_PATH "secret" NAME "
 - broker.auth.externalSecret.key is set, but broker.auth.externalSecret.storeRef.name is empty: name the store to read from
 {{- end }}
 {{- with $auth.existingSecret }}
-{{- $needed := list "password" "erlangCookie" }}
-{{- range $.facts.workers }}{{ if not .values.existingSecret }}{{ $needed = append $needed "workerPassword" }}{{ end }}{{ end }}
+{{- $needed := list "password" "workerPassword" "erlangCookie" }}
 {{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
-      "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" (uniq $needed)) }}
+      "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
+{{- end }}
+{{- range $name, $user := .Values.users }}
+{{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" $ "path" (print "users." $name) "secret" .existingSecret "values" (dict "secretKeys" $keys) "needed" (list "password")) }}
+{{- end }}
+{{- with .Values.broker.definitions }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $ "path" "broker.definitions" "secret" .existingSecret "needed" (list .secretKey)) }}
 {{- end }}
 {{- if .facts.liveStatefulSet }}{{ include "rabbitmq-workers.checks.liveCookie" . }}{{ end }}
 {{- end -}}

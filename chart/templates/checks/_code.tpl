@@ -46,6 +46,8 @@ a file that isn't Python counts once more. `workers values` counts in the same w
 {{- if and $index.existingSecret (not $index.url) }}
 - workerDefaults.packageIndex.existingSecret is set, but workerDefaults.packageIndex.url is not, so PyPI would get the login: set the URL
 {{- end }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" . "path" "workerDefaults.packageIndex" "secret" $index.existingSecret "needed" (list "username" "password")) }}
 {{- if and .facts.installer .Values.networkPolicy.enabled (not .Values.networkPolicy.egress.workers) }}
 {{- $url := $index.url | default "" }}
 {{- $port := regexFind ":[0-9]+(/|$)" $url | trimAll ":/" | default (hasPrefix "http:" $url | ternary 80 443) }}

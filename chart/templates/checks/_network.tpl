@@ -21,6 +21,8 @@
 {{- if $existing }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" $ "path" "broker.tls" "secret" .existingSecret "values" . "needed" (list "certificate" "key" "ca")) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" $ "path" "broker.tls" "field" "existingClientSecret" "secret" .existingClientSecret "values" . "needed" (list "certificate" "key")) }}
 {{- end }}
 {{- if and $existing .verifyClients (not .existingClientSecret) $.facts.workers }}
 - broker.tls.verifyClients is true, but broker.tls.existingClientSecret is empty: name the Secret with the workers' certificate

@@ -8,4 +8,7 @@
 - $worker.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
 {{- end }}
 {{- end }}
+{{- if not (or .values.env.MQ_URL .values.env.MQ_SECRETS_DIR .values.envFrom) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .values.existingSecret "needed" (list "MQ_URL")) }}
+{{- end }}
 {{- end -}}
