@@ -288,7 +288,7 @@ def load_settings(
     environ: Mapping[str, str] = os.environ, queue: str | None = None, needs_queue: bool = True
 ) -> Settings:
     """Read variables and secret files. `queue` overrides MQ_QUEUE. Raises ConfigError."""
-    problems = list(_find_unknown_variables(environ))
+    problems = [*_find_unknown_variables(environ), *_find_second_broker(environ)]
     if queue is not None:
         return validate_settings({**_read_all(environ), "queue": queue}, problems)
 
@@ -478,6 +478,31 @@ def variables() -> dict[str, str]:
 def _variable(field: object) -> str:
     """Return the name of a field's variable."""
     return f"{PREFIX}{field}".upper()
+
+
+def _find_second_broker(environ: Mapping[str, str]) -> Iterator[str]:
+    """Find an MQ_URL that its file would silently override. Logins may differ: they rotate."""
+    variable = environ.get("MQ_URL")
+    file = _read_secrets(environ.get(SECRETS_DIR)).get("url")
+    if not variable or not file:
+        return
+
+    named, mounted = _describe_broker(variable), _describe_broker(file)
+    if named != mounted:
+        yield (
+            f"MQ_URL: the variable names {named}, but the file in {SECRETS_DIR} names {mounted};"
+            " remove one. In the chart, name your Secret in the worker's existingSecret to use"
+            ' its URL, or set env.MQ_URL to "" to ignore it'
+        )
+
+
+def _describe_broker(url: str) -> str:
+    """Return a URL's hosts and virtual host, without its login."""
+    try:
+        address = parse_address(url)
+    except ValueError:
+        return "an invalid address"
+    return ",".join(sorted(map(address.at, address.hosts)))
 
 
 def _find_unknown_variables(environ: Mapping[str, str]) -> Iterator[str]:

@@ -29,6 +29,20 @@ caller must work with an empty result. Unless noted, a helper prints an object a
 {{- include "rabbitmq-workers.lookup.secret" . | fromJson | dig "data" .key "" | b64dec -}}
 {{- end -}}
 
+{{/* Prints a variable that an entry of envFrom provides, or nothing. Usage: dict "root" $ "source" ENTRY "name" VARIABLE */}}
+{{- define "rabbitmq-workers.lookup.variable" -}}
+{{- $prefix := .source.prefix | default "" -}}
+{{- if hasPrefix $prefix .name -}}
+{{- $key := trimPrefix $prefix .name -}}
+{{- with (.source.secretRef).name -}}
+{{- include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" (toString .) "key" $key) -}}
+{{- end -}}
+{{- with (.source.configMapRef).name -}}
+{{- include "rabbitmq-workers.lookup.configMap" (dict "root" $.root "name" (toString .)) | fromJson | dig "data" $key "" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Prints this release's StatefulSets, also those of other charts in it, as a JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.releaseStatefulSets" -}}
 {{- $found := list -}}

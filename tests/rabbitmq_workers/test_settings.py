@@ -214,15 +214,41 @@ def test_secrets_dir_files_override_environment_variables(
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("MQ_USERNAME", "kept")
-    (tmp_path / "MQ_URL").write_text("amqp://other")
+    (tmp_path / "MQ_URL").write_text("amqps://broker:5672/shop")
     (tmp_path / "MQ_PASSWORD").write_text("with a line break\n")
     (tmp_path / "MQ_USERNAME").write_text("")
     broker = load_settings().broker
-    assert (broker.hosts[0].name, broker.username, broker.password) == (
-        "other",
+    assert (broker.tls, broker.username, broker.password) == (
+        True,
         "kept",
         "with a line break\n",
     )
+
+
+@pytest.mark.parametrize(
+    "url", ["amqp://u:p@other/shop", "amqp://u:p@broker:5673/shop", "amqp://u:p@broker/"]
+)
+def test_url_variable_and_file_with_different_brokers_is_config_error(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, url: str
+) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    (tmp_path / "MQ_URL").write_text(url)
+    with pytest.raises(ConfigError, match=r"MQ_URL: .*broker:5672/shop.*existingSecret") as caught:
+        load_settings()
+    assert PASSWORD not in str(caught.value)
+
+    monkeypatch.setenv("MQ_URL", "")
+    assert load_settings().url.get_secret_value() == url
+
+
+def test_invalid_url_variable_beside_a_file_is_config_error(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
+    monkeypatch.setenv("MQ_URL", f"{URL}?heartbeat=5")
+    (tmp_path / "MQ_URL").write_text("amqp://u:p@other")
+    with pytest.raises(ConfigError, match=r"names an invalid address.*existingSecret"):
+        load_settings()
 
 
 def test_settings_reload_rereads_only_secret_files(

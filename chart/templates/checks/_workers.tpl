@@ -5,7 +5,7 @@
 {{- end }}
 {{- end }}
 {{- range $worker := .facts.workers }}
-{{- range $about := list "ownKeys" "workerName" "workerQueues" "workerMounts" "disruptionBudget" "user" .role "autoscaling" }}
+{{- range $about := list "ownKeys" "workerName" "workerQueues" "workerMounts" "disruptionBudget" "user" "secondUrl" .role "autoscaling" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
