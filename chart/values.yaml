@@ -493,6 +493,13 @@ workerDefaults:
     digest: ""
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
+  # -- rabbitmq-workers, or none to run the image's own program with the variables MQ_URL, MQ_QUEUE
+  # and MQ_CH. See docs/chart/own-images.md
+  framework: rabbitmq-workers
+  # -- With framework none, the container's command; empty for the image's entrypoint
+  command: []
+  # -- With framework none, the container's arguments; empty for the image's
+  args: []
   # -- Environment variables: a value, or a map that becomes `valueFrom`
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom. A worker's own

@@ -20,10 +20,11 @@ Computes what the templates share, once per render, and stores it in the root co
   memory                  {limit, watermark, freeDisk}: bytes as strings; empty if unknown
   movedDefaults           a sentence for each default request or limit that gave way
   workers, scaler         the enabled workers; whether the chart gives KEDA its login
+  frameworkWorkers        those of them that run `workers`, and not their image's own program
   codeFiles               workerDefaults.code.files
   installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
   queuesWithNulls         `queues` as given: a null there removes a limit or an argument of `queueDefaults`
-  consumers               the consumers of each queue, by queue name
+  consumers               the framework's consumers of each queue, by queue name
   queueVhosts             the virtual host of each worker queue, by queue name
   credentials             the data of the broker's Secret; empty with an existing Secret
   connection              how the workers reach the broker, see below

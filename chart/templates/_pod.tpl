@@ -95,16 +95,18 @@ annotations:
 {{- end -}}
 
 {{/*
-The enabled probes. Each uses its default handler unless the values set one.
+The enabled probes. Each uses its default handler unless the values set one. With neither, it is left out.
 Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
 {{- $probes := dict -}}
 {{- range $name, $handler := .handlers -}}
 {{- with get $.values $name -}}
-{{- $probe := . -}}
-{{- if not (pick . "httpGet" "exec" "tcpSocket" "grpc") }}{{ $probe = merge (dict) . $handler }}{{ end -}}
-{{- $_ := set $probes $name $probe -}}
+{{- if pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
+{{- $_ := set $probes $name . -}}
+{{- else if $handler -}}
+{{- $_ := set $probes $name (merge (dict) . $handler) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- with $probes }}{{ toYaml . }}{{ end -}}

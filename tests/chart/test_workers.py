@@ -39,9 +39,9 @@ def worker_environments(release: Release) -> Iterator[tuple[str, dict[str, Any]]
     One that Kubernetes fills in, or that is a file of the login, has no text.
     """
     for deployment in release.of_kind("Deployment"):
-        if deployment.short_name == "reconciler":
-            continue
         spec = deployment.body["spec"]["template"]["spec"]
+        if "workers" not in spec["containers"][0].get("command", []):
+            continue
         name = spec["containers"][0]["name"]
         (login,) = (volume for volume in spec["volumes"] if volume["name"] == "login")
         sources = login["projected"]["sources"]

@@ -44,11 +44,13 @@
 
 {{/*
 Sets `.facts.queues`: by name, each queue that a worker or `queues` names, with its type, virtual host and defaults.
-NAME.dead is left out, since it is declared along with NAME.
+NAME.dead is left out, since it is declared along with NAME. A worker with framework none declares its own.
 */}}
 {{- define "rabbitmq-workers.facts.queues" -}}
 {{- $queues := dict -}}
-{{- range $name := keys .facts.queueVhosts .Values.queues | uniq | sortAlpha -}}
+{{- $names := keys .Values.queues -}}
+{{- range .facts.frameworkWorkers }}{{ $names = concat $names .queues }}{{ end -}}
+{{- range $name := uniq $names | sortAlpha -}}
 {{- $own := get $.Values.queues $name | default dict -}}
 {{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
 {{- /* Not `merge`, which treats false as unset. */ -}}
@@ -67,7 +69,7 @@ NAME.dead is left out, since it is declared along with NAME.
 
 {{- if and .Values.tests.enabled (not (hasKey $queues .Values.tests.queue)) -}}
 {{- $vhost := "/" -}}
-{{- with .facts.workers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
+{{- with .facts.frameworkWorkers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
 {{- $_ := set $queues .Values.tests.queue (dict "type" "quorum" "vhost" $vhost) -}}
 {{- end -}}
 {{- $_ := set .facts "queues" $queues -}}

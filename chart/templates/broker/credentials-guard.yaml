@@ -108,6 +108,13 @@ The Secrets keep the chart's names, so nothing is copied, and applications that 
 {{- if has (printf "users.%s.existingSecret" $name) $generated -}}
 {{- $secret := printf "%s-user-%s" $broker $name -}}
 {{- $create := printf "%s create secret generic %s --from-literal=password=%s\n" $kubectl $secret $random -}}
+{{- range $.facts.workers -}}
+{{- if and (eq .user $name) (not .hasFramework) -}}
+{{- $url := include "rabbitmq-workers.worker.address" . | replace "@" ":$password@" -}}
+{{- $keys := printf "--from-literal=password=$password --from-literal=connection_string=%s" $url -}}
+{{- $create = printf "password=%s\n%s create secret generic %s \\\n  %s\n" $random $kubectl $secret $keys -}}
+{{- end -}}
+{{- end -}}
 {{- $steps = append $steps (dict "secret" $secret "key" "password" "create" $create) -}}
 {{- $values = merge $values (dict "users" (dict $name (dict "existingSecret" $secret))) -}}
 {{- end -}}

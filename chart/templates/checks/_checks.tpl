@@ -14,7 +14,8 @@ starting with a dash.
 {{- $errors := "" -}}
 {{- range $about }}{{ $errors = print $errors (include (printf "rabbitmq-workers.checks.%s" .) $) }}{{ end -}}
 {{- if and $errors .facts.keptReplicas }}{{ $errors = printf "%s\n%s" $errors .facts.keptReplicas }}{{ end -}}
-{{- with trim $errors }}{{ fail (printf "invalid values:\n%s" .) }}{{ end -}}
+{{- /* Several workers may report the same shared value. */ -}}
+{{- with trim $errors }}{{ fail (splitList "\n- " (print "\n" .) | uniq | join "\n- " | print "invalid values:") }}{{ end -}}
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.names" -}}

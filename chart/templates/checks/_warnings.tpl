@@ -215,6 +215,11 @@ WARNING: audit is true: the workers log the id of every message. Turn it off in 
 {{- with include "rabbitmq-workers.missingImage" . }}
 WARNING: {{ . }}.
 {{- end }}
+{{- range .facts.frameworkWorkers }}
+{{- if and .own.image (has (or .values.source .values.handler) (list "counter" "rabbitmq_workers.handlers:log_message")) }}
+NOTE: the chart starts `workers` in {{ .path }}.image. If that image has a program of its own, set {{ .path }}.framework to none: see docs/chart/own-images.md.
+{{- end }}
+{{- end }}
 {{- range .facts.workers }}
 {{- if not (dig "limits" "memory" nil .values.resources) }}
 WARNING: {{ .path }}.resources.limits.memory is not set: the worker can use up its node's memory.

@@ -5,7 +5,7 @@
 {{- end }}
 {{- end }}
 {{- range $worker := .facts.workers }}
-{{- range $about := list "ownKeys" "workerName" "workerQueues" "workerMounts" "disruptionBudget" "user" "secondUrl" .role "autoscaling" }}
+{{- range $about := list "ownKeys" "framework" "workerName" "workerQueues" "workerMounts" "disruptionBudget" "user" "secondUrl" .role "autoscaling" }}
 {{- include (printf "rabbitmq-workers.checks.%s" $about) $worker | replace "$worker" $worker.path }}
 {{- end }}
 {{- end }}
@@ -27,6 +27,7 @@
 - schedules.{{ $key }} needs both a schedule and a queue: add the missing one, or set schedules.{{ $key }} to null
 {{- else if not (hasKey $.facts.consumers .queue) }}
 - schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues: correct it, or set schedules.{{ $key }} to null
+{{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) }}. Consumers with framework none don't count{{ end }}
 {{- end }}
 {{- $_ := set $keys $name $key }}
 {{- end }}
@@ -50,7 +51,8 @@
 {{- range $key, $value := pick .values "handler" "queues" "source" "queue" }}
 {{- $notInherited := get (get $.root.Values $.role) $key }}
 {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
-{{- if and $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
+{{- $isRead := or $.hasFramework (hasPrefix "queue" $key) }}
+{{- if and $isRead $fallsBack $notInherited (not (deepEqual $value $notInherited)) }}
 - $worker.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ $notInherited }}: set $worker.{{ $key }} or workerDefaults.{{ $key }}
 {{- end }}
 {{- end }}
@@ -149,7 +151,7 @@
 {{- end }}
 {{- end }}
 {{- with .values }}
-{{- if and (hasPrefix "lines:" .source) (not $.resume) (not $.isJob) }}
+{{- if and $.hasFramework (hasPrefix "lines:" .source) (not $.resume) (not $.isJob) }}
 - $worker.source is {{ .source }}, and $worker.resume.type is none: the container would restart after the last line and publish the file again; set $worker.kind to Job, or $worker.resume.type to pod or volume
 {{- end }}
 {{- if eq .autoscaling.type "keda" }}
@@ -157,7 +159,7 @@
 {{- end }}
 {{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
-{{- if eq .source "counter" }}
+{{- if and $.hasFramework (eq .source "counter") }}
 - $worker.kind is Job, but $worker.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- if $isScaled }}
@@ -181,7 +183,7 @@
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
-{{- with .values }}
+{{- with and .hasFramework .values }}
 {{- range $queue := $.queues }}
 {{- include "rabbitmq-workers.checks.consumedQueue" (dict "worker" $ "name" $queue) }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with .Values.monitoring.podMonitor -}}
-{{- if and .enabled $.facts.workers -}}
+{{- if and .enabled $.facts.frameworkWorkers -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -13,7 +13,7 @@ spec:
       - key: app.kubernetes.io/component
         operator: In
         values:
-          {{- range $.facts.workers }}
+          {{- range $.facts.frameworkWorkers }}
           - {{ quote .component }}
           {{- end }}
   podMetricsEndpoints:

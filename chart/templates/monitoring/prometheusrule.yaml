@@ -6,7 +6,7 @@
 {{- $reconciler := $rule.selectors.reconciler | default (printf "namespace=%q,service=\"%s-reconciler\"" .Release.Namespace .facts.fullname) -}}
 {{- /* Detect missing workers, except Jobs and those that can scale to zero. */ -}}
 {{- $absent := list -}}
-{{- range .facts.workers -}}
+{{- range .facts.frameworkWorkers -}}
 {{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
 {{- $delayedRetry := list -}}
@@ -36,7 +36,7 @@
       "broker" .Values.broker.enabled
       "queues" (.facts.isShared | ternary $isReconcilerScraped $hasQueueMetrics)
       "reconciler" $isReconcilerScraped
-      "workers" .facts.workers
+      "workers" .facts.frameworkWorkers
       "schedules" $cronJobs
       "constant workers" $absent -}}
 apiVersion: monitoring.coreos.com/v1

@@ -34,7 +34,14 @@
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
 {{- $workers := list -}}
-{{- range .facts.workers }}{{ $workers = append $workers (include "rabbitmq-workers.state.worker" . | fromJson) }}{{ end -}}
+{{- range .facts.workers -}}
+{{- if .hasFramework -}}
+{{- $workers = append $workers (include "rabbitmq-workers.state.worker" . | fromJson) -}}
+{{- else if .values.user -}}
+{{- /* Never for the shared user: anyone who may declare a queue may delete it. */ -}}
+{{- $workers = append $workers (set (pick . "user" "vhost" "queues") "role" "own-image") -}}
+{{- end -}}
+{{- end -}}
 {{- $users := list -}}
 {{- range $role, $user := .facts.users -}}
 {{- $users = append $users (include "rabbitmq-workers.state.user" (dict "root" $ "role" $role "user" $user) | fromJson) -}}
@@ -65,7 +72,7 @@
 {{/* One worker as JSON: what decides its user's permissions, and which queues get delay queues. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.state.worker" -}}
 {{- $worker := pick . "role" "user" "vhost" "queues" -}}
-{{- if and .root.Values.tests.enabled (eq .component (first .root.facts.workers).component) -}}
+{{- if and .root.Values.tests.enabled (eq .component (first .root.facts.frameworkWorkers).component) -}}
 {{- $_ := set $worker "testQueue" .root.Values.tests.queue -}}
 {{- end -}}
 {{- range eq .role "consumer" | ternary .queues list -}}

@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if and .Values.tests.enabled .facts.workers -}}
-{{- $worker := first .facts.workers -}}
+{{- if and .Values.tests.enabled .facts.frameworkWorkers -}}
+{{- $worker := first .facts.frameworkWorkers -}}
 {{- $values := $worker.values -}}
 {{- $spec := include "rabbitmq-workers.test.spec" $worker -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}

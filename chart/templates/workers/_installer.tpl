@@ -23,7 +23,7 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{/* The variables that lead a worker to its code and packages, as JSON. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.installer.paths" -}}
 {{- $folders := list -}}
-{{- if .root.facts.codeFiles }}{{ $folders = append $folders "/src" }}{{ end -}}
+{{- if .codeFiles }}{{ $folders = append $folders "/src" }}{{ end -}}
 {{- if and .hasImage .installs }}{{ $folders = append $folders "/opt/packages/site-packages" }}{{ end -}}
 
 {{- $env := dict -}}
@@ -51,7 +51,7 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- define "rabbitmq-workers.installer.container" -}}
 {{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}
 {{- if not .hasImage }}{{ $command = append $command "--workers" }}{{ end -}}
-{{- if hasKey .root.facts.codeFiles "requirements.txt" }}{{ $command = append $command "--requirements=/src/requirements.txt" }}{{ end -}}
+{{- if hasKey .codeFiles "requirements.txt" }}{{ $command = append $command "--requirements=/src/requirements.txt" }}{{ end -}}
 
 {{- $env := dict -}}
 {{- with .root.Values.workerDefaults.packageIndex.url }}{{ $_ := set $env "PIP_INDEX_URL" . }}{{ end -}}

@@ -1,6 +1,6 @@
 {{/*
 Workers read their URL and credentials from files, because Kubernetes updates mounted Secrets in running pods but never
-updates environment variables.
+updates environment variables. Only with framework none is the URL a variable, and then it includes the password.
 */}}
 
 {{/* Prints `.facts.connection` as JSON, with the worker's own login if it has a `user`. Usage: SCOPE */}}
@@ -11,9 +11,16 @@ updates environment variables.
 {{- with get ($facts.users | default dict) (.values.user | default "") -}}
 {{- $username := include "rabbitmq-workers.percentEncoded" .username -}}
 {{- $ownSecret := dict "secret" (printf "%s-user-%s" $facts.broker $.user) "usernameKey" "username" "passwordKey" "password" -}}
-{{- $connection = dict
-      "url" (printf "%s://%s@%s:%v/" $facts.listener.scheme $username $facts.broker $facts.listener.port)
-      "credentials" (.login | default $ownSecret) -}}
+{{- $scheme := $facts.listener.scheme -}}
+{{- $address := printf "%s:%v" $facts.broker $facts.listener.port -}}
+{{- if $.hasFramework -}}
+{{- $connection = dict "url" (printf "%s://%s@%s/" $scheme $username $address) "credentials" (.login | default $ownSecret) -}}
+{{- else if .login -}}
+{{- $connection = dict "urlFrom" (dict "secret" .login.secret "key" "connection_string") -}}
+{{- else -}}
+{{- $password := include "rabbitmq-workers.percentEncoded" .password -}}
+{{- $connection = dict "url" (printf "%s://%s:%s@%s/" $scheme $username $password $address) -}}
+{{- end -}}
 {{- end -}}
 {{- toJson $connection -}}
 {{- end -}}
@@ -32,6 +39,23 @@ updates environment variables.
 {{- define "rabbitmq-workers.worker.address" -}}
 {{- if not .values.existingSecret -}}
 {{- regexReplaceAll "(//[^:@/]*):[^@/]*@" (include "rabbitmq-workers.worker.url" .) "${1}@" -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Prints how a worker with framework none gets MQ_URL, as JSON: a `secret` for envFrom, or a `url` for env. envFrom is
+preferred, because env would silently override a URL in the worker's own envFrom. Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.worker.urlVariable" -}}
+{{- $name := include "rabbitmq-workers.componentName" . -}}
+{{- $from := (include "rabbitmq-workers.worker.connection" . | fromJson).urlFrom -}}
+{{- if .values.existingSecret -}}
+{{- dict "secret" .values.existingSecret | toJson -}}
+{{- else if or $from (hasKey .values.env "MQ_URL") -}}
+{{- $from = $from | default (dict "secret" $name "key" "MQ_URL") -}}
+{{- dict "url" (dict "MQ_URL" (dict "secretKeyRef" (dict "name" $from.secret "key" $from.key))) | toJson -}}
+{{- else -}}
+{{- dict "secret" $name | toJson -}}
 {{- end -}}
 {{- end -}}
 

@@ -6,7 +6,7 @@
 {{- $fingerprints := dict
       "configmap" (include "rabbitmq-workers.worker.settings" .)
       "address" (include "rabbitmq-workers.worker.address" .) -}}
-{{- with .root.facts.codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
+{{- with .codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
 
 {{- /* Most volumes belong to root, so a checkpoint needs fsGroup. On OpenShift the namespace provides the group. */ -}}
@@ -22,7 +22,9 @@ spec:
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
+  {{- if or .hasFramework .values.extraInitContainers }}
   initContainers:
+  {{- end }}
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
     {{- with .values.extraInitContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
@@ -30,8 +32,10 @@ spec:
     {{- if .installs }}
     {{- include "rabbitmq-workers.installer.container" . | nindent 4 }}
     {{- end }}
+    {{- if .hasFramework }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
+    {{- end }}
   {{- with include "rabbitmq-workers.missingImage" .root }}
   # WARNING: {{ . }}.
   {{- end }}
@@ -39,11 +43,15 @@ spec:
     - name: {{ quote .component }}
       {{- $command := eq .role "producer" | ternary "produce" "run" }}
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command "mountsResume" .resume) $scope) | nindent 6 }}
+      {{- $live := dict }}
+      {{- $ready := dict }}
+      {{- if .hasFramework }}
       ports:
         - name: metrics
           containerPort: 8080
-      {{- $live := dict "httpGet" (dict "path" "/livez" "port" "metrics") }}
-      {{- $ready := dict "httpGet" (dict "path" "/readyz" "port" "metrics") }}
+      {{- $live = dict "httpGet" (dict "path" "/livez" "port" "metrics") }}
+      {{- $ready = dict "httpGet" (dict "path" "/readyz" "port" "metrics") }}
+      {{- end }}
       {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live }}
       {{- with include "rabbitmq-workers.probes" (dict "values" .values "handlers" $handlers) }}
       {{- . | nindent 6 }}
@@ -52,7 +60,7 @@ spec:
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
     {{- end }}
   volumes:
-    {{- include "rabbitmq-workers.worker.volumes" . | nindent 4 }}
+    {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
     {{- if .resume }}
     - name: resume
       {{- if eq .resume "volume" }}
@@ -66,13 +74,15 @@ spec:
 
 {{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
 {{- define "rabbitmq-workers.worker.environment" -}}
+{{- $login := dict "secret" .values.existingSecret "env" .root.facts.clientTls.env }}
+{{- if not .hasFramework }}{{ $login = include "rabbitmq-workers.worker.urlVariable" . | fromJson }}{{ end }}
 {{- if or .configMap .values.existingSecret .values.envFrom }}
 envFrom:
   {{- with .configMap }}
   - configMapRef:
       name: {{ . }}
   {{- end }}
-  {{- with .values.existingSecret }}
+  {{- with $login.secret }}
   - secretRef:
       name: {{ quote . }}
   {{- end }}
@@ -81,7 +91,9 @@ envFrom:
   {{- end }}
 {{- end }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
-{{ include "rabbitmq-workers.env" (list .root.facts.clientTls.env .values.env $paths .env) }}
+{{- if or .hasFramework .values.env $login.url }}
+{{ include "rabbitmq-workers.env" (list $login.env .values.env $login.url $paths .env) }}
+{{- end }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
 
@@ -92,19 +104,30 @@ Usage: SCOPE "environment" RENDERED_FIELDS ("command" "produce" | "installComman
 {{- define "rabbitmq-workers.worker.container" -}}
 image: {{ quote .image }}
 imagePullPolicy: {{ .pullPolicy }}
+{{- if .hasFramework }}
 command: {{ .installCommand | default (list "workers" .command) | toJson }}
-{{- if and .root.facts.codeFiles (not .hasImage) }}
+{{- else }}
+{{- with .values.command }}
+command: {{ toJson . }}
+{{- end }}
+{{- with .values.args }}
+args: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- if and .codeFiles (not .hasImage) }}
 workingDir: /src
 {{- end }}
 {{- .environment }}
 volumeMounts:
+  {{- if .hasFramework }}
   - name: login
     mountPath: /run/secrets/rabbitmq
+  {{- end }}
   {{- if .root.facts.clientTls.sources }}
   - name: broker-tls
     mountPath: /run/secrets/broker-tls
   {{- end }}
-  {{- if .root.facts.codeFiles }}
+  {{- if .codeFiles }}
   - name: code-files
     mountPath: /src
   {{- end }}
@@ -131,14 +154,14 @@ volumeMounts:
 
 {{/* The volumes that a worker shares with the pod of `helm test`. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.volumes" -}}
-{{ include "rabbitmq-workers.worker.loginVolume" . }}
+{{ if .hasFramework }}{{ include "rabbitmq-workers.worker.loginVolume" . }}{{ end }}
 {{- with .root.facts.clientTls.sources }}
 - name: broker-tls
   projected:
     sources:
       {{- toYaml . | nindent 6 }}
 {{- end }}
-{{- with .root.facts.codeFiles }}
+{{- with .codeFiles }}
 - name: code-files
   configMap:
     name: {{ $.root.facts.fullname }}-worker-code

@@ -10,7 +10,7 @@ Usage: dict "worker" SCOPE "args" LIST
 */}}
 {{- define "rabbitmq-workers.schedule.pod" -}}
 {{- $worker := .worker -}}
-{{- $root := set (omit $worker.root "facts") "facts" (set (omit $worker.root.facts "codeFiles") "codeFiles" dict) -}}
+{{- $root := $worker.root -}}
 {{- $values := omit $worker.values "envFrom" "topologySpreadConstraints" -}}
 {{- $_ := set $values "affinity" (pick ($values.affinity | default dict) "nodeAffinity") -}}
 {{- $_ := set $values "resources" $root.Values.reconciler.resources -}}
@@ -30,8 +30,8 @@ Usage: dict "worker" SCOPE "args" LIST
 {{- $_ := set $values $key $needed -}}
 {{- end -}}
 
-{{- $scope := dict "root" $root "values" $values "installs" (not $worker.hasImage) -}}
-{{- range $key, $value := omit $worker "root" "values" "installs" }}{{ $_ := set $scope $key $value }}{{ end -}}
+{{- $scope := dict "root" $root "values" $values "codeFiles" dict "installs" (not $worker.hasImage) -}}
+{{- range $key, $value := omit $worker "root" "values" "codeFiles" "installs" }}{{ $_ := set $scope $key $value }}{{ end -}}
 {{- $volumes := include "rabbitmq-workers.worker.volumes" $scope -}}
 {{- /* The volumes have the login of this Secret. Its other keys are the app's. */ -}}
 {{- $_ := unset $values "existingSecret" -}}

@@ -1,5 +1,15 @@
-{{/* The data of a worker's ConfigMap. toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
+{{/* The data of a worker's ConfigMap. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
+{{- if .hasFramework -}}
+{{- include "rabbitmq-workers.worker.frameworkSettings" . -}}
+{{- else -}}
+MQ_QUEUE: {{ first .queues | quote }}
+MQ_CH: {{ first .queues | quote }}
+{{- end -}}
+{{- end -}}
+
+{{/* toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.frameworkSettings" -}}
 {{- $values := .values -}}
 MQ_APP_ID: {{ quote .root.Release.Name }}
 MQ_AUDIT: {{ quote .root.Values.audit }}

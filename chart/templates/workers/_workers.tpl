@@ -9,6 +9,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   user                its key in `.facts.users`
   image, pullPolicy   its container image
   hasImage            whether that has `workers`; if not, it is the Python image
+  hasFramework        whether it runs `workers`, and not its image's own program
+  codeFiles           the files that it mounts
   installs            whether an init container installs packages
   isJob               whether it stops when its source ends
   resume              where a producer stores its checkpoint: pod, volume or empty
@@ -27,11 +29,14 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- if .values.enabled }}{{ $enabled = append $enabled . }}{{ end -}}
 {{- end -}}
 
+{{- $withFramework := list -}}
 {{- range $enabled -}}
 {{- include "rabbitmq-workers.fitResources" (dict "root" $ "path" .path "resources" .values.resources "own" .own.resources
       "defaults" (dict "requests.cpu" "50m" "requests.memory" "64Mi" "limits.memory" "256Mi")) -}}
 {{- include "rabbitmq-workers.worker.describe" . -}}
+{{- if .hasFramework }}{{ $withFramework = append $withFramework . }}{{ end -}}
 {{- end -}}
+{{- $_ := set .facts "frameworkWorkers" $withFramework -}}
 {{- $_ := set .facts "workers" $enabled -}}
 {{- end -}}
 
@@ -49,15 +54,19 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
 {{- end -}}
 
+{{- $hasFramework := ne .values.framework "none" -}}
+{{- $codeFiles := $hasFramework | ternary .root.facts.codeFiles dict -}}
 {{- $_ := merge . (dict
+      "hasFramework" $hasFramework
+      "codeFiles" $codeFiles
       "queues" (.values.queues | default (list .values.queue))
       "user" (.values.user | default "worker")
       "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
       "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage
-      "installs" (or (not $hasImage) (hasKey .root.facts.codeFiles "requirements.txt"))
+      "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
       "isJob" (eq (.values.kind | default "") "Job")
-      "resume" (dig "resume" "type" "" .values | replace "none" "")) -}}
+      "resume" ($hasFramework | ternary (dig "resume" "type" "" .values) "" | replace "none" "")) -}}
 {{- end -}}
 
 {{/* Sets each worker's `vhost`, and `.facts.queueVhosts`. If two workers disagree about a queue, the checks report it. */}}
@@ -105,10 +114,10 @@ workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that v
 {{- end -}}
 {{- end -}}
 
-{{/* Sets `.facts.consumers`, the consumers of each queue by its name. */}}
+{{/* Sets `.facts.consumers`, the framework's consumers of each queue by its name. */}}
 {{- define "rabbitmq-workers.facts.consumers" -}}
 {{- $consumers := dict -}}
-{{- range $worker := .facts.workers -}}
+{{- range $worker := .facts.frameworkWorkers -}}
 {{- if eq .role "consumer" -}}
 {{- range .queues }}{{ $_ := set $consumers . (append (get $consumers . | default list) $worker) }}{{ end -}}
 {{- end -}}

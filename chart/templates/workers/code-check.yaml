@@ -7,8 +7,8 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
 {{- range $path, $text := .facts.codeFiles -}}
 {{- if hasSuffix ".py" $path }}{{ $_ := set $modules $path $text }}{{ end -}}
 {{- end -}}
-{{- if and .Values.workerDefaults.checkCode $modules .facts.workers -}}
-{{- $worker := first .facts.workers -}}
+{{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
+{{- $worker := first .facts.frameworkWorkers -}}
 {{- $pod := include "rabbitmq-workers.codeCheck.pod" $worker -}}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" (print $pod (toJson $modules))) -}}
 apiVersion: v1

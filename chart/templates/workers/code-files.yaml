@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if and .facts.codeFiles .facts.workers -}}
+{{- if and .facts.codeFiles .facts.frameworkWorkers -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -8,6 +8,8 @@ A permission is a pattern of names, and matches queues and exchanges alike:
 
 Removing a binding takes read on its source and write on its destination. So no name gets both,
 unless the values have an exchange that is named like a consumer's queue.
+
+A worker with `framework: none` declares its queues itself, so its user gets all rights to them.
 """
 
 from __future__ import annotations
@@ -20,6 +22,8 @@ from admin.topology import delay_queue_names
 NOTHING = {"configure": "^$", "write": "^$", "read": "^$"}
 BUILT_IN_EXCHANGES = {"amq.direct", "amq.fanout", "amq.headers", "amq.match", "amq.topic"}
 SHARED_ROLE = "worker"
+OWN_IMAGE = "own-image"
+"""The role of a worker with `framework: none`, whether it publishes or consumes."""
 
 
 def build_permissions(user: Body, values: Body) -> dict[str, Body]:
@@ -30,7 +34,8 @@ def build_permissions(user: Body, values: Body) -> dict[str, Body]:
     own_workers = [worker for worker in values["workers"] if worker["user"] == user["role"]]
     for vhost in sorted({worker["vhost"] for worker in own_workers}):
         workers = [worker for worker in own_workers if worker["vhost"] == vhost]
-        readable = _readable(workers)
+        declarable = _declarable(workers)
+        readable = _readable([worker for worker in workers if worker["role"] != OWN_IMAGE])
         writable = _writable(workers, readable)
 
         # Only the shared user gets every exchange. Others list theirs in `users`.
@@ -39,12 +44,16 @@ def build_permissions(user: Body, values: Body) -> dict[str, Body]:
 
         patterns = listed.get(vhost, {})
         permissions[vhost] = {
-            "configure": patterns.get("configure") or NOTHING["configure"],
-            "write": _pattern(writable, patterns.get("write")),
-            "read": _pattern(readable, patterns.get("read")),
+            "configure": _pattern(declarable, patterns.get("configure")),
+            "write": _pattern(writable | declarable, patterns.get("write")),
+            "read": _pattern(readable | declarable, patterns.get("read")),
         }
 
     return permissions
+
+
+def _declarable(workers: Sequence[Body]) -> set[str]:
+    return {name for worker in workers if worker["role"] == OWN_IMAGE for name in worker["queues"]}
 
 
 def _readable(workers: Sequence[Body]) -> set[str]:
@@ -82,6 +91,9 @@ def _exchanges(values: Body, vhost: str) -> set[str]:
 
 def _pattern(names: set[str], listed: str | None) -> str:
     """Return a pattern that matches exactly the names, and whatever the listed pattern matches."""
+    if not names:
+        return listed or "^$"
+
     pattern = f"^(?:{'|'.join(escape(name) for name in sorted(names))})$"
     if listed:
         return f"{pattern}|{listed}"

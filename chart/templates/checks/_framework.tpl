@@ -1,0 +1,87 @@
+{{/* The values that only our framework reads, with their defaults in values.yaml, which a template can't read. */}}
+{{- define "rabbitmq-workers.frameworkOptions" -}}
+code: {files: {}}
+packageIndex: {url: "", existingSecret: ""}
+handler: rabbitmq_workers.handlers:log_message
+concurrency: 0
+prefetch: 0
+pool: threads
+handlerTimeoutSeconds: 0
+batch: 0
+batchWaitSeconds: 0.1
+dedup: ""
+retries: null
+backoffSeconds: []
+maxMessagesPerProcess: 0
+source: counter
+rate: 1
+resume: {type: none, size: 16Mi, storageClass: "", existingClaim: ""}
+maxUnconfirmed: 500
+maxBody: 16Mi
+logLevel: info
+logFormat: json
+trace: false
+heartbeatSeconds: 10
+connectTimeoutSeconds: 10
+{{- end -}}
+
+{{/* Reports values that don't go with a worker's framework. The caller replaces $worker. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.framework" -}}
+{{- if .hasFramework }}
+{{- range $key, $words := pick .values "command" "args" }}
+{{- if $words }}
+- $worker.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set $worker.framework to none; see docs/chart/own-images.md
+{{- end }}
+{{- end }}
+{{- else }}
+{{- if or (not .hasImage) (and (eq (base .values.image.repository) "rabbitmq-workers") (not (or .values.command .values.args))) }}
+- $worker.framework is none, but it has no image of yours: set $worker.image.repository and $worker.image.tag, or set $worker.enabled to false
+{{- end }}
+{{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
+{{- if and $probe (not (pick (get $.values $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
+- $worker.{{ $name }} has no check, and with framework none there is no default: add httpGet, exec, tcpSocket or grpc
+{{- end }}
+{{- end }}
+{{- include "rabbitmq-workers.checks.unreadOptions" . }}
+{{- if not .values.existingSecret }}{{ include "rabbitmq-workers.checks.wholeUrl" . }}{{ end }}
+{{- end }}
+{{- end -}}
+
+{{/* A shared value is fine as long as another worker reads it. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.unreadOptions" -}}
+{{- $paths := list }}
+{{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
+{{- if not (kindIs "invalid" (index $.own $key)) }}
+{{- $paths = append $paths (print "$worker." $key) }}
+{{- else if and (not $.root.facts.frameworkWorkers) (ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default)) }}
+{{- $paths = append $paths (print "workerDefaults." $key) }}
+{{- end }}
+{{- range $queue := eq $.role "consumer" | ternary $.queues list }}
+{{- if and (hasKey (dig $queue dict $.root.Values.queues) $key) (not (hasKey $.root.facts.consumers $queue)) }}
+{{- $paths = append $paths (printf "queues.%s.%s" $queue $key) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $paths }}
+- {{ . }} is set, but a worker with framework none doesn't read it: remove it, and configure your program with env or args
+{{- end }}
+{{- end -}}
+
+{{/* Kubernetes could join a URL from variables, but it can't percent-encode a password. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.wholeUrl" -}}
+{{- $values := .root.Values }}
+{{- if and $values.broker.enabled (not .values.user) }}
+- $worker.framework is none, so it needs a login of its own: add `users: {app: {}}` and set $worker.user to app, or name a Secret with MQ_URL in $worker.existingSecret
+{{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
+- $worker.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in $worker.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url
+{{- end }}
+
+{{- with dig .user "existingSecret" "" $values.users }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $.root "path" (print "users." $.user) "secret" . "needed" (list "connection_string")) }}
+{{- range $.root.facts.workers }}
+{{- if and (not .hasFramework) (eq .user $.user) (lt .vhost $.vhost) }}
+- $worker.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but users.{{ .user }}.existingSecret has one connection_string: add a user for each virtual host
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}

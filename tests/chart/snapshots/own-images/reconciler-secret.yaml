@@ -1,0 +1,65 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+stringData:
+  desired.json: |
+    {
+      "version": "4.3.6",
+      "policyPriority": 0,
+      "vhosts": ["/"],
+      "exchanges": [
+      ],
+      "queues": [
+        {"name":"test.helm-test","type":"quorum","vhost":"/"}
+      ],
+      "bindings": [
+      ],
+      "policies": [
+      ],
+      "workers": [
+        {"queues":["test"],"role":"own-image","user":"feed","vhost":"/"},
+        {"queues":["test"],"role":"own-image","user":"app","vhost":"/"}
+      ],
+      "users": [
+        {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
+        {"password":"a/b#c@d","path":"users.app","permissions":{},"role":"app","tags":[],"username":"app"},
+        {"passwordKey":"password","path":"users.feed","permissions":{},"role":"feed","secret":"feed-login","tags":[],"username":"feed","usernameKey":"username"},
+        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
+      ],
+      "importSecret": ""
+    }
+  release.json: |
+    {
+      "broker": "release-name-rabbitmq-workers-broker",
+      "closed_ports": [],
+      "consumed_queues": [
+        [
+          "/",
+          "test"
+        ]
+      ],
+      "has_generated_certificate": false,
+      "hosts": [
+        "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
+      ],
+      "namespace": "default",
+      "owner": "chart",
+      "plugins": [],
+      "spread_leaders": true,
+      "version": "4.3.6",
+      "warnings": [
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
+        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
+      ]
+    }
+type: Opaque
