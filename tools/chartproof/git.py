@@ -11,6 +11,7 @@ from pathlib import Path
 from chartproof.errors import ChartproofError, InputError
 from chartproof.shell import failure
 
+_MISSING_OBJECT = re.compile("lazy fetching disabled|unable to read|failed to unpack")
 _FILTERS = r"^filter\..*\.(clean|smudge|process|required)$"
 _SUBMODULE_ENTRY = re.compile(rb"160000 (?P<commit>\w+) \d\t(?P<path>.*)", re.DOTALL)
 _REPOSITORY_SCOPES = {"local", "worktree"}
@@ -119,12 +120,15 @@ class Git:
             return result.stdout
 
         message = (result.stderr or result.stdout).decode("utf-8", "replace")
-        if "lazy fetching disabled" in message:
+        if _MISSING_OBJECT.search(message) and self._is_partial_clone():
             raise InputError(
                 f"{self.folder}: this partial clone lacks files that `git {args[0]}` needs;"
                 " if you cloned it yourself, set GIT_NO_LAZY_FETCH=0 to let git fetch them"
             )
         raise ChartproofError(failure(["git", *args], result.returncode, message))
+
+    def _is_partial_clone(self) -> bool:
+        return self.run("config", "--get-regexp", r"^remote\..*\.promisor$").returncode == 0
 
     def output(self, *args: str, env: Mapping[str, str] | None = None) -> str:
         """Run git and return its output as text. Raises ChartproofError if it fails."""
