@@ -38,6 +38,12 @@ def test_bad_input_is_refused_before_any_engine_is_asked(
     assert printed(progress) == ""
 
 
+@pytest.mark.parametrize("worker", ["workerDefaults", "consumer", "workers.mail"])
+def test_own_images_are_refused_with_the_page_to_follow(progress: Progress, worker: str) -> None:
+    with pytest.raises(InputError, match=rf"^{worker}\.framework is none.*own-images\.md"):
+        up(Request(sets=[f"{worker}.framework=none"]), progress)
+
+
 def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
     values = image_values(Image("localhost/workers", "1a2b3c", Path("workers.tar")))
     release = render(Chart.load(CHART), values)

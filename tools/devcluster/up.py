@@ -3,11 +3,12 @@
 import os
 import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from textwrap import indent
+from typing import Any
 
 from chartproof import Chart
 from chartproof.chart.options import RenderOptions
@@ -15,6 +16,7 @@ from chartproof.chart.release import Release
 from chartproof.chart.render import render
 from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
+from chartproof.paths import fields
 from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE, REPOSITORY
 from devcluster.choose import PROCESSES, Engine, NoClusterError, candidates, choose
 from devcluster.clients import clients_folder, download_clients, write_clients
@@ -78,6 +80,7 @@ def up(request: Request, progress: Progress) -> Outcome:
         raise InputError(f"--build {request.build}: expected a folder with a Dockerfile")
 
     given = load_values(request.files, request.sets)
+    _refuse_own_images(given)
     values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
     if not request.context:  # Local engines bring `workers` along, and may reach no package index.
         values = merge(values, {"workerDefaults": {"image": {"pullPolicy": "Never"}}})
@@ -98,6 +101,18 @@ def up(request: Request, progress: Progress) -> Outcome:
     if request.build and isinstance(engine, ContextEngine):
         raise InputError("--build: the context engine can't load images; use k3d, kind or node")
     return _up_on_cluster(engine, release, request, progress)
+
+
+def _refuse_own_images(values: Mapping[str, Any]) -> None:
+    """Refuse `framework: none`, since only our workers log what the ledger counts."""
+    paths = ["workerDefaults", "producer", "consumer"]
+    paths += [f"workers.{name}" for name in fields(values, "workers")]
+    for path in paths:
+        if fields(values, *path.split(".")).get("framework") == "none":
+            raise InputError(
+                f"{path}.framework is none, but `up` can count only the messages of our workers;"
+                " install these values with Helm, as docs/chart/own-images.md shows"
+            )
 
 
 def _up_on_cluster(
