@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -41,6 +42,8 @@ class AppHarness:
         """Write shop.py."""
         names = f"FIRST, SECOND = {self.first.queue!r}, {self.second.queue!r}\n"
         (self.folder / "shop.py").write_text(PRELUDE + names + dedent(source))
+        # Python misses an edit that keeps the size and falls in the same second.
+        shutil.rmtree(self.folder / "__pycache__", ignore_errors=True)
 
     def run(self, source: str, arguments: str = "", **variables: Any) -> WorkerProcess:
         """Write shop.py and start `workers run shop:app`. Variables have no MQ_."""
