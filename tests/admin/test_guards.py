@@ -59,7 +59,7 @@ def older(
     return answers_of(version, KHEPRI, *flags, **nodes) | logins
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 @pytest.mark.parametrize("command", ["check-upgrade", "prepare-rollback"])
 def test_real_broker_allows_same_version_and_refuses_downgrade(
     broker: Broker, guard: Guard, command: str

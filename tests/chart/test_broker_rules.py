@@ -52,7 +52,7 @@ def test_definition_that_broker_refuses_is_rendered(render: Render, values: Any)
     assert render(values).manifests
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_stand_in_refuses_transient_queue_unless_exclusive(broker: Broker) -> None:
     with broker.channel() as channel:
         channel.queue_declare("", exclusive=True)

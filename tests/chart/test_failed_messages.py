@@ -13,7 +13,7 @@ import pytest
 from tests.chart.running import ChartBroker
 from tests.support.waiting import wait_until
 
-pytestmark = pytest.mark.needs("broker")
+pytestmark = pytest.mark.needs("broker", "rabbitmq-4.3")
 
 
 @pytest.fixture

@@ -266,7 +266,7 @@ def list_by_api(broker: ChartBroker, path: str) -> Any:
     return broker.answer_to("admin", "admin-password", path)[1]
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
     found = {
         queue["name"]: (queue["type"].removeprefix("rabbit_").removesuffix("_queue"), queue)
@@ -299,7 +299,7 @@ def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
     assert {queue["name"] for queue in weekly} == {"weekly", "weekly.dead"}
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
     columns = ("source", "destination", "destination_type", "routing_key")
     bindings = {
@@ -315,7 +315,7 @@ def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
     assert policies["chart:returns"]["priority"] == 10
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> None:
     with broker.connection("shop", "shop-password") as connection:
         channel = connection.channel()
@@ -332,7 +332,7 @@ def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> 
     assert broker.answer_to(*login, "users")[0] == 401
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: ChartBroker) -> None:
     values = load_values([CASE])
     values["vhosts"].append("added")

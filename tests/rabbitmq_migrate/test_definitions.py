@@ -152,7 +152,11 @@ SHOVEL = {"component": "shovel", "value": {"src-uri": "amqp://a:hush@old"}}
         ({"policies": [policy({"dead-letter-exchange": 1})]}, "a string"),
         ({"policies": [policy({"delayed-retry-type": "all"})]}, "delayed-retry-min"),
         ({"policies": [policy({"shards-per-node": 2})]}, "needs the plugin rabbitmq_sharding"),
-        ({"policies": [policy({"expires": 5}, pattern=r"[\w-.]")]}, "regular expression"),
+        pytest.param(
+            {"policies": [policy({"expires": 5}, pattern=r"[\w-.]")]},
+            "regular expression",
+            marks=pytest.mark.needs("rabbitmq-4.3"),
+        ),
     ],
 )
 def test_definition_that_the_broker_refuses_is_refused_with_a_reason(

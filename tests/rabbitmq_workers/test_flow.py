@@ -48,6 +48,7 @@ def test_produced_message_has_default_properties(harness: WorkerHarness) -> None
     assert properties.headers is None
 
 
+@pytest.mark.needs("rabbitmq-4.3")
 def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: WorkerHarness) -> None:
     harness.produce(150)
     consumer = harness.start("run", count=20, prefetch=100)

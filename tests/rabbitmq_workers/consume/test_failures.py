@@ -182,6 +182,7 @@ def test_message_is_rejected_if_its_copy_is_not_confirmed(harness: WorkerHarness
     proxy.close()
 
 
+@pytest.mark.needs("rabbitmq-4.3")
 def test_worker_without_delay_queues_waits_and_warns(harness: WorkerHarness) -> None:
     harness.publish(b"bad", b"good")
     consumer = start(harness, backoff=300)

@@ -291,6 +291,7 @@ def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) 
     assert [line["size"] for line in consumer.find("measured")] == sizes
 
 
+@pytest.mark.needs("rabbitmq-4.3")
 def test_partial_batch_is_requeued_uncounted_on_sigterm(harness: WorkerHarness) -> None:
     harness.produce(3)
     consumer = harness.start("run", handler="trial:add_up", batch=10, batch_wait=60)

@@ -20,6 +20,7 @@ def test_stopped_producer_waits_for_its_confirms(harness: WorkerHarness) -> None
     assert harness.broker.depth(harness.queue) == len(producer.confirmed)
 
 
+@pytest.mark.needs("rabbitmq-4.3")
 def test_consumer_drain_finishes_running_and_requeues_prefetched(harness: WorkerHarness) -> None:
     produced = harness.produce(100)
     consumer = harness.start("run", prefetch=50, concurrency=4, seconds=0.3, handler="trial:slow")

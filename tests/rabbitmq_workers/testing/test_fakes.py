@@ -182,7 +182,7 @@ def publish(harness: WorkerHarness, messages: list[Message]) -> None:
             channel.basic_publish("", harness.queue, each.body, each.properties)
 
 
-@pytest.mark.needs("broker")
+@pytest.mark.needs("broker", "rabbitmq-4.3")
 def test_memory_broker_redelivers_after_lost_connection_like_real_broker(
     harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:

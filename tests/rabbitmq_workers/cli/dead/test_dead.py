@@ -369,6 +369,7 @@ def test_skipped_letters_do_not_count_towards_the_limit(harness: WorkerHarness) 
     assert ids(harness, harness.dead) == ["x", "y", "z", "c"]
 
 
+@pytest.mark.needs("rabbitmq-4.3")
 def test_show_and_limit_leave_the_later_letters_unread(harness: WorkerHarness) -> None:
     plant(harness, ["a", "b", "c", "d"])
     for words in (["show"], ["redrive", "--limit", "2"]):
