@@ -69,7 +69,7 @@ TELL_IF_LATE = @minutes=$$((($$(date +%s) - $(BEGAN)) / 60)); [ $$minutes -lt $(
 LINT_AND_COMPILE = +@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 
 ifdef ONLY
-test: .venv/ready ## lint, snapshots and the quick tests (5 minutes); select with ONLY="tests/chart -k tls"
+test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k tls"
 	$(PYTEST) $(ONLY)
 else
 test: MINUTES := 10

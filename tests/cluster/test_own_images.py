@@ -8,12 +8,13 @@ from pathlib import Path
 
 import pytest
 
+from devcluster.helm import Target
 from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
 from devcluster.progress import Progress
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
-from tests.cluster.reader import FULLNAME, Reader, reader
+from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for
 from tests.docs.guide import section
 
@@ -29,6 +30,7 @@ COPY pika_client.py /
 STOPSIGNAL SIGINT
 ENTRYPOINT ["python3", "/pika_client.py", "{role}"]
 """
+FULLNAME = "own-rabbitmq-workers"
 CONSUMERS = "--selector app.kubernetes.io/component=consumer"
 
 
@@ -47,7 +49,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 
     user = reader(cluster, "own-images", tmp_path)
     yield user
-    end(user.target)
+    end(Target(cluster, user.target.namespace, "own"))
 
 
 def wait_for_messages_in_three_consumers(user: Reader) -> None:
@@ -75,7 +77,7 @@ def test_own_images_get_messages_after_install_new_password_and_tls(user: Reader
     user.types(section(page, "Change the password"))
     wait_for_messages_in_three_consumers(user)
     assert f"`{consumer_url(user).strip()}`" in section(page, "Change the password")
-    assert "The release is healthy" in user.runs("helm test demo --logs")
+    assert "The release is healthy" in user.runs("helm test own --logs")
 
     doctor = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
     wait_for(lambda: "healthy, and the broker matches the values" in user.runs(doctor))
