@@ -72,7 +72,7 @@ def test_command_args_probes_and_init_containers_reach_the_pod(own: Render) -> N
     assert main["livenessProbe"]["tcpSocket"] == {"port": 9000}
 
 
-def test_jobs_autoscaling_and_network_policies_need_no_further_values(own: Render) -> None:
+def test_own_images_render_with_a_job_keda_or_network_policies(own: Render) -> None:
     release = own("producer.kind=Job,consumer.autoscaling.type=keda")
     (trigger,) = release.get("ScaledObject", "consumer").body["spec"]["triggers"]
 
@@ -190,7 +190,7 @@ def test_release_of_own_images_has_only_the_doctor_as_test_and_no_worker_metrics
     assert "workers_ready" not in str(release)
 
 
-def test_notes_offer_no_helm_test_if_there_is_none(own: Render) -> None:
+def test_notes_of_own_images_on_an_external_broker_offer_no_helm_test(own: Render) -> None:
     assert "helm test" not in own(EXTERNAL, "externalBroker.existingSecret=mine").notes
 
 

@@ -54,6 +54,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 
 def wait_for_messages_in_three_consumers(user: Reader) -> None:
     def count_receivers() -> int:
+        # kubectl fails while a container starts. The count is then too low, and we ask again.
         log = user.runs(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
         return len({line.split()[0] for line in log.splitlines() if "Hello World" in line})
 

@@ -39,7 +39,9 @@ def test_bad_input_is_refused_before_any_engine_is_asked(
 
 
 @pytest.mark.parametrize("worker", ["workerDefaults", "consumer", "workers.mail"])
-def test_own_images_are_refused_with_the_page_to_follow(progress: Progress, worker: str) -> None:
+def test_up_with_framework_none_is_refused_with_the_page_to_follow(
+    progress: Progress, worker: str
+) -> None:
     with pytest.raises(InputError, match=rf"^{worker}\.framework is none.*own-images\.md"):
         up(Request(sets=[f"{worker}.framework=none"]), progress)
 
