@@ -25,10 +25,6 @@ annotations:
     - {kind: added, description: "Releases can share a broker, ours or a managed one"}
     - {kind: added, description: "Schedules, and delay queues for retries"}
     - {kind: added, description: "RabbitMQ checks its new configuration before an upgrade"}
-    - {kind: changed, description: "worker is now workerDefaults, and all workers have one shape"}
-    - {kind: changed, description: "queue is now queueDefaults; bindings are maps, and time limits are seconds"}
-    - {kind: removed, description: "handlerCode, sourceCode and their ConfigMaps: use workerDefaults.code.files"}
-    - {kind: removed, description: "Upgrades from 0.2.0: go through 0.3.0"}
   artifacthub.io/images: |
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.6-management

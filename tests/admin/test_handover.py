@@ -1,4 +1,4 @@
-"""Objects change hands: from chart 0.3.0, which had no marks, and to broker.definitions."""
+"""Objects change hands: from another tool, which left no marks, and to broker.definitions."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from admin.actual import OLD_RECORD
 from admin.findings import FOREIGN, REFUSED
+from admin.settings import PRIVATE_VHOST
 from tests.admin.deployment import AUTH, Deployment, Values
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
@@ -59,8 +59,8 @@ def test_user_binding_and_policy_move_from_the_values_to_the_definitions(
     deployment.send("DELETE", "bindings", "/", "e", "amq.topic", "q", "test", "a")
 
 
-def declare_as_the_previous_chart(deployment: Deployment) -> None:
-    deployment.send("PUT", "global-parameters", OLD_RECORD, value=[["queue", "/", "jobs", ""]])
+def declare_as_another_tool(deployment: Deployment) -> None:
+    deployment.send("DELETE", "vhosts", PRIVATE_VHOST)  # As if no reconciler had ever run.
     deployment.send(
         "PUT", "queues", "/", "jobs", durable=True, arguments={"x-queue-type": "quorum"}
     )
@@ -72,35 +72,18 @@ def declare_as_the_previous_chart(deployment: Deployment) -> None:
     deployment.send("PUT", "users", "admin", password=AUTH["password"], tags=["administrator"])
 
 
-def test_upgrade_from_the_previous_chart_marks_what_the_values_name(deployment: Deployment) -> None:
-    declare_as_the_previous_chart(deployment)
+def test_first_pass_on_a_filled_broker_marks_what_the_values_name(deployment: Deployment) -> None:
+    declare_as_another_tool(deployment)
     deployment.publish("jobs", 3)
 
     values = VALUES | {"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}}
     assert deployment.upgrade(values) == []
     assert marks(deployment) == [{"x-owner": "chart"}]
     assert {each["name"][:6] for each in deployment.get("policies")} == {"chart:"}
-    assert deployment.get("global-parameters", OLD_RECORD) is None
 
     deployment.upgrade({"queues": {"jobs": {}}})
     assert (marks(deployment), deployment.get("users", "app")) == ([], None)
     assert deployment.depth("jobs") == 3
-
-
-def test_second_upgrade_after_a_rollback_to_the_previous_chart_restores_the_policies(
-    deployment: Deployment,
-) -> None:
-    values = VALUES | {"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}}
-    deployment.upgrade(values)
-    before = deployment.get("policies")
-
-    declare_as_the_previous_chart(deployment)
-    for policy in before:  # As the upgrade notes say.
-        deployment.send("DELETE", "policies", "/", policy["name"])
-
-    assert deployment.upgrade(values) == []
-    assert sorted(deployment.get("policies"), key=str) == sorted(before, key=str)
-    assert marks(deployment) == [{"x-owner": "chart"}]
 
 
 def test_own_queue_that_a_client_has_declared_again_stays_ours(deployment: Deployment) -> None:
@@ -129,11 +112,11 @@ def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -
     assert (deployment.policy("jobs") or {})["max-length"] == 1
 
 
-def test_upgrade_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
+def test_first_pass_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
     deployment: Deployment,
 ) -> None:
     deployment.broker.ctl("eval", "rabbit:start_apps([rabbitmq_consistent_hash_exchange]).")
-    declare_as_the_previous_chart(deployment)
+    declare_as_another_tool(deployment)
     deployment.send("PUT", "exchanges", "/", "ring", type="x-consistent-hash", durable=True)
     deployment.send("POST", "bindings", "/", "e", "ring", "q", "jobs", routing_key="1")
 

@@ -6,10 +6,9 @@ from collections.abc import Callable
 
 import pytest
 
-from admin.actual import OLD_RECORD
 from admin.findings import DIFFERS, FOREIGN, REFUSED
 from tests.admin.deployment import EVERYTHING, Deployment, Values
-from tests.admin.services import DEPLOYER, Service, consuming, topology
+from tests.admin.services import DEPLOYER, Service, consuming
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -112,20 +111,6 @@ def test_conflict_in_one_vhost_holds_back_no_other_vhost_and_no_revocation(
     assert deployment.get("permissions", "apps", "app") is None
     assert deployment.get("permissions", "/", "new")
     assert (deployment.policy("new") or {})["max-length"] == 5
-
-
-def test_forged_record_of_the_previous_chart_makes_the_platform_adopt_nothing(
-    deployment: Deployment, add_service: AddService
-) -> None:
-    add_service("shop")
-    deployment.send("PUT", "queues", "/", "jobs", **QUORUM)
-    deployment.send("PUT", "policies", "/", "jobs", pattern="^jobs$", definition={"max-length": 9})
-    deployment.upgrade({"consumer": {"queues": ["test", "jobs"]}})
-    before = topology(deployment.get("definitions"))
-
-    as_tenant(deployment, "PUT", f"global-parameters/{OLD_RECORD}", value=[])
-    deployment.pod.reconcile()
-    assert topology(deployment.get("definitions")) == before
 
 
 def test_forged_claim_to_an_exchange_fails_no_upgrade_of_the_platform(

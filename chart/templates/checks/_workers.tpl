@@ -56,11 +56,6 @@
 - $worker.{{ $key }} is not set, and workers don't inherit {{ $.role }}.{{ $key }}, {{ $notInherited }}: set $worker.{{ $key }} or workerDefaults.{{ $key }}
 {{- end }}
 {{- end }}
-{{- range $key, $name := pick .values "handler" "dedup" }}
-{{- if has $name (list "workers.handlers:log_message" "workers.dedup:Recent") }}
-- $worker.{{ $key }} is {{ $name }}, but that package was renamed: use rabbitmq_{{ $name }}
-{{- end }}
-{{- end }}
 {{- with .own.image }}
 {{- if not .repository }}
 - $worker.image is set without $worker.image.repository: set it, or use workerDefaults.image to change the image of all workers

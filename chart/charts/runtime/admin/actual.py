@@ -13,11 +13,8 @@ from admin.errors import ApiError, UnreachableError
 from admin.management import Management, path
 from admin.marks import find_owned
 from admin.notes import APPLIED_POLICIES, IMPORTED, MATCHED, Notes
-from admin.settings import ADMINISTRATOR, PRIVATE_VHOST, Release
+from admin.settings import PRIVATE_VHOST, Release
 
-OLD_RECORD = "rabbitmq-workers.owned"
-"""The global parameter in which chart 0.3.0 lists its objects. Its content is never believed."""
-OLD_IMPORTED = "rabbitmq-workers.imported-"
 QUEUE_COLUMNS = (
     "vhost,name,type,durable,auto_delete,arguments,"
     "messages,messages_ready,messages_unacknowledged,consumers"
@@ -38,7 +35,10 @@ class Actual:
     applied: Applied = field(default_factory=dict)
     notes: Mapping[str, Any] = field(default_factory=dict)
     is_unmarked: bool = False
-    """Whether this is the release's own broker, and chart 0.3.0 or another tool has filled it."""
+    """Whether this is the release's own broker, and has never matched the values.
+
+    Then another tool has made whatever is there, and the release adopts what its values name.
+    """
     topology_error: str = ""
     """Why only users and permissions could be read, if so."""
 
@@ -58,16 +58,12 @@ def read_actual(api: Management, release: Release) -> Actual:
     objects = {key: body for key, body in index(document).items() if not is_private(key)}
     owned = find_owned(objects, release.owner)
 
-    parameters = {each["name"]: each["value"] for each in document.get("global_parameters", [])}
-    for name, checksum in _imported(notes, parameters).items():
+    for name, checksum in _imported(notes).items():
         objects[Key("import", "", name)] = {"checksum": checksum}
         owned[Key("import", "", name)] = IMPORT_ROLE
 
-    # Any policymaker can forge that record, but chart 0.3.0 also takes the mark off its users.
-    has_old_users = OLD_RECORD in parameters and ADMINISTRATOR not in owned.values()
-    was_rolled_back = has_old_users and MATCHED in notes
-    is_unmarked = not release.is_external and (MATCHED not in notes or was_rolled_back)
-    applied = {} if was_rolled_back else _parse_applied(notes.get(APPLIED_POLICIES))
+    is_unmarked = not release.is_external and MATCHED not in notes
+    applied = _parse_applied(notes.get(APPLIED_POLICIES))
     return Actual(objects, owned, applied, notes, is_unmarked, topology_error)
 
 
@@ -117,14 +113,9 @@ def _list(api: Management, collection: str, vhost: str, query: str = "") -> list
         raise ApiError(error.status, reason) from None
 
 
-def _imported(notes: Body, parameters: Body) -> Body:
-    if MATCHED in notes or IMPORTED in notes:
-        found = notes.get(IMPORTED)
-        return found if isinstance(found, dict) else {}
-
-    # A second import could bring back a user or a shovel that somebody has deleted since.
-    names = (name for name in parameters if name.startswith(OLD_IMPORTED))
-    return {name.removeprefix(OLD_IMPORTED): parameters[name] for name in names}
+def _imported(notes: Body) -> Body:
+    found = notes.get(IMPORTED)
+    return found if isinstance(found, dict) else {}
 
 
 def _parse_applied(rows: object) -> Applied:

@@ -137,7 +137,7 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     # RabbitMQ ignores other arguments, so anyone can put anything there.
     arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
     settings = (row.get("effective_policy_definition") or {}) | arguments
-    # NAME.retry is the delay queue of chart 0.3.0.
+    # By convention, NAME.retry holds messages for a while and then returns them to NAME.
     is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
     if "dead-letter-exchange" not in settings or delayed_queue(row["name"]) or is_retry_queue:
         return set()

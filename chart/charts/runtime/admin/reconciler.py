@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import closing, suppress
+from contextlib import closing
 from http import HTTPStatus
 from time import monotonic
 
 from admin import changes, imports, marks
-from admin.actual import OLD_RECORD, Actual, format_applied, read_actual
+from admin.actual import Actual, format_applied, read_actual
 from admin.brokers import find_removed_members
 from admin.cluster import Node, Version, read_nodes
 from admin.definitions import IMPORT_ROLE, Body, Key, of_kind
@@ -19,7 +19,7 @@ from admin.errors import ApiError, InputError
 from admin.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.growth import Growth
 from admin.management import Management, log_in, path
-from admin.notes import APPLIED_POLICIES, IMPORTED, MATCHED, PAUSED_SINCE, Notes
+from admin.notes import APPLIED_POLICIES, MATCHED, PAUSED_SINCE, Notes
 from admin.notices import read_notices
 from admin.pause import paused_finding
 from admin.plan import Change, Plan, make_plan
@@ -203,23 +203,12 @@ class Pass:
             yield self._reasons.get(change.key) or _not_kept(change)
 
     def _write_notes(self, plan: Plan, actual: Actual) -> None:
-        if actual.is_unmarked and MATCHED in actual.notes:  # Chart 0.3.0 has run since.
-            self._notes.write(APPLIED_POLICIES, None)
-            self._notes.write(MATCHED, None)
-
         if plan.applied != actual.applied:
             self._notes.write(APPLIED_POLICIES, format_applied(plan.applied))
-
-        imported = {key.name: body["checksum"] for key, body in of_kind(actual.objects, "import")}
-        if imported != actual.notes.get(IMPORTED, {}):
-            self._notes.write(IMPORTED, imported)
 
         is_matched = not (plan.changes or plan.conflicts or actual.topology_error)
         if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
             self._notes.write(MATCHED, self._desired.checksum)
-        if is_matched and actual.is_unmarked:
-            with suppress(ApiError):  # Only chart 0.3.0 leaves one.
-                self._api.request("DELETE", path("global-parameters", OLD_RECORD))
 
     def _try_change(self, change: Change, actual: Actual) -> bool:
         self._tried.add((change.action, change.key))
