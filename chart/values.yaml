@@ -45,7 +45,7 @@ vhosts: []
 # `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
 # owner, false to use it as it is), the limits `maxLength`,
 # `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit` and
-# `consumerTimeoutSeconds`, `delayedRetry` for other consumers than the workers, and for the workers
+# `consumerTimeoutSeconds`, and for the workers
 # `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
 # `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
 queues: {}
@@ -98,14 +98,6 @@ broker:
     # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
     # see docs/chart/gitops.md. Password changes apply within two minutes
     existingSecret: ""
-    # Have the External Secrets operator create existingSecret from an external store.
-    externalSecret:
-      # -- Key in the external store; its properties become the keys below. Empty to disable
-      key: ""
-      # -- The store's `name` and `kind`, such as ClusterSecretStore
-      storeRef: {}
-      # -- How often to check for changes
-      refreshInterval: 1h
     # Keys in the existing Secret. If worker and administrator share keys, they are one user.
     secretKeys:
       # -- Key of the administrator's name
@@ -278,8 +270,6 @@ broker:
     enabled: true
     # -- RabbitMQ version in the image, such as 4.3.6; needed only if the tag doesn't start with it
     version: ""
-  # -- Rebalance queue leaders after a broker restarts or queues are declared
-  spreadLeaders: true
   # -- Allow an upgrade to add this broker to a release that has another chart's RabbitMQ. Its
   # queues, users and messages don't carry over
   allowOtherBroker: false
@@ -705,9 +695,6 @@ workerDefaults:
 
 # Monitors and rules need the Prometheus operator.
 monitoring:
-  # -- Fail if a monitor or rules are enabled but the cluster lacks monitoring.coreos.com/v1. Off by
-  # default because `helm template` would need --api-versions
-  requireOperator: false
   serviceMonitor:
     # -- Scrape the brokers and the reconciler
     enabled: false

@@ -133,7 +133,6 @@ broker:
     loadBalancerSourceRanges:
       - 10.0.0.0/8
     externalTrafficPolicy: Local
-  spreadLeaders: false
   podDisruptionBudget:
     maxUnavailable: 2
     unhealthyPodEvictionPolicy: AlwaysAllow
@@ -336,7 +335,6 @@ consumer:
   podLabels:
     tier: work
 monitoring:
-  requireOperator: false
   serviceMonitor:
     enabled: true
     labels: &found

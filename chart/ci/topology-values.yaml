@@ -6,10 +6,6 @@ queues:
     maxLength: 1000000
     maxLengthBytes: 1536Mi
     deliveryLimit: 3
-    delayedRetry:
-      type: failed
-      minSeconds: 0.2
-      maxSeconds: 10
     arguments:
       x-quorum-initial-group-size: 3
     bindings:

@@ -162,8 +162,8 @@ def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes
 def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    retry = {"type": "failed", "minSeconds": 600, "maxSeconds": 600}
-    deploy(running, {"queues": {"jobs": {"delayedRetry": retry}}})
+    retry = {"x-delayed-retry-type": "failed", "x-delayed-retry-min": 600_000}
+    deploy(running, {"queues": {"jobs": {"arguments": retry}}})
     running.pod.status()
     running.publish("jobs", 7)
     with running.broker.connection(OPERATOR, OPERATOR) as connection:

@@ -26,7 +26,7 @@ Series = Mapping[str, str]
 RUNBOOK = Path(__file__).parents[2] / "docs/chart/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
-    "queues": {"theirs.v1": {"delayedRetry": {"type": "all", "minSeconds": 1, "maxSeconds": 60}}},
+    "queues": {"theirs.v1": {"arguments": {"x-delayed-retry-type": "all"}}},
     "schedules": {"digest": {"schedule": "@daily", "queue": "test"}},
     "monitoring": {
         "prometheusRule": {

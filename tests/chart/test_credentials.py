@@ -173,22 +173,6 @@ def test_a_secret_with_a_password_alone_leaves_the_user_in_the_address(render: R
     assert optional == {"MQ_URL": False, "MQ_USERNAME": True, "MQ_PASSWORD": False}
 
 
-def test_an_external_secret_makes_the_existing_one(render: Render) -> None:
-    auth = {
-        "existingSecret": "mine",
-        "externalSecret": {
-            "key": "teams/shop/rabbitmq",
-            "storeRef": {"name": "vault", "kind": "ClusterSecretStore"},
-        },
-    }
-    made = render({"broker": {"auth": auth}}).get("ExternalSecret", "broker").body["spec"]
-    assert made["target"] == {"name": "mine"}
-    assert made["secretStoreRef"] == {"name": "vault", "kind": "ClusterSecretStore"}
-    assert made["dataFrom"] == [{"extract": {"key": "teams/shop/rabbitmq"}}]
-    (fault,) = faults(render, {"broker": {"auth": {**auth, "existingSecret": ""}}})
-    assert "broker.auth.existingSecret is empty" in fault
-
-
 def test_the_whole_address_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
     external = {"existingSecret": "theirs", "secretKeys": {"url": "uri"}}
     release = render({"broker": {"enabled": False}, "externalBroker": external})
@@ -342,9 +326,30 @@ def test_switch_to_a_secret_that_would_stop_a_broker_is_refused(
     assert message in fault
 
 
-def test_switch_to_a_secret_that_the_release_fetches_is_not_refused(render: Render) -> None:
-    auth = {"existingSecret": "new", "externalSecret": {"key": "k", "storeRef": {"name": "vault"}}}
-    assert render({"broker": {"auth": auth}}, upgrade_from_generated(render, "mine")).manifests
+@pytest.mark.parametrize(
+    "extra",
+    [
+        "{apiVersion: v1, kind: Secret, metadata: {name: {{ .Release.Name }}-new, namespace: a}}",
+        {
+            "apiVersion": "external-secrets.io/v1",
+            "kind": "ExternalSecret",
+            "metadata": {"name": "vault"},
+            "spec": {"target": {"name": "release-name-new"}},
+        },
+    ],
+    ids=["Secret", "ExternalSecret"],
+)
+def test_switch_to_a_missing_secret_passes_only_if_extra_objects_bring_it(
+    render: Render, extra: object
+) -> None:
+    def naming(secret: str) -> dict[str, object]:
+        return {"broker": {"auth": {"existingSecret": secret}}, "extraObjects": [extra]}
+
+    options = upgrade_from_generated(render, "mine")
+    assert render(naming("release-name-new"), options).manifests
+
+    (fault,) = faults(render, naming("release-name"), options=options)
+    assert "there is no such Secret" in fault
 
 
 def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render: Render) -> None:

@@ -12,7 +12,7 @@ import pytest
 from chartproof import Release
 from devcluster.pods import Body, read_variables, write_volumes
 from devcluster.standin import is_broker
-from tests.admin.pod import described, pod_spec
+from tests.admin.pod import pod_spec
 from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces
 from tests.support.container import Container, Mount, start
 from tests.support.images import broker_image, local_image
@@ -33,11 +33,6 @@ while True:
     print(sorted(collections.Counter(queue["leader"] for queue in queues).values()), flush=True)
     time.sleep(2)
 """
-
-
-@pytest.mark.parametrize("is_on", [True, False])
-def test_spread_leaders_on_or_off_is_passed_to_the_reconciler(render: Render, is_on: bool) -> None:
-    assert described(render({"broker": {"spreadLeaders": is_on}}))["spread_leaders"] is is_on
 
 
 @contextmanager

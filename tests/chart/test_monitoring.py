@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions, ValuesError
+from chartproof import Release, ValuesError
 from chartproof.kubernetes.selectors import matches
 from tests.chart import metrics
 
@@ -179,12 +179,8 @@ def test_dashboard_panels_are_described_and_do_not_overlap(render: Render) -> No
             {"prometheusRule": {"alerts": {"WorkersMissing": {"threshold": 3}}}},
             ["alerts.WorkersMissing.threshold is 3", "has no threshold"],
         ),
-        (
-            {"requireOperator": True, "podMonitor": ON},
-            ["monitoring.requireOperator is true", "monitoring.podMonitor.enabled"],
-        ),
     ],
-    ids=["timeout", "unknown alert", "no threshold", "no operator"],
+    ids=["timeout", "unknown alert", "no threshold"],
 )
 def test_invalid_monitoring_values_are_refused(
     render: Render, monitoring: dict[str, Any], named_parts: list[str]
@@ -193,12 +189,6 @@ def test_invalid_monitoring_values_are_refused(
         render({"monitoring": monitoring})
     (line,) = (line for line in str(fault.value).splitlines() if line.startswith("- "))
     assert all(part in line for part in named_parts), line
-
-
-def test_require_operator_passes_if_the_cluster_has_it(render: Render) -> None:
-    options = RenderOptions(api_versions=("monitoring.coreos.com/v1",))
-    release = render({"monitoring": {"requireOperator": True, "podMonitor": ON}}, options=options)
-    assert release.of_kind("PodMonitor")
 
 
 def _squares(place: dict[str, int]) -> list[tuple[int, int]]:

@@ -67,7 +67,6 @@ def there_already(name: str, _: str) -> dict[str, Any]:
             "auth": {
                 "existingSecret": name,
                 "secretKeys": dict.fromkeys(keys + passwords, name),
-                "externalSecret": {"key": name, "storeRef": {"name": name}},
             },
             "persistence": {"existingClaim": name},
             "definitions": {"existingSecret": name, "secretKey": name},

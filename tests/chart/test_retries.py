@@ -73,7 +73,6 @@ def test_consumed_queue_gets_four_delay_queues_that_lead_back(
 def test_default_values_leave_retries_to_the_worker(render: Render) -> None:
     release = render({})
     assert variables(release, EVERYTHING) == {}
-    assert policy(release, "test", "delayed-retry") == {}
 
 
 @pytest.mark.parametrize("broker", [{}, EXTERNAL], ids=["own", "external"])
@@ -131,12 +130,6 @@ def test_delivery_limit_that_was_meant_as_retries_is_refused(
     (fault,) = faults(render, values)
     assert fault.startswith(path)
     assert fault.endswith("queues.orders.retries")
-
-
-def test_delayed_retry_on_a_consumed_queue_is_refused(render: Render) -> None:
-    retry = {"type": "failed", "minSeconds": 1, "maxSeconds": 2}
-    (fault,) = faults(render, consuming({"delayedRetry": retry}))
-    assert fault.endswith("use queues.orders.backoffSeconds")
 
 
 @pytest.mark.parametrize("type_", ["quorum", "classic"])

@@ -20,7 +20,6 @@ Render = Callable[..., Release]
 Named = dict[str, Any]
 
 CASE = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
-RETRY = {"type": "failed", "minSeconds": 10, "maxSeconds": 300}
 BILLING = {"billing-rabbitmq": {"login": "bill", "password": "pay"}}
 
 
@@ -50,9 +49,6 @@ def named(release: Release, kind: str, name: str) -> Named:
                 "dead-letter-exchange": "orders.dead",
                 "dead-letter-strategy": "at-least-once",
                 "overflow": "reject-publish",
-                "delayed-retry-type": "failed",
-                "delayed-retry-min": 200,
-                "delayed-retry-max": 10000,
             },
         ),
         (
@@ -291,7 +287,6 @@ def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
     }
     limits = found["orders"][1]["effective_policy_definition"]
     assert limits["max-length-bytes"] == 1536 * 2**20
-    assert limits["delayed-retry-min"] == 200
     assert found["letters"][1]["effective_policy_definition"]["delivery-limit"] == -1
     assert found["thumbnails"][1]["effective_policy_definition"]["consumer-timeout"] == 7_200_000
     assert found["clicks"][1]["effective_policy_definition"]["max-age"] == "7D"
@@ -367,23 +362,12 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         ),
         ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is b, which is not in vhosts"),
         (
-            {"queues": {"a": {"type": "classic", "delayedRetry": RETRY}}},
-            "queues.a.delayedRetry is set, but classic queues do not support it",
+            {"queues": {"a": {"type": "classic", "deliveryLimit": 3}}},
+            "queues.a.deliveryLimit is set, but classic queues do not support it",
         ),
         (
-            {"queues": {"a": {"delayedRetry": RETRY | {"maxSeconds": 9}}}},
-            "queues.a.delayedRetry.maxSeconds is 9, less than minSeconds, 10",
-        ),
-        (
-            {
-                "broker": {"image": {"tag": "4.2.10-management"}},
-                "queues": {"a": {"delayedRetry": RETRY}},
-            },
-            "queues.a.delayedRetry is set, but broker.image.tag is RabbitMQ 4.2.10, and delayed",
-        ),
-        (
-            {"queueDefaults": {"delayedRetry": RETRY}},
-            "queueDefaults.delayedRetry is set, but it has no default",
+            {"queueDefaults": {"adopt": True}},
+            "queueDefaults.adopt is set, but it has no default",
         ),
         (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
@@ -469,7 +453,6 @@ def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
         "queues.orders.type=lazy",
         "queues.orders.maxAgeSeconds=7D",
         "queues.orders.deliveryLimit=-2",
-        "queues.orders.delayedRetry.type=failed",
         "queues.orders.consumerTimeoutSeconds=1799",
         "queues.orders.retries=-2",
         "queues.orders.backoffSeconds=5",

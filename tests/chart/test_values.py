@@ -32,7 +32,6 @@ FULL: dict[str, Any] = {
             "messageTtlSeconds": 3,
             "deliveryLimit": 3,
             "overflow": "drop-head",
-            "delayedRetry": {"type": "all", "minSeconds": 5, "maxSeconds": 50},
             "consumerTimeoutSeconds": 3600,
             "retries": 3,
             "backoffSeconds": [1],
@@ -69,7 +68,7 @@ FULL: dict[str, Any] = {
 OPTIONAL = """
     queues.audit.vhost queues.audit.type queues.audit.maxLength queues.audit.maxLengthBytes
     queues.audit.messageTtlSeconds queues.audit.deliveryLimit queues.audit.overflow
-    queues.audit.delayedRetry queues.audit.consumerTimeoutSeconds
+    queues.audit.consumerTimeoutSeconds
     queues.audit.retries queues.audit.backoffSeconds
     queues.audit.deadLetter queues.audit.deadLetter.enabled queues.audit.deadLetter.exchange
     queues.audit.deadLetter.routingKey queues.audit.arguments queues.audit.arguments.x-expires

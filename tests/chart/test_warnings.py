@@ -117,14 +117,6 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "policies.all overrides the chart's policy for the queue rest",
         ),
         (
-            [
-                *OVERRIDING,
-                "policies.all.pattern=^a$,queues.a.delayedRetry.type=all",
-                "queues.a.delayedRetry.minSeconds=1,queues.a.delayedRetry.maxSeconds=1",
-            ],
-            "for the queue a and has no delayed-retry-type",
-        ),
-        (
             [*OVERRIDING, "policies.all.pattern=^test$,queues.test.consumerTimeoutSeconds=3600"],
             "for the queue test and has no consumer-timeout",
         ),

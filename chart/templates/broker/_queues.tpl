@@ -21,7 +21,6 @@
   "overflow": ["quorum", "classic"],
   "deadLetter": ["quorum", "classic"],
   "deliveryLimit": ["quorum"],
-  "delayedRetry": ["quorum"],
   "consumerTimeoutSeconds": ["quorum", "classic"],
   "maxAgeSeconds": ["stream"]
 }

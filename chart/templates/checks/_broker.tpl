@@ -113,11 +113,6 @@ With `values`, KEYS are those of its secretKeys.
 
 {{- define "rabbitmq-workers.checks.existingSecret" -}}
 {{- $auth := .Values.broker.auth }}
-{{- if and $auth.externalSecret.key (not $auth.existingSecret) }}
-- broker.auth.externalSecret.key is set, but broker.auth.existingSecret is empty: name the Secret to create
-{{- else if and $auth.externalSecret.key (not $auth.externalSecret.storeRef.name) }}
-- broker.auth.externalSecret.key is set, but broker.auth.externalSecret.storeRef.name is empty: name the store to read from
-{{- end }}
 {{- with $auth.existingSecret }}
 {{- $needed := list "password" "workerPassword" "erlangCookie" }}
 {{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
@@ -148,9 +143,12 @@ With `values`, KEYS are those of its secretKeys.
 {{- $cookie := dig "data" $named.key "" $secret | b64dec }}
 {{- $annotations := dig "metadata" "annotations" dict $secret }}
 {{- $isOurs := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
+{{- /* Whatever creates a Secret, such as an ExternalSecret, has its name in some field. */}}
+{{- $extraObjects := include (print .Template.BasePath "/extra-objects.yaml") . }}
+{{- $isInExtraObjects := regexMatch (printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret)) $extraObjects }}
 {{- if not $liveCookie }}
 {{- /* This upgrade may correct the name of a missing Secret. */}}
-{{- else if and $auth.existingSecret (not $secret) (not $auth.externalSecret.key) }}
+{{- else if and $auth.existingSecret (not $secret) (not $isInExtraObjects) }}
 - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
 {{- else if and $isOurs (ne (get $annotations "helm.sh/resource-policy") "keep") }}
 - broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. Keep it with `kubectl annotate secret --namespace {{ .Release.Namespace }} {{ .facts.broker }} helm.sh/resource-policy=keep`, and upgrade again

@@ -1,12 +1,5 @@
 {{- define "rabbitmq-workers.checks.monitoring" -}}
 {{- $monitoring := .Values.monitoring -}}
-{{- $wanted := list -}}
-{{- range $kind := list "serviceMonitor" "podMonitor" "prometheusRule" -}}
-{{- if (get $monitoring $kind).enabled }}{{ $wanted = append $wanted (printf "monitoring.%s.enabled" $kind) }}{{ end -}}
-{{- end -}}
-{{- if and $wanted $monitoring.requireOperator (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) }}
-- monitoring.requireOperator is true, but the cluster does not serve monitoring.coreos.com/v1, which {{ join ", " $wanted }} needs: install the Prometheus operator first
-{{- end }}
 {{- range $kind := list "serviceMonitor" "podMonitor" }}
 {{- with get $monitoring $kind }}
 {{- if and .enabled (gt (include "rabbitmq-workers.seconds" .scrapeTimeout | int) (include "rabbitmq-workers.seconds" .interval | int)) }}

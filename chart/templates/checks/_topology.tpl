@@ -64,7 +64,7 @@ broker: the reconciler reports what it refuses.
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.queueDefaults" -}}
-{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "adopt" "delayedRetry" }}
+{{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "adopt" }}
 - queueDefaults.{{ $key }} is set, but it has no default: move it to the entries of queues
 {{- end }}
 {{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" . | fromJson }}
@@ -279,7 +279,7 @@ broker: the reconciler reports what it refuses.
 {{- end }}
 {{- end -}}
 
-{{/* The workers retry through delay queues. The broker's own limit and delays must stay out of their way. */}}
+{{/* The workers retry through delay queues. The broker's own limit must stay out of their way. */}}
 {{- define "rabbitmq-workers.checks.failures" -}}
 {{- range $name, $_ := .facts.consumers }}
 {{- $queue := get $.facts.queues $name | default dict }}
@@ -291,24 +291,12 @@ broker: the reconciler reports what it refuses.
 - {{ $path }} is {{ $limit }}, so a restart could dead-letter good messages of {{ $name }}: use at least 3, and limit a handler's attempts with queues.{{ $name }}.retries
 {{- end }}
 {{- end }}
-
-{{- if dig $name "delayedRetry" "" $.Values.queues }}
-- queues.{{ $name }}.delayedRetry is set, but the workers consume {{ $name }} and delay its retries themselves: use queues.{{ $name }}.backoffSeconds
-{{- end }}
 {{- end }}
 
 {{- range $name, $queue := .facts.queues }}
 {{- $source := regexReplaceAll "[.]delay[.](5s|1m|10m|6h)$" $name "" }}
 {{- if and (ne $source $name) (hasKey $.facts.consumers $source) }}
 - the queue {{ $name }} conflicts with a delay queue that the chart creates for {{ $source }}: choose another name
-{{- end }}
-
-{{- with and (not (hasKey $.facts.consumers $name)) (dig $name "delayedRetry" "" $.Values.queues) }}
-{{- if and $.Values.broker.enabled (include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3")) }}
-- queues.{{ $name }}.delayedRetry is set, but broker.image.tag is RabbitMQ {{ trimPrefix "v" $.facts.version }}, and delayed retries need 4.3: remove it, or upgrade RabbitMQ
-{{- else if lt (float64 .maxSeconds) (float64 .minSeconds) }}
-- queues.{{ $name }}.delayedRetry.maxSeconds is {{ .maxSeconds }}, less than minSeconds, {{ .minSeconds }}: raise maxSeconds or lower minSeconds
-{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -114,8 +114,6 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 {{- $wins := and $isFor (gt (int .priority) 0) $fits }}
 {{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
 WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
-{{- else if and $wins $queue.delayedRetry (not (hasKey .definition "delayed-retry-type")) }}
-WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no delayed-retry-type: failed messages use up their retries at once. Add the queue's settings to it, or narrow the pattern.
 {{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}
 WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no consumer-timeout: long jobs are interrupted. Add the queue's settings to it, or narrow the pattern.
 {{- end }}

@@ -10,8 +10,8 @@
 {{- if include "rabbitmq-workers.worker.alwaysRuns" . }}{{ $absent = append $absent (printf "absent(workers_ready{%s,worker=%q})" $workers .component) }}{{ end -}}
 {{- end -}}
 {{- $delayedRetry := list -}}
-{{- range $name, $queue := .Values.queues -}}
-{{- if and $queue $queue.delayedRetry }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
+{{- range $name, $queue := .facts.queues -}}
+{{- if ne (dig "arguments" "x-delayed-retry-type" "disabled" $queue | toString) "disabled" }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
 {{- end -}}
 {{- $cronJobs := list -}}
 {{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}

@@ -140,7 +140,6 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- else -}}
 {{- $_ := set $release "version" .facts.version -}}
 {{- $_ := set $release "plugins" $broker.plugins -}}
-{{- $_ := set $release "spread_leaders" $broker.spreadLeaders -}}
 {{- $_ := set $release "closed_ports" $closedPorts -}}
 {{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
 {{- end -}}

@@ -126,9 +126,6 @@ class Reconciler:
         self, api: Management, release: Release, nodes: list[Node], has_new_replicas: bool
     ) -> None:
         """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
-        if not release.spread_leaders:
-            return
-
         is_complete = len(nodes) >= len(release.hosts)
         is_settled = is_complete and all(node.uptime >= SETTLED_SECONDS for node in nodes)
         if has_new_replicas or not is_settled:

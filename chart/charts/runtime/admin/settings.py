@@ -46,7 +46,6 @@ class Release:
     version: str = ""
     """The RabbitMQ version in the values; empty if unknown."""
     plugins: list[str] = field(default_factory=list)
-    spread_leaders: bool = False
     closed_ports: list[int] = field(default_factory=list)
     consumed_queues: list[list[str]] = field(default_factory=list)
     """The virtual host and name of each queue that should always have a consumer."""

@@ -154,12 +154,6 @@ def _queue_settings(queue: Body, series: Series, is_consumed: bool) -> Body:
     if limit is not None:
         settings["delivery-limit"] = limit
 
-    if "delayedRetry" in queue:
-        retry = queue["delayedRetry"]
-        settings["delayed-retry-type"] = retry["type"]
-        settings["delayed-retry-min"] = _milliseconds(retry["minSeconds"])
-        settings["delayed-retry-max"] = _milliseconds(retry["maxSeconds"])
-
     return settings
 
 
