@@ -174,7 +174,7 @@ def test_lost_majority_is_recovered_from_the_last_broker(on_call: OnCall, surviv
     depths = on_call.builds_backlog()
     on_call.kubectl("delete", "pvc", f"data-{BROKER}-0", f"data-{BROKER}-1", "--wait=false")
     victims = range(3 if survivor == "restarted" else 2)
-    on_call.kubectl("delete", "pods", *(f"{BROKER}-{ordinal}" for ordinal in victims), "--now")
+    on_call.operator.delete_pods(*(f"{BROKER}-{ordinal}" for ordinal in victims), "--now")
     wait_for(lambda: all("#lost-majority" in on_call.log(ordinal) for ordinal in (0, 1)))
     assert sizes(on_call.reader.watch)["broker"] <= 1
     on_call.types_runbook("Lost majority")
@@ -258,7 +258,7 @@ def test_certificates_are_renewed_and_all_brokers_stopped_as_advised(on_call: On
     with loses_nothing(on_call.target):
         on_call.follows(on_call.diagnosis())
         on_call.upgrade("broker.tls.validityDays=365", *WAIT_OPTIONS)
-        on_call.kubectl("delete", "pod", f"{BROKER}-2")  # Its peers may still have the old CA.
+        on_call.operator.delete_pods(f"{BROKER}-2")  # Its peers may still have the old CA.
         wait_for(lambda: on_call.diagnosis().count("364 days left") == 3)
         on_call.operator.doctor()
 

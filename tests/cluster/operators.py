@@ -12,8 +12,9 @@ from typing import Any
 from devcluster.helm import Target
 from devcluster.programs import Program
 from devcluster.watch import Watch, name, pod_status
-from tests.cluster.releases import BROKERS
+from tests.cluster.releases import BROKERS, wait_for
 from tests.support.tools import HELM4, KUBECTL
+from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
 WAIT_OPTIONS = ("--wait", "--timeout=15m")
 
@@ -26,16 +27,23 @@ class Operator:
     tool: Program = HELM4
 
     def run(self, program: Program, *words: str | Path, text: str = "") -> tuple[int, str]:
-        """Return a program's exit code and output. `text` is its input."""
+        """Return a program's exit code and output. `text` is its input.
+
+        Raises AssertionError if the program doesn't end in time.
+        """
         where = [f"--kubeconfig={self.target.cluster.kubeconfig}", f"-n={self.target.namespace}"]
-        done = subprocess.run(
-            [program.path(), *where, *words],
-            input=text,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            check=False,
-        )
+        try:
+            done = subprocess.run(
+                [program.path(), *where, *words],
+                input=text,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                check=False,
+                timeout=COMMAND_TIMEOUT_SECONDS,
+            )
+        except subprocess.TimeoutExpired as error:
+            raise AssertionError(f"{error}: {error.output!r}") from None
         return done.returncode, done.stdout
 
     def helm(self, verb: str, *words: str | Path, code: int = 0) -> str:
@@ -54,6 +62,20 @@ class Operator:
         code, output = self.run(KUBECTL, *words, text=text)
         assert code == 0, output
         return output
+
+    def delete_pods(self, *words: str) -> None:
+        """Run `kubectl delete pods` with these arguments, and wait until those pods are gone.
+
+        kubectl's own wait can mistake a broker's next pod, which has the same name, for the old
+        one. It then waits for a week.
+        """
+        watch = Watch(self.target)
+        pods = watch.pods()
+        names = self.kubectl("delete", "pods", *words, "--wait=false", "--output=name").split()
+
+        deleted = [pod for pod in pods if f"pod/{name(pod)}" in names]
+        assert deleted, names
+        wait_for(lambda: not any(watch.find(pod) for pod in deleted))
 
     def resource(self, kind: str, component: str) -> str:
         """Return a component's only object of a kind, such as deployment.apps/mq-reconciler."""

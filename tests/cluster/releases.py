@@ -24,6 +24,7 @@ from devcluster.node.machine import ctr
 from devcluster.programs import Program
 from devcluster.watch import Watch, connect, container_statuses
 from tests.cluster.node_logs import following
+from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
 # Far more than anything takes, also where other tests share the processors.
 TIMEOUT_SECONDS = 300
@@ -42,7 +43,9 @@ Audit = Callable[[Target], AbstractContextManager[Ledger]]
 def helm(tool: Program, cluster: Cluster, namespace: str, *words: str | Path) -> str:
     """Run a real Helm CLI on the cluster and return what it printed."""
     command = [tool.path(), *words, "--kubeconfig", cluster.kubeconfig, "--namespace", namespace]
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
+    run = subprocess.run(
+        command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS
+    )
     assert run.returncode == 0, run.stdout + run.stderr
     return run.stdout
 

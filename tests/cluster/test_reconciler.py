@@ -193,6 +193,6 @@ def test_kubectl_apply_delivers_every_change_and_refills_an_emptied_broker(
         apply(f"users.app.password={password},{more}")
         wait_for(lambda password=password: has_password(password))
     before = operator.broker_pods()
-    operator.kubectl("delete", "pod", f"--selector={BROKERS}", "--now")
+    operator.delete_pods(f"--selector={BROKERS}", "--now")
     wait_for(lambda: has_password("two"))
     assert operator.broker_pods() != before

@@ -136,7 +136,7 @@ def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: 
         behind = operator.last_number()
         wait_for(lambda: operator.last_number() > behind + 1)
         operator.kubectl("scale", "statefulset/mq-broker", "--replicas=0")
-        operator.kubectl("delete", "pods", "--selector", BROKERS, "--grace-period=1")
+        operator.delete_pods("--selector", BROKERS, "--grace-period=1")
         operator.kubectl("delete", "pvc", "data-mq-broker-0")
         operator.kubectl("scale", "statefulset/mq-broker", "--replicas=1")
         waits = "this broker is empty, and waits for mq-broker-1 mq-broker-2"

@@ -14,6 +14,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
+
 _FENCE = re.compile(
     r"(?:^`(?P<file>[^`\n]+)`(?P<more>, at its end)?:\n\n)?"
     r"^```(?P<kind>\w+)\n(?P<text>.*?)^```$",
@@ -102,6 +104,7 @@ def follow(page: str, folder: Path, path: str = "", venv: Path | None = None) ->
             capture_output=True,
             text=True,
             check=False,
+            timeout=COMMAND_TIMEOUT_SECONDS,
         )
         yield Outcome(step, result.stdout + result.stderr, result.returncode)
 

@@ -8,6 +8,9 @@ from typing import TypeVar
 
 Found = TypeVar("Found")
 
+COMMAND_TIMEOUT_SECONDS = 16 * 60
+"""A little more than the longest --timeout that Helm gets, so that Helm can report first."""
+
 
 def wait_until(
     condition: Callable[[], Found | None], within_s: float = 60, every_s: float = 0.01

@@ -66,7 +66,7 @@ def delete_volume(release: Release, random: Random) -> None:
 def restart_everything(release: Release, _random: Random) -> None:
     """Delete all pods at once, with a second's notice."""
     selector = f"--selector=app.kubernetes.io/instance={release.operator.target.release}"
-    release.operator.kubectl("delete", "pods", selector, "--now")
+    release.operator.delete_pods(selector, "--now")
 
 
 def upgrade(release: Release, random: Random) -> None:
