@@ -47,7 +47,7 @@ cases:
     values:
       - profiles/dev.yaml
       - broker:
-          auth: &pinned
+          auth:
             password: admin-password
             workerPassword: worker-password
             erlangCookie: erlang-cookie
@@ -56,14 +56,16 @@ cases:
     values:
       - profiles/ha.yaml
       - broker:
-          auth: *pinned
+          auth: {existingSecret: broker-credentials}
+    upgrade: true
+    set: producer.enabled=false,tests.enabled=false # other cases show these pods
 
   profile-external-broker:
     values: profiles/external-broker.yaml
+    set: producer.enabled=false,tests.enabled=false
 
-  tls-generated: # an upgrade keeps the existing certificates
-    values: ci/default-values.yaml
-    set: broker.tls.enabled=true,producer.enabled=false,tests.enabled=false
+  minimal: # an upgrade keeps the generated certificates
+    set: broker.tls.enabled=true
     upgrade: true
     objects:
       - apiVersion: v1

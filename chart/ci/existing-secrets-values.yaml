@@ -1,4 +1,4 @@
-# No secrets in the values: uses existing Secrets, volumes and accounts.
+# A strict cluster: it provides the Secrets, volumes, accounts and user ids, and restricts the network.
 broker:
   auth:
     existingSecret: broker-credentials
@@ -14,6 +14,26 @@ broker:
     existingClaim: rabbitmq
   serviceAccount:
     create: false
+  tls: # a publicly trusted certificate, and open plaintext ports
+    enabled: true
+    source: existingSecret
+    existingSecret: rabbitmq-example-com
+    secretKeys:
+      ca: ""
+    plainListeners: true
+    interNode: false
+  service:
+    type: LoadBalancer
+    externalTrafficPolicy: Local
+  podSecurityContext: # as on OpenShift
+    runAsUser: null
+    runAsGroup: null
+    fsGroup: null
+    fsGroupChangePolicy: null
+workerDefaults:
+  podSecurityContext:
+    runAsUser: null
+    runAsGroup: null
 producer:
   existingSecret: producer-environment
   source: orders:read
@@ -28,3 +48,21 @@ consumer:
     create: false
     name: asks-the-api
     automount: true
+networkPolicy:
+  enabled: true
+  from:
+    management:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: ingress-nginx
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: keda
+  egress:
+    workers:
+      - ports: # the package index
+          - port: 443
+ingress:
+  enabled: true
+  hosts:
+    - rabbitmq.example.com

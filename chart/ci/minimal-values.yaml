@@ -1,8 +1,10 @@
-# The smallest release: a consumer, and a broker without a volume or dead-letter queue.
+# The smallest release: a consumer, and an old broker without a volume or dead-letter queue.
 queueDefaults:
   deadLetter:
     enabled: false
 broker:
+  image:
+    tag: 3.13.7-management
   auth:
     password: admin-password
     workerPassword: worker-password

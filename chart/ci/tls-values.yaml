@@ -1,4 +1,4 @@
-# Three brokers on three nodes, with mutual TLS from cert-manager.
+# Three brokers on three nodes, with mutual TLS from cert-manager and all monitoring.
 broker:
   replicas: 3
   auth:
@@ -17,8 +17,22 @@ broker:
     extraNames:
       - rabbitmq.example.com
       - 10.0.0.1
+    serverName: rabbitmq.example.com
     verifyClients: true
     versions:
       - tlsv1.3
   podAntiAffinity:
     preset: hard
+producer:
+  enabled: false
+consumer:
+  image: {repository: example/orders, tag: 1.2.3}
+monitoring:
+  serviceMonitor:
+    enabled: true
+  podMonitor:
+    enabled: true
+  prometheusRule:
+    enabled: true
+  dashboards:
+    enabled: true

@@ -1,4 +1,4 @@
-# Extra workers, each with its own queue, handler and autoscaling.
+# Extra workers, each with its own queue, handler, autoscaling and way of retrying.
 broker:
   auth:
     password: admin-password
@@ -27,6 +27,24 @@ workerDefaults:
   packageIndex:
     url: https://packages.example.com/simple
     existingSecret: package-index
+producer:
+  enabled: false
+consumer:
+  enabled: false
+queues:
+  mails: # shares a dead-letter queue
+    type: classic
+    deadLetter:
+      queue: invoices.dead
+  ledger: # retries wait in the worker, to keep the order
+    arguments:
+      x-single-active-consumer: true
+      x-delivery-limit: 3
+  orders: # has its own backoff, and dead-letters to an exchange
+    backoffSeconds: [1, 30]
+    deadLetter:
+      exchange: amq.topic
+      routingKey: orders.failed
 workers:
   invoices:
     role: consumer
@@ -94,17 +112,6 @@ workers:
     extraVolumeMounts:
       - name: import
         mountPath: /import
-  intake:
-    role: producer
-    queue: invoices
-    rate: 0
-    replicas: 2
-    image:
-      registry: ghcr.io
-      repository: example/intake
-      tag: 2.0.0
-    serviceAccount:
-      create: false
   backfill:
     role: producer
     kind: Job
@@ -114,10 +121,12 @@ workers:
     queue: invoices
     source: backfill:invoices
     rate: 0
+    serviceAccount:
+      create: false
   shop:
     role: consumer
     handler: shop:app
-    queues: [orders, receipts]
+    queues: [orders, ledger, invoices.dead]
     autoscaling:
       type: keda
 schedules:

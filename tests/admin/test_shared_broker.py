@@ -451,9 +451,6 @@ def test_policymaker_cannot_steer_the_release_with_the_broker(
     deployment.upgrade({"users": {"app": {"password": "leaked"}}})
     before = topology(deployment.get("definitions"))
 
-    rows = [["user", "", OPERATOR, "app"]]
-    assert forge("global-parameters/rabbitmq-workers.owned", {"value": rows}) == 201
-    assert forge("global-parameters/rabbitmq-workers.paused", {"value": "now"}) == 201
     note = {"routing_key": "paused", "arguments": {"value": json.dumps("now")}}
     assert forge("bindings/%2F/e/owner:chart/e/owner:chart", note, "POST") == 201
     assert forge("bindings/chart-reconciler/e/owner:chart/e/owner:chart", note, "POST") == 404

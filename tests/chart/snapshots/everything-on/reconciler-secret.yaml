@@ -66,7 +66,6 @@ stringData:
         "rabbitmq_shovel_management",
         "rabbitmq_mqtt"
       ],
-      "spread_leaders": false,
       "version": "4.3.6",
       "warnings": [
         "broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.",

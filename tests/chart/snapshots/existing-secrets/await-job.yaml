@@ -70,11 +70,7 @@ spec:
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 999
         runAsNonRoot: true
-        runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: default

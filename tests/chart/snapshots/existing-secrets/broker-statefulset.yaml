@@ -88,6 +88,12 @@ spec:
               containerPort: 15672
             - name: metrics
               containerPort: 15692
+            - name: amqps
+              containerPort: 5671
+            - name: management-tls
+              containerPort: 15671
+            - name: metrics-tls
+              containerPort: 15691
             - name: epmd
               containerPort: 4369
             - name: distribution
@@ -95,8 +101,8 @@ spec:
           readinessProbe:
             httpGet:
               path: /api/health/checks/ready-to-serve-clients
-              port: management
-              scheme: HTTP
+              port: management-tls
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
@@ -115,8 +121,8 @@ spec:
             failureThreshold: 120
             httpGet:
               path: /api/health/checks/ready-to-serve-clients
-              port: management
-              scheme: HTTP
+              port: management-tls
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
@@ -130,13 +136,11 @@ spec:
               mountPath: /var/lib/rabbitmq/mnesia
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /run/secrets/rabbitmq-tls
       enableServiceLinks: false
       securityContext:
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 999
         runAsNonRoot: true
-        runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: default
@@ -158,6 +162,15 @@ spec:
             sizeLimit: 64Mi
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            defaultMode: 288
+            items:
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+            secretName: rabbitmq-example-com
         - name: data
           persistentVolumeClaim:
             claimName: rabbitmq

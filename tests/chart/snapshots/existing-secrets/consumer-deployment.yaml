@@ -171,9 +171,7 @@ spec:
             - name: temporary
               mountPath: /tmp
       securityContext:
-        runAsGroup: 10001
         runAsNonRoot: true
-        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: asks-the-api

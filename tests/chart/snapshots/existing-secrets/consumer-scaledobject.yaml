@@ -21,7 +21,7 @@ spec:
   triggers:
     - metadata:
         activationValue: '0'
-        host: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local:15672/
+        host: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local:15671/
         mode: QueueLength
         protocol: http
         queueName: test

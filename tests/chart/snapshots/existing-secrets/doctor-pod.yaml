@@ -32,8 +32,10 @@ spec:
       env:
         - name: DEFAULT_ADMINISTRATOR
           value: admin
+        - name: MANAGEMENT_SERVER_NAME
+          value: release-name-rabbitmq-workers-broker
         - name: MANAGEMENT_URL
-          value: http://release-name-rabbitmq-workers-broker:15672
+          value: https://release-name-rabbitmq-workers-broker:15671
         - name: PYTHONPATH
           value: /code
         - name: RECONCILER_URL
@@ -60,11 +62,7 @@ spec:
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
-    fsGroup: 999
-    fsGroupChangePolicy: OnRootMismatch
-    runAsGroup: 999
     runAsNonRoot: true
-    runAsUser: 999
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: default

@@ -176,11 +176,7 @@ spec:
             - name: temporary
               mountPath: /tmp
       securityContext:
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 10001
         runAsNonRoot: true
-        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: release-name-rabbitmq-workers-producer

@@ -242,9 +242,7 @@ spec:
           mountPath: /tmp
   restartPolicy: Never
   securityContext:
-    runAsGroup: 10001
     runAsNonRoot: true
-    runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: release-name-rabbitmq-workers-producer

@@ -41,8 +41,10 @@ spec:
           env:
             - name: DEFAULT_ADMINISTRATOR
               value: admin
+            - name: MANAGEMENT_SERVER_NAME
+              value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL
-              value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
+              value: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
             - name: PYTHONPATH
               value: /code
           image: docker.io/library/python:3.13-slim
@@ -67,11 +69,7 @@ spec:
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
-        runAsGroup: 999
         runAsNonRoot: true
-        runAsUser: 999
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: default

@@ -15,16 +15,37 @@ data:
   10-chart.conf: |
     log.console = true
     log.file = false
-    listeners.tcp.default = 5672
-    management.tcp.ip = $(ANY_ADDRESS)
-    management.tcp.port = 15672
-    prometheus.tcp.ip = $(ANY_ADDRESS)
-    prometheus.tcp.port = 15692
     auth_mechanisms.1 = PLAIN
     auth_mechanisms.2 = AMQPLAIN
     anonymous_login_user = none
     definitions.import_backend = local_filesystem
     definitions.local.path = /var/lib/rabbitmq/reconciler.json
+  15-tls.conf: |
+    listeners.tcp = none
+    # Unlike management, metrics keep their plaintext listener by default.
+    prometheus.tcp.listener = none
+    listeners.ssl.default = 5671
+    management.ssl.ip = $(ANY_ADDRESS)
+    management.ssl.port = 15671
+    prometheus.ssl.ip = $(ANY_ADDRESS)
+    prometheus.ssl.port = 15691
+    ssl_options.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    ssl_options.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    ssl_options.cacertfile = /run/secrets/rabbitmq-tls/ca.crt
+    ssl_options.versions.1 = tlsv1.3
+    ssl_options.versions.2 = tlsv1.2
+    management.ssl.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    management.ssl.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    management.ssl.cacertfile = /run/secrets/rabbitmq-tls/ca.crt
+    management.ssl.versions.1 = tlsv1.3
+    management.ssl.versions.2 = tlsv1.2
+    prometheus.ssl.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    prometheus.ssl.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    prometheus.ssl.cacertfile = /run/secrets/rabbitmq-tls/ca.crt
+    prometheus.ssl.versions.1 = tlsv1.3
+    prometheus.ssl.versions.2 = tlsv1.2
+    ssl_options.verify = verify_none
+    ssl_options.fail_if_no_peer_cert = false
   20-cluster.conf: |
     cluster_name = release-name-rabbitmq-workers
     cluster_formation.peer_discovery_backend = k8s
@@ -34,14 +55,54 @@ data:
     # Leave enough disk space to write out the write-ahead log.
     disk_free_limit.absolute = 268435456
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    quorum_queue.wal_max_size_bytes = 67108864
+    raft.wal_max_size_bytes = 67108864
   enabled_plugins: |
     [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   environment.sh: '<masked>'
   inetrc: |
     {inet6, true}.
+  inter_node_tls.config: |
+    [
+      {server, [
+        {cacertfile, "/run/secrets/rabbitmq-tls/ca.crt"},
+        {certfile, "/run/secrets/rabbitmq-tls/tls.crt"},
+        {keyfile, "/run/secrets/rabbitmq-tls/tls.key"},
+        {versions, ['tlsv1.3', 'tlsv1.2']},
+        {fail_if_no_peer_cert, true},
+        {verify, verify_peer}
+      ]}
+      ,{client, [
+        {cacertfile, "/run/secrets/rabbitmq-tls/ca.crt"},
+        {certfile, "/run/secrets/rabbitmq-tls/tls.crt"},
+        {keyfile, "/run/secrets/rabbitmq-tls/tls.key"},
+        {versions, ['tlsv1.3', 'tlsv1.2']},
+        % Erlang only matches wildcards such as *.broker-nodes under the HTTPS rules.
+        {customize_hostname_check, [{match_fun, public_key:pkix_verify_hostname_match_fun(https)}]},
+        {verify, verify_peer}
+      ]}
+    ].
   join.sh: '<masked>'
-  management-url: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
+  management-url: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
   replicas: '1'
   start.sh: '<masked>'
-  version: '4.3.6'
+  streams_tls.config: |
+    [{osiris, [
+      {replication_transport, ssl}
+      , {replication_server_ssl_options, [
+        {cacertfile, "/run/secrets/rabbitmq-tls/ca.crt"},
+        {certfile, "/run/secrets/rabbitmq-tls/tls.crt"},
+        {keyfile, "/run/secrets/rabbitmq-tls/tls.key"},
+        {versions, ['tlsv1.3', 'tlsv1.2']},
+        {fail_if_no_peer_cert, true},
+        {verify, verify_peer}
+      ]}
+      , {replication_client_ssl_options, [
+        {cacertfile, "/run/secrets/rabbitmq-tls/ca.crt"},
+        {certfile, "/run/secrets/rabbitmq-tls/tls.crt"},
+        {keyfile, "/run/secrets/rabbitmq-tls/tls.key"},
+        {versions, ['tlsv1.3', 'tlsv1.2']},
+        {server_name_indication, disable},
+        {verify, verify_peer}
+      ]}
+    ]}].
+  version: '3.13.7'

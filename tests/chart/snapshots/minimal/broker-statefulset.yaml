@@ -70,7 +70,7 @@ spec:
               value: rabbit@$(POD_NAME).release-name-rabbitmq-workers-broker-nodes.$(POD_NAMESPACE).svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.6-management
+          image: docker.io/library/rabbitmq:3.13.7-management
           imagePullPolicy: IfNotPresent
           lifecycle:
             preStop:
@@ -82,12 +82,12 @@ spec:
                     rabbitmq-upgrade await_online_quorum_plus_one -t 60
                     rabbitmq-upgrade drain -t 30
           ports:
-            - name: amqp
-              containerPort: 5672
-            - name: management
-              containerPort: 15672
-            - name: metrics
-              containerPort: 15692
+            - name: amqps
+              containerPort: 5671
+            - name: management-tls
+              containerPort: 15671
+            - name: metrics-tls
+              containerPort: 15691
             - name: epmd
               containerPort: 4369
             - name: distribution
@@ -95,8 +95,8 @@ spec:
           readinessProbe:
             httpGet:
               path: /api/health/checks/ready-to-serve-clients
-              port: management
-              scheme: HTTP
+              port: management-tls
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
@@ -115,8 +115,8 @@ spec:
             failureThreshold: 120
             httpGet:
               path: /api/health/checks/ready-to-serve-clients
-              port: management
-              scheme: HTTP
+              port: management-tls
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
           volumeMounts:
@@ -130,6 +130,8 @@ spec:
               mountPath: /var/lib/rabbitmq/mnesia
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /run/secrets/rabbitmq-tls
       enableServiceLinks: false
       securityContext:
         fsGroup: 999
@@ -158,5 +160,16 @@ spec:
             sizeLimit: 64Mi
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            defaultMode: 288
+            items:
+              - key: ca.crt
+                path: ca.crt
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+            secretName: release-name-rabbitmq-workers-broker-tls
         - name: data
           emptyDir: {}

@@ -14,7 +14,7 @@ metadata:
 stringData:
   desired.json: |
     {
-      "version": "4.3.6",
+      "version": "3.13.7",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -38,22 +38,25 @@ stringData:
   release.json: |
     {
       "broker": "release-name-rabbitmq-workers-broker",
-      "closed_ports": [],
+      "closed_ports": [
+        5672,
+        15672,
+        15692
+      ],
       "consumed_queues": [
         [
           "/",
           "test"
         ]
       ],
-      "has_generated_certificate": false,
+      "has_generated_certificate": true,
       "hosts": [
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
       "owner": "chart",
       "plugins": [],
-      "spread_leaders": true,
-      "version": "4.3.6",
+      "version": "3.13.7",
       "warnings": [
         "broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.",
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",

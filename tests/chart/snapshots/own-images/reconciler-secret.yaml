@@ -55,7 +55,6 @@ stringData:
       "namespace": "default",
       "owner": "chart",
       "plugins": [],
-      "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",

@@ -25,7 +25,6 @@ stringData:
       "exchanges": [
       ],
       "queues": [
-        {"name":"default.release-name-rabbitmq-workers.helm-test","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -33,7 +32,6 @@ stringData:
       "policies": [
       ],
       "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"default.release-name-rabbitmq-workers.helm-test","user":"worker","vhost":""},
         {"queues":["test"],"role":"consumer","user":"worker","vhost":""}
       ],
       "users": [
@@ -53,7 +51,6 @@ stringData:
       "namespace": "default",
       "owner": "default.release-name-rabbitmq-workers",
       "queues": [
-        "default.release-name-rabbitmq-workers.helm-test",
         "test"
       ],
       "vhost": "",

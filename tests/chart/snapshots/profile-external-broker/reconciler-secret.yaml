@@ -20,7 +20,6 @@ stringData:
       "exchanges": [
       ],
       "queues": [
-        {"name":"default.release-name-rabbitmq-workers.helm-test","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -28,7 +27,6 @@ stringData:
       "policies": [
       ],
       "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"default.release-name-rabbitmq-workers.helm-test","user":"worker","vhost":""},
         {"queues":["test"],"role":"consumer","user":"worker","vhost":""}
       ],
       "users": [
@@ -48,7 +46,6 @@ stringData:
       "namespace": "default",
       "owner": "default.release-name-rabbitmq-workers",
       "queues": [
-        "default.release-name-rabbitmq-workers.helm-test",
         "test"
       ],
       "vhost": "",

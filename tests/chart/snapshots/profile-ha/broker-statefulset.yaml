@@ -163,7 +163,7 @@ spec:
             items:
               - key: erlang-cookie
                 path: erlang-cookie
-            secretName: release-name-rabbitmq-workers-broker
+            secretName: broker-credentials
         - name: home
           emptyDir:
             medium: Memory

@@ -155,7 +155,7 @@ spec:
               - secret:
                   name: release-name-rabbitmq-workers-reconciler
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: erlang-cookie
                       path: erlang-cookie
@@ -167,12 +167,20 @@ spec:
                       path: ca.crt
                   optional: true
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: username
                       path: users/administrator/username
                     - key: password
                       path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true
         - name: tools
           emptyDir:

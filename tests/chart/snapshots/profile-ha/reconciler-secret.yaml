@@ -20,20 +20,18 @@ stringData:
       "exchanges": [
       ],
       "queues": [
-        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
-        {"name":"test.helm-test","type":"quorum","vhost":"/"}
+        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
       ],
       "policies": [
       ],
       "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
         {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
-        {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
+        {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }
@@ -60,10 +58,7 @@ stringData:
       "namespace": "default",
       "owner": "chart",
       "plugins": [],
-      "spread_leaders": true,
       "version": "4.3.6",
-      "warnings": [
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
-      ]
+      "warnings": []
     }
 type: Opaque

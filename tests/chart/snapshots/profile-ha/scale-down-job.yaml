@@ -137,13 +137,13 @@ spec:
           projected:
             sources:
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: erlang-cookie
                       path: erlang-cookie
                   optional: true
               - secret:
-                  name: release-name-rabbitmq-workers-broker
+                  name: broker-credentials
                   items:
                     - key: username
                       path: users/administrator/username

@@ -23,7 +23,6 @@ spec:
       annotations:
         checksum/address: '<masked>'
         checksum/configmap: '<masked>'
-        checksum/installer: '<masked>'
         config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         sidecar.istio.io/nativeSidecar: 'true'
       labels:
@@ -44,16 +43,12 @@ spec:
               value: /run/secrets/broker-tls/tls.crt
             - name: MQ_TLS_KEY
               value: /run/secrets/broker-tls/tls.key
-            - name: PATH
-              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-            - name: PYTHONPATH
-              value: /app
-            - name: PYTHONPYCACHEPREFIX
-              value: /opt/packages/bytecode
+            - name: MQ_TLS_SERVER_NAME
+              value: rabbitmq.example.com
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.13-slim
+          image: example/orders:1.2.3
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -93,58 +88,10 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
-            - name: packages
-              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
       initContainers:
-        - name: install
-          command:
-            - python3
-            - '-I'
-            - /installer/install.py
-            - /opt/packages
-            - --workers
-          env:
-            - name: MQ_TLS_CA
-              value: /run/secrets/broker-tls/ca.crt
-            - name: MQ_TLS_CERT
-              value: /run/secrets/broker-tls/tls.crt
-            - name: MQ_TLS_KEY
-              value: /run/secrets/broker-tls/tls.key
-            - name: PATH
-              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-            - name: PYTHONPATH
-              value: /app
-            - name: PYTHONPYCACHEPREFIX
-              value: /opt/packages/bytecode
-          image: docker.io/library/python:3.13-slim
-          imagePullPolicy: IfNotPresent
-          resources:
-            limits:
-              memory: 256Mi
-            requests:
-              cpu: 50m
-              memory: 64Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop:
-                - ALL
-            readOnlyRootFilesystem: true
-          terminationMessagePolicy: FallbackToLogsOnError
-          volumeMounts:
-            - name: login
-              mountPath: /run/secrets/rabbitmq
-            - name: broker-tls
-              mountPath: /run/secrets/broker-tls
-            - name: packages
-              mountPath: /opt/packages
-            - name: installer
-              mountPath: /installer
-            - name: temporary
-              mountPath: /tmp
         - name: wait-for-broker
           command:
             - workers
@@ -156,16 +103,12 @@ spec:
               value: /run/secrets/broker-tls/tls.crt
             - name: MQ_TLS_KEY
               value: /run/secrets/broker-tls/tls.key
-            - name: PATH
-              value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-            - name: PYTHONPATH
-              value: /app
-            - name: PYTHONPYCACHEPREFIX
-              value: /opt/packages/bytecode
+            - name: MQ_TLS_SERVER_NAME
+              value: rabbitmq.example.com
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.13-slim
+          image: example/orders:1.2.3
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -184,8 +127,6 @@ spec:
               mountPath: /run/secrets/rabbitmq
             - name: broker-tls
               mountPath: /run/secrets/broker-tls
-            - name: packages
-              mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
       securityContext:
@@ -220,10 +161,5 @@ spec:
                       path: tls.crt
                     - key: tls.key
                       path: tls.key
-        - name: installer
-          configMap:
-            name: release-name-rabbitmq-workers-worker-installer
-        - name: packages
-          emptyDir: {}
         - name: temporary
           emptyDir: {}

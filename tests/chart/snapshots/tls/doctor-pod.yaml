@@ -33,7 +33,7 @@ spec:
         - name: DEFAULT_ADMINISTRATOR
           value: admin
         - name: MANAGEMENT_SERVER_NAME
-          value: release-name-rabbitmq-workers-broker
+          value: rabbitmq.example.com
         - name: MANAGEMENT_URL
           value: https://release-name-rabbitmq-workers-broker:15671
         - name: PYTHONPATH

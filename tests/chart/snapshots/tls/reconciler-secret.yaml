@@ -28,8 +28,7 @@ stringData:
       "policies": [
       ],
       "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
+        {"queues":["test"],"role":"consumer","testQueue":"test.helm-test","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
@@ -60,7 +59,6 @@ stringData:
       "namespace": "default",
       "owner": "chart",
       "plugins": [],
-      "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [
         "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."

@@ -55,13 +55,9 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-        - name: PYTHONPATH
-          value: /app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
+      image: example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -80,58 +76,10 @@ spec:
           mountPath: /run/secrets/rabbitmq
         - name: broker-tls
           mountPath: /run/secrets/broker-tls
-        - name: packages
-          mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
   enableServiceLinks: false
   initContainers:
-    - name: install
-      command:
-        - python3
-        - '-I'
-        - /installer/install.py
-        - /opt/packages
-        - --workers
-      env:
-        - name: MQ_TLS_CA
-          value: /run/secrets/broker-tls/ca.crt
-        - name: MQ_TLS_CERT
-          value: /run/secrets/broker-tls/tls.crt
-        - name: MQ_TLS_KEY
-          value: /run/secrets/broker-tls/tls.key
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-        - name: PYTHONPATH
-          value: /app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
-      imagePullPolicy: IfNotPresent
-      resources:
-        limits:
-          memory: 256Mi
-        requests:
-          cpu: 50m
-          memory: 64Mi
-      securityContext:
-        allowPrivilegeEscalation: false
-        capabilities:
-          drop:
-            - ALL
-        readOnlyRootFilesystem: true
-      terminationMessagePolicy: FallbackToLogsOnError
-      volumeMounts:
-        - name: login
-          mountPath: /run/secrets/rabbitmq
-        - name: broker-tls
-          mountPath: /run/secrets/broker-tls
-        - name: packages
-          mountPath: /opt/packages
-        - name: installer
-          mountPath: /installer
-        - name: temporary
-          mountPath: /tmp
     - name: wait-for-broker
       command:
         - workers
@@ -167,13 +115,9 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-        - name: PYTHONPATH
-          value: /app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
+      image: example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -192,8 +136,6 @@ spec:
           mountPath: /run/secrets/rabbitmq
         - name: broker-tls
           mountPath: /run/secrets/broker-tls
-        - name: packages
-          mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
     - name: publish
@@ -231,13 +173,9 @@ spec:
           value: /run/secrets/broker-tls/tls.crt
         - name: MQ_TLS_KEY
           value: /run/secrets/broker-tls/tls.key
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-        - name: PYTHONPATH
-          value: /app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+        - name: MQ_TLS_SERVER_NAME
+          value: rabbitmq.example.com
+      image: example/orders:1.2.3
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -256,8 +194,6 @@ spec:
           mountPath: /run/secrets/rabbitmq
         - name: broker-tls
           mountPath: /run/secrets/broker-tls
-        - name: packages
-          mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
   restartPolicy: Never
@@ -267,14 +203,14 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
-  serviceAccountName: release-name-rabbitmq-workers-producer
+  serviceAccountName: release-name-rabbitmq-workers-consumer
   terminationGracePeriodSeconds: 10
   volumes:
     - name: login
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: release-name-rabbitmq-workers-consumer
               items:
                 - key: MQ_URL
                   path: MQ_URL
@@ -293,10 +229,5 @@ spec:
                   path: tls.crt
                 - key: tls.key
                   path: tls.key
-    - name: installer
-      configMap:
-        name: release-name-rabbitmq-workers-worker-installer
-    - name: packages
-      emptyDir: {}
     - name: temporary
       emptyDir: {}

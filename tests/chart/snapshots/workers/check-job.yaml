@@ -37,7 +37,7 @@ spec:
             - -c
             - '<masked>'
             - /code
-          image: docker.io/library/python:3.13-slim
+          image: example/backfill:1.0.0
           imagePullPolicy: IfNotPresent
           resources:
             limits:

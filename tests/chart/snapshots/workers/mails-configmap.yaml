@@ -24,7 +24,7 @@ data:
   MQ_LOG_LEVEL: info
   MQ_POOL: threads
   MQ_QUEUE: mails
-  MQ_QUEUES: '{"mails":{}}'
+  MQ_QUEUES: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead"}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -21,10 +21,9 @@ stringData:
       ],
       "queues": [
         {"deadLetter":{"enabled":true},"name":"invoices","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true},"name":"mails","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true},"name":"orders","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true},"name":"receipts","type":"quorum","vhost":"/"},
-        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
+        {"arguments":{"x-delivery-limit":3,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"described":true,"name":"ledger","type":"quorum","vhost":"/"},
+        {"deadLetter":{"enabled":true,"queue":"invoices.dead"},"described":true,"name":"mails","type":"classic","vhost":"/"},
+        {"deadLetter":{"enabled":true,"exchange":"amq.topic","routingKey":"orders.failed"},"described":true,"name":"orders","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -32,14 +31,11 @@ stringData:
       "policies": [
       ],
       "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"},
-        {"queues":["invoices"],"role":"producer","user":"worker","vhost":"/"},
+        {"queues":["invoices"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
         {"queues":["mails"],"role":"producer","user":"worker","vhost":"/"},
-        {"queues":["invoices"],"role":"producer","user":"worker","vhost":"/"},
         {"queues":["invoices"],"role":"consumer","user":"worker","vhost":"/"},
-        {"queues":["mails"],"role":"consumer","user":"mailer","vhost":"/"},
-        {"queues":["orders","receipts"],"role":"consumer","user":"worker","vhost":"/"}
+        {"deadLetterTargets":[{"routingKey":"invoices.dead"}],"queues":["mails"],"role":"consumer","user":"mailer","vhost":"/"},
+        {"deadLetterTargets":[{"exchange":"amq.topic","routingKey":"orders.failed"}],"queues":["orders","ledger","invoices.dead"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
         {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
@@ -56,10 +52,6 @@ stringData:
       "consumed_queues": [
         [
           "/",
-          "test"
-        ],
-        [
-          "/",
           "mails"
         ],
         [
@@ -68,7 +60,11 @@ stringData:
         ],
         [
           "/",
-          "receipts"
+          "ledger"
+        ],
+        [
+          "/",
+          "invoices.dead"
         ]
       ],
       "has_generated_certificate": false,
@@ -78,10 +74,10 @@ stringData:
       "namespace": "default",
       "owner": "chart",
       "plugins": [],
-      "spread_leaders": true,
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
+        "workers.mails consumes from mails, and queues.mails.type is classic: a message that crashes the worker is redelivered forever. Use quorum.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.scalerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
       ]
     }

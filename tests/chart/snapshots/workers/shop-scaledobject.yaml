@@ -35,7 +35,18 @@ spec:
         host: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local:15672/
         mode: QueueLength
         protocol: http
-        queueName: receipts
+        queueName: ledger
+        value: '100'
+        vhostName: /
+      authenticationRef:
+        name: release-name-rabbitmq-workers-scaler
+      type: rabbitmq
+    - metadata:
+        activationValue: '0'
+        host: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local:15672/
+        mode: QueueLength
+        protocol: http
+        queueName: invoices.dead
         value: '100'
         vhostName: /
       authenticationRef:

@@ -49,13 +49,9 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /src:/app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+          value: /src:/opt/packages/site-packages:/app
+      image: example/backfill:1.0.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -78,7 +74,6 @@ spec:
           mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
-      workingDir: /src
   enableServiceLinks: false
   initContainers:
     - name: install
@@ -87,7 +82,6 @@ spec:
         - '-I'
         - /installer/install.py
         - /opt/packages
-        - --workers
         - --requirements=/src/requirements.txt
       env:
         - name: INDEX_PASSWORD
@@ -100,15 +94,11 @@ spec:
             secretKeyRef:
               name: package-index
               key: username
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PIP_INDEX_URL
           value: https://packages.example.com/simple
         - name: PYTHONPATH
-          value: /src:/app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+          value: /src:/opt/packages/site-packages:/app
+      image: example/backfill:1.0.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -134,7 +124,6 @@ spec:
           mountPath: /installer
         - name: temporary
           mountPath: /tmp
-      workingDir: /src
     - name: wait-for-broker
       command:
         - workers
@@ -164,13 +153,9 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /src:/app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+          value: /src:/opt/packages/site-packages:/app
+      image: example/backfill:1.0.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -193,7 +178,6 @@ spec:
           mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
-      workingDir: /src
     - name: publish
       command:
         - workers
@@ -223,13 +207,9 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: PATH
-          value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         - name: PYTHONPATH
-          value: /src:/app
-        - name: PYTHONPYCACHEPREFIX
-          value: /opt/packages/bytecode
-      image: docker.io/library/python:3.13-slim
+          value: /src:/opt/packages/site-packages:/app
+      image: example/backfill:1.0.0
       imagePullPolicy: IfNotPresent
       resources:
         limits:
@@ -252,7 +232,6 @@ spec:
           mountPath: /opt/packages
         - name: temporary
           mountPath: /tmp
-      workingDir: /src
   restartPolicy: Never
   securityContext:
     runAsGroup: 10001
@@ -260,14 +239,14 @@ spec:
     runAsUser: 10001
     seccompProfile:
       type: RuntimeDefault
-  serviceAccountName: release-name-rabbitmq-workers-producer
+  serviceAccountName: default
   terminationGracePeriodSeconds: 10
   volumes:
     - name: login
       projected:
         sources:
           - secret:
-              name: release-name-rabbitmq-workers-producer
+              name: release-name-rabbitmq-workers-backfill
               items:
                 - key: MQ_URL
                   path: MQ_URL

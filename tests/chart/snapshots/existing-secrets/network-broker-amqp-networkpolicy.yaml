@@ -1,0 +1,41 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: release-name-rabbitmq-workers-network-broker-amqp
+  labels:
+    app.kubernetes.io/component: network
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  ingress:
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: NotIn
+                values:
+                  - broker
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: rabbitmq-workers
+      ports:
+        - port: 5672
+          protocol: TCP
+        - port: 5671
+          protocol: TCP
+  podSelector:
+    matchExpressions:
+      - key: app.kubernetes.io/component
+        operator: In
+        values:
+          - broker
+    matchLabels:
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  policyTypes:
+    - Ingress

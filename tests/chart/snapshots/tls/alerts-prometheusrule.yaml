@@ -1,0 +1,316 @@
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: release-name-rabbitmq-workers-alerts
+  labels:
+    app.kubernetes.io/component: alerts
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  groups:
+    - name: release-name-rabbitmq-workers-broker
+      rules:
+        - alert: RabbitMQBrokerMissing
+          annotations:
+            description: '{{ $value }} of 3 brokers are reporting metrics.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqbrokermissing'
+            summary: A broker is missing
+          expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
+          for: 5m
+          labels:
+            severity: warning
+        - alert: RabbitMQQuorumLost
+          annotations:
+            description: '{{ $value }} of 3 brokers are reporting metrics, but quorum queues need 2 to accept or deliver messages.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqquorumlost'
+            summary: The cluster has lost its quorum
+          expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 2'
+          for: 2m
+          labels:
+            severity: critical
+        - alert: RabbitMQPeerUnreachable
+          annotations:
+            description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqpeerunreachable'
+            summary: A broker cannot reach its peers
+          expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
+          for: 2m
+          labels:
+            severity: critical
+        - alert: RabbitMQMemoryAlarm
+          annotations:
+            description: '{{ $labels.pod }} is above its memory watermark. All publishers in the cluster are blocked.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmemoryalarm'
+            summary: A memory alarm is blocking publishers
+          expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
+          for: 1m
+          labels:
+            severity: critical
+        - alert: RabbitMQDiskAlarm
+          annotations:
+            description: '{{ $labels.pod }} is below its free disk space limit. All publishers in the cluster are blocked.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdiskalarm'
+            summary: A disk alarm is blocking publishers
+          expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
+          for: 1m
+          labels:
+            severity: critical
+        - alert: RabbitMQMemoryHigh
+          annotations:
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of the memory at which it blocks publishers.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmemoryhigh'
+            summary: A broker is close to its memory watermark
+          expr: |-
+            100 * max by (pod) (rabbitmq_process_resident_memory_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_resident_memory_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"})
+            > 85
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQDiskFillsUp
+          annotations:
+            description: 'At the rate of the last 6 hours, {{ $labels.pod }} will block publishers within 24 hours.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdiskfillsup'
+            summary: 'A broker''s disk is filling up'
+          expr: |-
+            min by (pod) (
+              predict_linear(rabbitmq_disk_space_available_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"}[6h], 24 * 3600)
+              - rabbitmq_disk_space_available_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"}
+            ) < 0
+          for: 30m
+          labels:
+            severity: warning
+        - alert: RabbitMQFileDescriptorsHigh
+          annotations:
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its file descriptors. At the limit it rejects new connections.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqfiledescriptorshigh'
+            summary: A broker is running out of file descriptors
+          expr: '100 * max by (pod) (rabbitmq_process_open_fds{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_process_max_fds{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQErlangProcessesHigh
+          annotations:
+            description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its Erlang processes. Every connection, channel and queue needs some.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqerlangprocesseshigh'
+            summary: A broker is running out of Erlang processes
+          expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_erlang_processes_limit{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQMessagesUnroutable
+          annotations:
+            description: 'About {{ printf "%.0f" $value }} messages in the last 10 minutes matched no queue and were not published as mandatory.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesunroutable'
+            summary: Unroutable messages were dropped
+          expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 0'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: RabbitMQLoginsFail
+          annotations:
+            description: 'About {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} failed in the last 10 minutes.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqloginsfail'
+            summary: Logins are failing
+          expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 10'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: RabbitMQConnectionChurn
+          annotations:
+            description: 'Clients are opening {{ printf "%.1f" $value }} connections per second. They should reuse connections.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqconnectionchurn'
+            summary: Connection churn is high
+          expr: 'sum(rate(rabbitmq_connections_opened_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m])) > 5'
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQVersionsDiffer
+          annotations:
+            description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqversionsdiffer'
+            summary: An upgrade is incomplete
+          expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{namespace="default",service="release-name-rabbitmq-workers-broker"})) > 1'
+          for: 1h
+          labels:
+            severity: warning
+        - alert: RabbitMQQueueBacklog
+          annotations:
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqqueuebacklog'
+            summary: Messages are piling up in a queue
+          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQQueueUnconsumed
+          annotations:
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqqueueunconsumed'
+            summary: A queue has messages but no consumers
+          expr: |-
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+            and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}) == 0
+          for: 15m
+          labels:
+            severity: warning
+        - alert: RabbitMQDeadLetters
+          annotations:
+            description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdeadletters'
+            summary: Messages were dead-lettered
+          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue=~".+[.]dead"}) > 0'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: RabbitMQMessagesStuck
+          annotations:
+            description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesstuck'
+            summary: Delayed or dead messages cannot reach their queue
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~""}
+              - rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker"}
+              - rabbitmq_detailed_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-broker"}
+            ) > 0
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQDrift
+          annotations:
+            description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqdrift'
+            summary: 'The broker doesn''t match the values'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQPolicyEdited
+          annotations:
+            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
+            summary: A policy was edited by hand
+          expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQReconcilerPaused
+          annotations:
+            description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilerpaused'
+            summary: The reconciler is paused
+          expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: RabbitMQReconcilerMissing
+          annotations:
+            description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
+            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilermissing'
+            summary: The reconciler is missing
+          expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
+          for: 10m
+          labels:
+            severity: warning
+    - name: release-name-rabbitmq-workers-workers
+      rules:
+        - alert: WorkersMissing
+          annotations:
+            description: 'No {{ $labels.worker }} pod is reporting metrics.'
+            runbook_url: 'docs/chart/alerts.md#workersmissing'
+            summary: A worker is missing
+          expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
+          for: 5m
+          labels:
+            severity: critical
+        - alert: WorkersNotReady
+          annotations:
+            description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
+            runbook_url: 'docs/chart/alerts.md#workersnotready'
+            summary: A worker has no ready pods
+          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
+          for: 5m
+          labels:
+            severity: critical
+        - alert: WorkerNotReady
+          annotations:
+            description: '{{ $labels.pod }} is running but not ready.'
+            runbook_url: 'docs/chart/alerts.md#workernotready'
+            summary: A worker pod is not ready
+          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: WorkerBlocked
+          annotations:
+            description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
+            runbook_url: 'docs/chart/alerts.md#workerblocked'
+            summary: The broker is blocking a publisher
+          expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
+          for: 5m
+          labels:
+            severity: warning
+        - alert: WorkerSessionsEnd
+          annotations:
+            description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
+            runbook_url: 'docs/chart/alerts.md#workersessionsend'
+            summary: A worker keeps losing its connection
+          expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: ProducerUnconfirmed
+          annotations:
+            description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
+            runbook_url: 'docs/chart/alerts.md#producerunconfirmed'
+            summary: The broker is not confirming messages
+          expr: |-
+            sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            unless sum by (worker, pod) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+          for: 5m
+          labels:
+            severity: critical
+        - alert: ProducerReturned
+          annotations:
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            runbook_url: 'docs/chart/alerts.md#producerreturned'
+            summary: Messages are unroutable
+          expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
+          for: 0m
+          labels:
+            severity: warning
+        - alert: ProducerRefused
+          annotations:
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            runbook_url: 'docs/chart/alerts.md#producerrefused'
+            summary: The broker is rejecting messages
+          expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
+          for: 10m
+          labels:
+            severity: warning
+        - alert: ConsumerFails
+          annotations:
+            description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'
+            runbook_url: 'docs/chart/alerts.md#consumerfails'
+            summary: Handlers are failing
+          expr: |-
+            100 * sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
+            / sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers"}[10m]))
+            > 5
+          for: 10m
+          labels:
+            severity: warning
+        - alert: ConsumerSlow
+          annotations:
+            description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
+            runbook_url: 'docs/chart/alerts.md#consumerslow'
+            summary: Handlers are slow
+          expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
+          for: 15m
+          labels:
+            severity: warning
