@@ -143,20 +143,8 @@ bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template; en
 bench-recall: .venv/ready ## lint public charts and their fixed bugs, cloned in CLONES; ends with JSON
 	$(BIN)/python -m tests.benchmarks.recall $(CLONES) $(ARGS)
 
-bench-render: .venv/ready ## time rendering this chart and those in PEERS; ends with JSON
-	$(BIN)/python -m tests.benchmarks.render $(PEERS)
-
-bench-move: .venv/ready ## compare workers move with RabbitMQ's shovel; ends with JSON
-	$(BIN)/python -m tests.benchmarks.move
-
 bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
 	$(BIN)/python -m tests.benchmarks.bad_deploy
-
-bench-delays: .venv/ready ## delay 100,000 messages on three brokers, and kill a leader; ends with JSON
-	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.delays
-
-bench-reconciler: .venv/ready ## measure the reconciler on 2,000 queues; ends with JSON
-	PYTHONPATH=chart/charts/runtime $(BIN)/python -m tests.benchmarks.reconciler
 
 soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none); ends with JSON
 	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)

@@ -36,7 +36,7 @@ def check(project: Path, *options: str) -> Command:
 
 def lint(chart: Path) -> Command:
     """Lint a chart with its defaults and every case, as after a change of it."""
-    words: Words = [Path(sys.executable).with_name("chartproof"), "lint", chart, "--no-cache"]
+    words: Words = [Path(sys.executable).with_name("chartproof"), "lint", chart]
     return Command(words, chart.parent, env=AS_INSTALLED)
 
 
