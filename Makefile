@@ -104,6 +104,7 @@ lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its d
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
+	$(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
 	$(BIN)/chartproof docs chart --check --strict
