@@ -57,12 +57,14 @@ cases:
       - profiles/ha.yaml
       - broker:
           auth: {existingSecret: broker-credentials}
-    upgrade: true
     set: producer.enabled=false,tests.enabled=false # other cases show these pods
 
   profile-external-broker:
     values: profiles/external-broker.yaml
     set: producer.enabled=false,tests.enabled=false
+
+  tls:
+    upgrade: true
 
   minimal: # an upgrade keeps the generated certificates
     set: broker.tls.enabled=true

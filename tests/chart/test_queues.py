@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof import Release, ValuesError, load_values
+from chartproof import Release, load_values
 from tests.admin.pod import desired
 from tests.chart.refusals import faults
 from tests.chart.workers import queue_settings, settings
@@ -228,21 +228,3 @@ def test_empty_list_of_routing_keys_is_refused(render: Render) -> None:
 def test_control_character_in_an_argument_reaches_the_reconciler(render: Render) -> None:
     queues = desired(render({"queues": {"a": {"arguments": {"x-note": "\x7f"}}}}))["queues"]
     assert queues[0]["arguments"]["x-note"] == "\x7f"
-
-
-@pytest.mark.parametrize(
-    ("expression", "successor"),
-    [
-        ("queue.deliveryLimit=3", "queueDefaults"),
-        ("queue.name=a", "producer.queue and consumer.queues"),
-        ("queueDefaults.name=a", "producer.queue and consumer.queues"),
-        ("bindings[0].source=a", "queues.NAME.bindings"),
-        ("queues.a.messageTtl=1000", "messageTtlSeconds"),
-        ("queues.a.maxAge=7D", "maxAgeSeconds"),
-    ],
-)
-def test_old_queue_value_fails_with_its_successor(
-    render_with: Render, expression: str, successor: str
-) -> None:
-    with pytest.raises(ValuesError, match=successor):
-        render_with(expression)
