@@ -107,9 +107,7 @@ jobs:
       - name: Point the chart at the image
         run: python tools/scripts/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
       - name: Package the chart
-        run: |
-          chartproof docs chart
-          chartproof package chart --destination dist --allow-dirty
+        run: chartproof package chart --destination dist --allow-dirty
       - name: Check that no other chart has this version
         run: chartproof publish dist/*.tgz --to "oci://$REGISTRY/charts"
       # The digest covers both platforms, their SBOMs and their provenance.

@@ -32,7 +32,7 @@ def run_step(name: str, folder: Path, **variables: str) -> subprocess.CompletedP
     command = ["bash", "-eo", "pipefail", "-c", STEPS[name]["run"]]
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     env = {**os.environ, "PATH": path, **variables}
-    return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True)
+    return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, timeout=600)
 
 
 def write_script(file: Path, command: str) -> None:

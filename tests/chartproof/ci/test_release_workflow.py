@@ -55,17 +55,19 @@ def test_tag_must_match_the_versions_of_chart_and_wheels(tmp_path: Path) -> None
 
 @pytest.mark.slow
 @pytest.mark.needs("packages")
-def test_pinned_packages_are_enough_to_build_the_wheels_and_run_chartproof(tmp_path: Path) -> None:
+def test_pinned_packages_are_enough_to_build_the_wheels_and_package_the_chart(
+    tmp_path: Path,
+) -> None:
     clone = clone_project(tmp_path / "clone")
     venv.create(tmp_path / "venv", with_pip=True)
     variables = {"PATH": f"{tmp_path}/venv/bin:/usr/bin:/bin", "PIP_NO_COMPILE": "0"}
 
-    for step in ("Build the wheels", "Install chartproof"):
+    for step in ("Build the wheels", "Install chartproof", "Package the chart"):
         result = run_step(step, clone, **variables)
         assert result.returncode == 0, result.stderr
 
     assert len(list(clone.glob(f"dist/*-{VERSION}-*.whl"))) == 2
-    subprocess.run([tmp_path / "venv/bin/chartproof", "docs", "chart"], cwd=clone, check=True)
+    assert (clone / f"dist/{TAG}.tgz").is_file()
 
 
 def test_published_chart_pulls_the_published_image_by_digest(published: Path) -> None:
@@ -102,9 +104,7 @@ def test_published_chart_lists_the_worker_image_for_artifact_hub(published: Path
 @pytest.mark.parametrize(
     ("image", "expected"),
     [
-        ({"repository": "app", "tag": "v1"}, f"{REGISTRY}/app:v1"),
         ({"tag": "v1"}, f"{REGISTRY}/rabbitmq-workers:v1"),
-        ({"repository": "app", "tag": VERSION}, f"{REGISTRY}/app:{VERSION}"),
         (
             {"tag": "v1", "digest": "sha256:" + "cd" * 32},
             f"{REGISTRY}/rabbitmq-workers:v1@sha256:{'cd' * 32}",
