@@ -45,3 +45,8 @@ def test_excessive_aliasing_is_detected() -> None:
 @pytest.mark.parametrize(("path", "line"), [("ab", 1), ("ac", 4), ("d", 5), ("x", 1)])
 def test_key_is_found_in_the_last_document_that_has_it(path: str, line: int) -> None:
     assert yamlio.line_of("a: {b: 1}\nd: 1\n---\na: {c: 1}\nd: 2\n", tuple(path)) == line
+
+
+def test_dump_repeats_a_shared_value_instead_of_writing_an_alias() -> None:
+    shared = {"a": 1}
+    assert yamlio.dump_sorted([shared, shared]) == "- a: 1\n- a: 1\n"

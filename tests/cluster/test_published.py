@@ -12,12 +12,7 @@ from pathlib import Path
 
 import pytest
 
-# Here and not when it is needed: while pytest rewrites a module, Python 3.11 cannot bear that
-# leftovers of kr8s are collected and told of.
-import chartproof.publish.repository.registry  # noqa: F401
-from chartproof.publish.package import package
-from chartproof.publish.provenance import sign
-from chartproof.publish.repository import Settings, publish
+from chartproof.publish.package import SigningKey, package
 from chartproof.shell import run
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
@@ -27,10 +22,13 @@ from tests.cluster.package_index import package_index
 from tests.cluster.releases import wait_for
 from tests.docs.guide import follow, section
 from tests.docs.test_publishing_page import INSTALL, PAGE, REGISTRY
+from tests.support import servers
+from tests.support.command_line import CHARTPROOF
 from tests.support.helm import Helm, homes
 from tests.support.keys import OWNER, Key, new_key
-from tests.support.servers import registry, web_server
+from tests.support.servers import registry, web_server, with_password
 from tests.support.tools import HELM3, KUBECTL
+from tests.support.words import Words
 
 pytestmark = [
     pytest.mark.slow,
@@ -53,12 +51,11 @@ def archives(tmp_path_factory: pytest.TempPathFactory, key: Key) -> Sequence[Pat
     """Give two signed versions of the chart."""
     folder = tmp_path_factory.mktemp("archives")
     chart = REPOSITORY / "chart"
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("GNUPGHOME", str(key.home))
-        made = [package(chart, folder, version=it, allow_dirty=True).path for it in VERSIONS]
-        for archive in made:
-            sign(archive, OWNER)
-    return made
+    signing_key = SigningKey(OWNER, key.secret)
+    return [
+        package(chart, folder, version=version, allow_dirty=True, key=signing_key).path
+        for version in VERSIONS
+    ]
 
 
 def consumer_log(namespace: str) -> str:
@@ -88,9 +85,12 @@ def test_publishing_guide_installs_and_upgrades_a_chart(
     (tmp_path / "values.yaml").write_text(json.dumps(values))
     (tmp_path / "keys.gpg").write_bytes(key.public.read_bytes())
     site = tmp_path / "site"
-    publish(archives, str(site), Settings(), apply=True)
-    with web_server(site) as url, registry(tmp_path / "registry") as host:
-        publish(archives, f"oci://{host}/charts", Settings(plain_http=True), apply=True)
+    publish: Words = [CHARTPROOF, "publish", *archives, "--apply"]
+    run([*publish, "--to", site], timeout=60)
+    storage = tmp_path / "registry"
+    with web_server(site) as url, registry(storage, with_password(storage)) as host:
+        home("registry", "login", host, "-u", servers.NAME, "-p", servers.PASSWORD, "--plain-http")
+        run([*publish, "--to", f"oci://{host}/charts", "--plain-http"], timeout=60)
         home("repo", "add", "charts", url)
         page = section(PAGE, INSTALL).replace(REGISTRY, host)
         for outcome in follow(page, tmp_path, str(HELM3.path().parent)):

@@ -1,43 +1,63 @@
-"""docs/chartproof/publishing.md works as written; its last section in tests/cluster."""
+"""docs/chartproof/publishing.md works as written. tests/cluster follows "Install and upgrade"."""
 
-from __future__ import annotations
-
-import os
-import subprocess
-from contextlib import ExitStack
+import json
 from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import check_page
+from tests.docs.guide import follow, section
+from tests.support.clones import git
+from tests.support.helm import HELMS, Helm
 from tests.support.servers import registry, web_server, with_password
 from tests.support.tools import HELM4
 
-pytestmark = pytest.mark.needs("helm4", "gnupg", "web", "registry")
+pytestmark = pytest.mark.needs("helm3", "helm4", "gnupg", "web", "registry")
 
 REPOSITORY = Path(__file__).parents[2]
 PAGE = (REPOSITORY / "docs/chartproof/publishing.md").read_text("utf-8")
 INSTALL = "Install and upgrade"
 WEB, REGISTRY = "127.0.0.1:8080", "127.0.0.1:5000"
+ARCHIVE = "rabbitmq-workers-1.0.0.tgz"
 
 
-def test_signed_chart_is_published_to_a_folder_a_branch_and_a_registry(
+def type_commands(text: str, folder: Path, path: str = "") -> None:
+    for outcome in follow(text, folder, path):
+        transcript = f"$ {outcome.command.words}\n{outcome.printed}"
+        assert (outcome.code, outcome.missing) == (0, []), transcript
+
+        if outcome.command.words.startswith("helm pull"):
+            assert "Chart Hash Verified" in outcome.printed
+            assert (folder / ARCHIVE).read_bytes() == (folder / "dist" / ARCHIVE).read_bytes()
+            (folder / ARCHIVE).unlink()
+
+
+@pytest.mark.parametrize("helm", HELMS)
+def test_helm_pulls_and_verifies_the_chart_from_a_folder_and_a_registry_with_a_login(
+    clone: Path, tmp_path: Path, helm: str
+) -> None:
+    page = PAGE.partition(f"## {INSTALL}\n")[0]
+    storage = tmp_path / "registry"
+
+    with web_server(clone / "site") as url, registry(storage, with_password(storage)) as host:
+        page = page.replace(f"http://{WEB}", url).replace(REGISTRY, host)
+        type_commands(page, clone, str(HELMS[helm].path().parent))
+
+
+def test_gh_pages_keeps_the_first_version_when_a_fresh_shallow_clone_adds_another(
     clone: Path, tmp_path: Path
 ) -> None:
-    (clone / "site").mkdir()
-    registry_folder = tmp_path / "registry"
-    with ExitStack() as stack:
-        url = stack.enter_context(web_server(clone / "site"))
-        host = stack.enter_context(registry(registry_folder, with_password(registry_folder)))
-        page = (
-            PAGE.partition(f"## {INSTALL}\n")[0]
-            .replace(f"http://{WEB}", url)
-            .replace(REGISTRY, host)
-        )
-        assert set(check_page(page, clone, str(HELM4.path().parent))) == {0}
+    origin = (tmp_path / "origin.git").as_uri()
+    type_commands(section(PAGE, "Package") + section(PAGE, "The first version"), clone)
 
-    archive = (clone / "site/rabbitmq-workers-1.0.0.tgz").read_bytes()
-    assert (clone / "rabbitmq-workers-1.0.0.tgz").read_bytes() == archive
-    show_blob = ["git", "cat-file", "blob", "gh-pages:rabbitmq-workers-1.0.0.tgz"]
-    pushed = subprocess.check_output(show_blob, cwd=tmp_path / "origin.git", env=os.environ)
-    assert pushed == archive
+    git(tmp_path, "clone", "--depth=1", origin, "fresh")
+    type_commands(section(PAGE, "Later versions"), tmp_path / "fresh")
+
+    git(tmp_path, "clone", "--branch=gh-pages", origin, "served")
+    files = git(tmp_path / "served", "ls-files").split()
+    assert files == ["index.yaml", ARCHIVE, "rabbitmq-workers-1.0.1.tgz"]
+
+    helm = Helm(HELM4, tmp_path / "helm")
+    with web_server(tmp_path / "served") as url:
+        helm("repo", "add", "pages", url)
+    found = json.loads(helm("search", "repo", "amqp", "--versions", "--output=json"))
+    assert [chart["version"] for chart in found] == ["1.0.1", "1.0.0"]

@@ -7,7 +7,8 @@ from tempfile import TemporaryDirectory
 
 import yaml
 
-from chartproof.publish.package import package
+from chartproof.publish.package import SigningKey, package
+from tests.support.keys import OWNER, Key
 
 _TEMPLATE = """\
 apiVersion: v1
@@ -18,7 +19,13 @@ data: {key: {{ .Values.key | quote }}}
 
 
 def packed(
-    folder: Path, name: str = "shop", version: str = "1.0.0", *, key: str = "a", **fields: object
+    folder: Path,
+    name: str = "shop",
+    version: str = "1.0.0",
+    *,
+    key: str = "a",
+    signer: Key | None = None,
+    **fields: object,
 ) -> Path:
     """Pack a chart with one ConfigMap into `folder`; `fields` are added to its Chart.yaml."""
     with TemporaryDirectory() as made:
@@ -28,4 +35,5 @@ def packed(
         (chart / "Chart.yaml").write_text(yaml.safe_dump(body))
         (chart / "values.yaml").write_text(f"key: {key}\n")
         (chart / "templates/map.yaml").write_text(_TEMPLATE)
-        return package(chart, folder).path
+        signing_key = SigningKey(OWNER, signer.secret) if signer else None
+        return package(chart, folder, key=signing_key).path

@@ -28,7 +28,7 @@ class Key:
 
 
 @contextmanager
-def new_key(passphrase: str = "", owner: str = OWNER) -> Iterator[Key]:
+def new_key(passphrase: str = "") -> Iterator[Key]:
     """Create a key, and stop its agent on exit. It is RSA: Helm 3.18 can't read Ed25519."""
     # Use /tmp because the agent's socket path is limited to 107 bytes.
     with TemporaryDirectory(prefix="gpg-", dir="/tmp") as folder:
@@ -39,7 +39,7 @@ def new_key(passphrase: str = "", owner: str = OWNER) -> Iterator[Key]:
         key = Key(home, Path(folder, "public.gpg"), Path(folder, "secret.gpg"))
         unlock = ["--pinentry-mode", "loopback", "--passphrase", passphrase]
         try:
-            _gpg(key, *unlock, "--quick-generate-key", owner, "rsa2048", "sign", "never")
+            _gpg(key, *unlock, "--quick-generate-key", OWNER, "rsa2048", "sign", "never")
             key.public.write_bytes(_gpg(key, "--export"))
             key.secret.write_bytes(_gpg(key, *unlock, "--export-secret-keys"))
             yield key

@@ -1,7 +1,7 @@
 """Simulates a kill just before the nth step of an operation.
 
-A step is a side effect: writing, renaming or removing a file, creating a folder, or starting a
-program. Python's audit hooks report them, so none is missed.
+A step is a side effect: writing, renaming or removing a file, or creating a folder.
+Python's audit hooks report them, so none is missed.
 """
 
 from __future__ import annotations
@@ -13,11 +13,6 @@ from functools import cache
 from pathlib import Path
 
 _FILES = {"open", "os.mkdir", "os.rename", "os.remove", "shutil.rmtree"}
-_READS = {
-    *("cat-file", "check-ref-format", "config", "for-each-ref", "ls-files", "ls-remote", "ls-tree"),
-    *("merge-base", "rev-parse", "show", "status", "symbolic-ref"),
-}
-"""Read-only git commands, which don't count as steps."""
 _watching: list[Callable[[str, tuple[object, ...]], None]] = []
 
 
@@ -48,9 +43,6 @@ def is_killed(step: int, folder: Path, work: Callable[[], object]) -> bool:
 
 
 def _is_step(event: str, args: tuple[object, ...], folder: Path) -> bool:
-    if event == "subprocess.Popen":
-        words = args[1]
-        return not (isinstance(words, list) and words[0] == "git" and words[1] in _READS)
     if event not in _FILES or not isinstance(args[0], str | Path):
         return False
     is_read = event == "open" and not int(str(args[2])) & (os.O_WRONLY | os.O_RDWR)

@@ -58,16 +58,6 @@ def missing_package(name: str) -> Callable[[], str | None]:
     return missing
 
 
-def missing_command(command: str, package: str) -> Callable[[], str | None]:
-    """Return a check that a Debian package can be installed."""
-
-    def missing() -> str | None:
-        can_install = shutil.which("apt-get") and os.geteuid() == 0
-        return None if shutil.which(command) or can_install else f"it needs {package}"
-
-    return missing
-
-
 def missing_gnupg() -> str | None:
     """Return why GnuPG is unavailable, or None."""
     return None if shutil.which("gpg") and shutil.which("gpg-agent") else "it needs GnuPG"
@@ -133,7 +123,6 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "promtool": missing_package("promtool"),
     "registry": missing_package("docker-registry"),
     "web": missing_package("caddy"),
-    "chromium": missing_command("chromium", "chromium"),
     "go": missing_go,
     "gnupg": missing_gnupg,
     "node": missing_node,
@@ -155,7 +144,6 @@ SLOW = frozenset(
         "promtool",
         "registry",
         "web",
-        "chromium",
         "go",
         "node",
     )

@@ -60,9 +60,8 @@ def path_in(clone: Path, path: Path) -> str:
 class Git:
     """Runs git in a folder. Paths are relative to it.
 
-    The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. Hooks still
-    run for push, which only `publish` uses. A partial clone fetches nothing on
-    demand, because its settings can name any program for that.
+    The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. A partial
+    clone fetches nothing on demand, because its settings can name any program for that.
     """
 
     folder: Path
@@ -74,12 +73,14 @@ class Git:
 
         Raises ChartproofError if git isn't installed.
         """
-        settings = {"core.fsmonitor": "false", **dict.fromkeys(self._repository_filters, "")}
+        settings = {
+            "core.fsmonitor": "false",
+            "core.hooksPath": os.devnull,
+            **dict.fromkeys(self._repository_filters, ""),
+        }
         if find_clone(self.folder):
             # Git would prefer a bare repository that is committed on the way to the clone's root.
             settings["safe.bareRepository"] = "explicit"
-        if args[0] != "push":
-            settings["core.hooksPath"] = os.devnull
 
         return self._run(args, {**_config_variables(settings), **(env or {})})
 

@@ -25,8 +25,3 @@ class Version(semver.Version):
     def numbers(self) -> tuple[int, int, int]:
         """Major, minor and patch."""
         return self.major, self.minor, self.patch
-
-    @property
-    def is_prerelease(self) -> bool:
-        """Whether it has a suffix such as `-rc.1`."""
-        return self.prerelease is not None

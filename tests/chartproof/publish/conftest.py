@@ -17,13 +17,6 @@ def key() -> Iterator[Key]:
         yield key
 
 
-@pytest.fixture
-def signing(key: Key, monkeypatch: pytest.MonkeyPatch) -> Key:
-    """Make the key available to GnuPG."""
-    monkeypatch.setenv("GNUPGHOME", str(key.home))
-    return key
-
-
 @pytest.fixture(params=HELMS)
 def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
     """Provide each of the two Helm CLIs in turn."""
@@ -34,11 +27,3 @@ def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
 def chartproof(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
     """Run `chartproof` in this process."""
     return runner(monkeypatch, capsys)
-
-
-@pytest.fixture
-def _author(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Set git's author and committer."""
-    for who in ("AUTHOR", "COMMITTER"):
-        monkeypatch.setenv(f"GIT_{who}_NAME", "Publisher")
-        monkeypatch.setenv(f"GIT_{who}_EMAIL", "publisher@example.com")

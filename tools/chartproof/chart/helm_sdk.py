@@ -87,17 +87,32 @@ def package(chart: Path, destination: Path, version: str | None, app_version: st
         )
 
 
-def sign(archive: Path, key: str, keyring: Path, passphrase_file: Path | None) -> None:
-    """Sign an archive with a key from a secret keyring, and write its provenance file."""
+def sign(archive: Path, key: str, keyring: Path, passphrase_file: Path | None) -> Path:
+    """Sign an archive with a key from a secret keyring, and return its provenance file."""
     with _quiet_sdk() as helm:
-        helm.sign(archive, key=key, keyring=keyring, passphrase_file=passphrase_file)
+        return Path(helm.sign(archive, key=key, keyring=keyring, passphrase_file=passphrase_file))
 
 
-def verify(archive: Path, keyring: Path) -> dict[str, Any]:
-    """Check an archive's provenance file; the key's names are under `signed_by`."""
+def index(folder: Path, url: str | None) -> dict[str, Any]:
+    """Write a folder's index.yaml as `helm repo index` does, and return its content."""
     with _quiet_sdk() as helm:
-        result: dict[str, Any] = helm.verify(archive, keyring)
-        return result
+        content: dict[str, Any] = helm.repo_index_generate(folder, base_url=url)
+        return content
+
+
+def resolve(reference: str, registry_config: Path, *, plain_http: bool) -> str | None:
+    """Return the digest of oci://HOST/PATH/NAME:TAG, or None if the registry says it has none."""
+    with (
+        _quiet_sdk() as helm,
+        helm.RegistryClient(plain_http=plain_http, credentials_file=registry_config) as client,
+    ):
+        try:
+            return str(client.resolve(reference)["digest"])
+        except helm.HelmRegistryError as error:
+            # Every failure has this class, and a missing login ends in "not found" too.
+            if str(error) == f"{reference.removeprefix('oci://')}: not found":
+                return None
+            raise
 
 
 def push(archive: Path, remote: str, registry_config: Path, *, plain_http: bool) -> None:

@@ -19,16 +19,14 @@ from chartproof.cli.new import new
 from chartproof.cli.package import package
 from chartproof.cli.publish import publish
 from chartproof.cli.render import render
-from chartproof.cli.sign import sign
 from chartproof.cli.test import test
-from chartproof.cli.verify import verify
 from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import echo
 
 COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
     "Check": (lint, test, coverage, diff),
     "Develop": (new, dependencies, render, docs),
-    "Publish": (package, sign, verify, publish),
+    "Publish": (package, publish),
 }
 
 

@@ -1,1 +1,1 @@
-"""Packages, signs, publishes and releases charts."""
+"""Packages charts, and publishes them to a folder or a registry."""

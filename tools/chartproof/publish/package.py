@@ -34,6 +34,15 @@ class Package:
     """SHA-256 in hexadecimal."""
 
 
+@dataclass(frozen=True)
+class SigningKey:
+    """An OpenPGP key in the output of `gpg --export-secret-keys`."""
+
+    name: str
+    keyring: Path
+    passphrase_file: Path | None = None
+
+
 def package(
     chart: Path,
     destination: Path,
@@ -41,10 +50,12 @@ def package(
     version: str | None = None,
     app_version: str | None = None,
     allow_dirty: bool = False,
+    key: SigningKey | None = None,
 ) -> Package:
     """Package a chart folder into `destination`. The same files give the same bytes.
 
-    Raises InputError for an invalid chart, uncommitted changes or missing subcharts.
+    With `key`, also write its signature to ARCHIVE.prov.
+    Raises InputError for an invalid chart or key, uncommitted changes or missing subcharts.
     """
     if chart.is_file():
         raise InputError(f"{chart}: expected a chart's folder, this is a file")
@@ -54,8 +65,7 @@ def package(
     if not allow_dirty:
         _check_committed(chart)
 
-    epoch = source_date_epoch()
-    modified = DEFAULT_TIME if epoch is None else epoch
+    modified = _file_time()
     with loaded.on_disk() as copy, TemporaryDirectory() as folder:
         for file in copy.rglob("*"):
             os.utime(file, (modified, modified))
@@ -67,11 +77,26 @@ def package(
             culprit = f"--version {version}" if is_version else chart
             raise InputError(f"{culprit}: {error}") from error
         content = archive.read_bytes()
+        provenance = _sign(archive, key) if key else None
 
     destination.mkdir(parents=True, exist_ok=True)
     target = destination / archive.name
     write(target, content)
+    if provenance:
+        write(destination / f"{archive.name}.prov", provenance)
     return Package(target, hashlib.sha256(content).hexdigest())
+
+
+def _sign(archive: Path, key: SigningKey) -> bytes:
+    """Return the content of an archive's provenance file."""
+    try:
+        return helm_sdk.sign(archive, key.name, key.keyring, key.passphrase_file).read_bytes()
+    except helm_sdk.SdkError as error:
+        raise InputError(
+            f"--keyring {key.keyring}: cannot sign with {key.name!r}: {error}\n"
+            "  expected the output of `gpg --export-secret-keys`,"
+            " and --passphrase-file if the key has a passphrase"
+        ) from error
 
 
 def _check_dependencies(chart: Chart) -> None:
@@ -89,11 +114,11 @@ def _check_dependencies(chart: Chart) -> None:
         )
 
 
-def source_date_epoch() -> int | None:
-    """Return SOURCE_DATE_EPOCH if it is set. Raises InputError if it is invalid."""
+def _file_time() -> int:
+    """Return SOURCE_DATE_EPOCH, or the default time. Raises InputError if it is invalid."""
     text = os.environ.get(SOURCE_DATE_EPOCH)
     if not text:
-        return None
+        return DEFAULT_TIME
 
     # Archives store 32-bit times.
     if not (text.isdecimal() and int(text) < 1 << 32):

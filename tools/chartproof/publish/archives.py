@@ -1,6 +1,7 @@
 """Reads and validates archives before publishing."""
 
 import hashlib
+import shlex
 import tarfile
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
@@ -11,7 +12,6 @@ from typing import Any
 from chartproof.chart import helm_sdk
 from chartproof.chart.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
-from chartproof.publish.provenance import check_digest, provenance_path, require_archive
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Archive:
     @property
     def digest(self) -> str:
         """SHA-256 in hexadecimal."""
-        return hashlib.sha256(self.content).hexdigest()
+        return sha256(self.content)
 
     @property
     def file(self) -> str:
@@ -56,17 +56,32 @@ class Archive:
         except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
             return False
 
-    def conflict_error(self, message: str, published: str) -> ChartproofError:
+    def conflict_error(self, where: Path | str, published_digest: str) -> ChartproofError:
         """Return the error for a version that is published with different content."""
         return ChartproofError(
-            f"{message} with different content, and published versions are immutable;"
+            f"{where}: {self} is already published with different content;"
             f" bump the chart's version:\n"
-            f"  published  {published}\n"
+            f"  published  sha256:{published_digest}\n"
             f"  {self.path}  sha256:{self.digest}"
         )
 
     def __str__(self) -> str:
         return f"{self.name} {self.version}"
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What publishing does with one archive."""
+
+    archive: Archive
+    is_new: bool
+    reference: str | None = None
+    """oci://HOST/PATH/NAME@DIGEST, once a registry has it."""
+
+
+def sha256(content: bytes) -> str:
+    """Return a digest in hexadecimal."""
+    return hashlib.sha256(content).hexdigest()
 
 
 def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
@@ -77,7 +92,7 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
     """
     archives: dict[str, Archive] = {}
     for path in paths:
-        archive = _read(require_archive(path))
+        archive = _read(path)
         other = archives.setdefault(archive.file, archive)
         if other.digest != archive.digest:
             raise InputError(f"{path}: {archive} was already given as {other.path}")
@@ -85,13 +100,19 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
 
 
 def _read(path: Path) -> Archive:
+    if path.is_dir():
+        command = f"chartproof package {shlex.quote(str(path))}"
+        raise InputError(f"{path}: expected an archive; run: {command}")
+    if not path.is_file():
+        raise InputError(f"{path}: no such archive")
+
     content = path.read_bytes()
     try:
         metadata = helm_sdk.metadata(content)
     except helm_sdk.SdkError as error:
         raise InputError(f"{path}: not a chart archive: {error}") from error
 
-    provenance_file = provenance_path(path)
+    provenance_file = path.with_name(f"{path.name}.prov")
     provenance = provenance_file.read_bytes() if provenance_file.exists() else None
     archive = Archive(path, content, provenance, metadata)
 
@@ -99,6 +120,9 @@ def _read(path: Path) -> Archive:
         raise InputError(
             f"{path}: contains {archive}, so Helm expects it to be named {archive.file}"
         )
-    if archive.provenance is not None:
-        check_digest(path)
+    if provenance is not None and f"sha256:{archive.digest}".encode() not in provenance:
+        raise ChartproofError(
+            f"{provenance_file}: signs other content than {path.name};"
+            " package again with --sign, or delete this file"
+        )
     return archive

@@ -1,0 +1,84 @@
+"""Publishes to an OCI registry. Helm's push would overwrite a version, so this looks first."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from chartproof.chart import helm_sdk
+from chartproof.chart.download import ARCHIVE_MIB, download
+from chartproof.errors import ChartproofError, InputError
+from chartproof.publish.archives import Archive, Outcome, sha256
+from chartproof.registry_login import registry_config
+
+_ADDRESS = re.compile(r"oci://(?P<host>[^/@\s]+)/[a-z0-9][a-z0-9._/-]*")
+
+
+def publish(
+    archives: Sequence[Archive], to: str, *, plain_http: bool, apply: bool
+) -> list[Outcome]:
+    """Push the new archives to oci://HOST/PATH, if `apply`.
+
+    Raises ChartproofError before any push if a version is published with other content, or if the
+    registry doesn't say whether it is.
+    """
+    address = _ADDRESS.fullmatch(to)
+    if not address:
+        raise InputError(f"--to {to}: expected oci://HOST/PATH, without the chart's name and tag")
+
+    registry = _Registry(to.rstrip("/"), plain_http)
+    try:
+        outcomes = [registry.look_up(archive) for archive in archives]
+        if not apply:
+            return outcomes
+        return [registry.push(found.archive) if found.is_new else found for found in outcomes]
+    except helm_sdk.SdkError as error:
+        login = f"helm registry login {address['host']}{' --plain-http' if plain_http else ''}"
+        raise ChartproofError(
+            f"{to}: {error}\n  check the address; if the registry needs a login, run: {login}"
+        ) from error
+
+
+@dataclass(frozen=True)
+class _Registry:
+    address: str
+    plain_http: bool
+
+    def look_up(self, archive: Archive) -> Outcome:
+        """Say whether an archive is new. Raises ChartproofError if its tag has other content."""
+        chart = f"{self.address}/{archive.name}"
+        tagged = f"{chart}:{archive.version.replace('+', '_')}"  # a tag can't contain +
+        digest = helm_sdk.resolve(tagged, registry_config(), plain_http=self.plain_http)
+        if digest is None:
+            return Outcome(archive, is_new=True)
+
+        reference = f"{chart}@{digest}"
+        published = self._pull(reference)
+        if not archive.has_same_files(published):
+            raise archive.conflict_error(tagged, sha256(published))
+        return Outcome(archive, is_new=False, reference=reference)
+
+    def push(self, archive: Archive) -> Outcome:
+        """Push an archive and read it back, so that nobody signs another publisher's digest."""
+        helm_sdk.push(archive.path, self.address, registry_config(), plain_http=self.plain_http)
+
+        reference = self.look_up(archive).reference
+        if reference is None:
+            raise ChartproofError(f"{self.address}: {archive} is missing after its push; try again")
+        return Outcome(archive, is_new=True, reference=reference)
+
+    def _pull(self, reference: str) -> bytes:
+        with TemporaryDirectory() as folder:
+            pull = partial(
+                helm_sdk.pull,
+                reference,
+                Path(folder),
+                registry_config=registry_config(),
+                plain_http=self.plain_http,
+            )
+            download(pull, ARCHIVE_MIB)
+
+            (file,) = Path(folder).glob("*.tgz")
+            return file.read_bytes()
