@@ -76,10 +76,10 @@ def test_commands_and_their_options_exist(path: Path) -> None:
 
 @pytest.mark.parametrize("path", PAGES, ids=page_name)
 def test_worker_variables_exist(path: Path) -> None:
-    known = "".join(help_text("workers", command) for command in ("run", "produce", "move"))
+    known = "".join(help_text("workers", command) for command in ("run", "produce"))
     named = set(re.findall(r"\bMQ_[A-Z_]*[A-Z]\b", path.read_text("utf-8")))
 
-    unknown = {name for name in named if re.sub("_(FROM|TO)_", "_", name) not in known}
+    unknown = {name for name in named if name not in known}
 
     assert not unknown
 

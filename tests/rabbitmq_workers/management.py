@@ -29,6 +29,10 @@ def serving(
             self.end_headers()
             self.wfile.write(json.dumps(answer).encode())
 
+        def do_PUT(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.do_GET()
+
         def log_message(self, *_arguments: object) -> None:
             """Say nothing."""
 

@@ -10,7 +10,6 @@ TESTS = Path(__file__).parents[1]
 GROUPS = {
     # They stop, block or disconnect their broker, so they share a second one.
     "rabbitmq_workers/faults": "faults",
-    "rabbitmq_workers/cli/transfer/test_move.py": "faults",
     "rabbitmq_workers/test_steady_load.py": "faults",
     "cluster/production": "production",  # They share a release.
 }

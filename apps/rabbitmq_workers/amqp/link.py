@@ -1,13 +1,12 @@
 """Blocking calls on a session, for commands that run step by step and don't reconnect.
 
-pika's own blocking connections don't fit: BlockingConnection waits for each confirm, and
-Connection doesn't say why the broker closed a channel.
+Unlike pika's BlockingConnection, it times out each call, and explains failures as a worker does.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from time import monotonic
 from typing import Any, NamedTuple
@@ -45,29 +44,18 @@ class Received(NamedTuple):
 
 
 @contextmanager
-def shared_loop() -> Iterator[IOLoop]:
-    """Yield an I/O loop for links."""
+def open_link(settings: Settings) -> Iterator[Link]:
+    """Yield a link, and close it afterwards. Raises LinkError."""
     with closing(IOLoop()) as loop:
         loop.activate_poller()
-        yield loop
-
-
-@contextmanager
-def open_link(settings: Settings, hosts: Sequence[Host] = ()) -> Iterator[Link]:
-    """Yield a link with a loop of its own. Raises LinkError."""
-    with shared_loop() as loop, closing(Link(settings, loop, hosts)) as link:
-        yield link
+        with closing(Link(settings, loop)) as link:
+            yield link
 
 
 class Link:
-    """A session with the first of `hosts` that answers, by default those of the settings.
+    """A session with the first host that answers. Everything but `close` raises LinkError."""
 
-    Waiting on one link serves all of its loop. Everything but `close` raises LinkError.
-    """
-
-    def __init__(self, settings: Settings, loop: IOLoop, hosts: Sequence[Host] = ()) -> None:
-        self.is_stopped: Callable[[], bool] = lambda: False
-        """Returns True to stop waiting for the end of a resource alarm."""
+    def __init__(self, settings: Settings, loop: IOLoop) -> None:
         self._settings = settings.model_copy(update={"queue": NO_QUEUE})
         self.timeout = settings.confirm_timeout
         """Seconds that the broker has to answer."""
@@ -76,7 +64,7 @@ class Link:
         self._consumer_tag = ""
         self._refusal: ChannelClosedByBroker | None = None
 
-        *others, last = hosts or settings.broker.hosts
+        *others, last = settings.broker.hosts
         for host in others:
             with suppress(LinkError):
                 self._connect(host)
@@ -86,7 +74,7 @@ class Link:
     def _connect(self, host: Host) -> None:
         self.host = host
         self.session = Session(self._settings, host, Role(), self._loop)
-        self.expect(lambda: self.session.begun)
+        self._expect(lambda: self.session.begun)
 
     def channel(self) -> Channel:
         """Return the link's channel, or a new one if the broker has closed it."""
@@ -94,23 +82,23 @@ class Link:
         if self._channel is None or not self._channel.is_open:
             opened: list[Channel] = []
             self.session.open_channel(opened.append)
-            self.expect(lambda: opened)
+            self._expect(lambda: opened)
             self._channel = opened[0]
             self._channel.add_on_close_callback(self._on_channel_closed)
         return self._channel
 
     def call(self, method: Callable[..., object], *arguments: Any, **options: Any) -> Any:
-        """Call a method of Channel and return the broker's reply. Raises like `expect`."""
+        """Call a method of Channel and return the broker's reply. Raises like `wait`."""
         frames: list[Any] = []
         method(self.channel(), *arguments, **options, callback=frames.append)
-        self.expect(lambda: frames)
+        self._expect(lambda: frames)
         return frames[0].method
 
-    def receive(self, queue: str, count: int, *, keep: bool = False) -> Iterator[Received]:
+    def receive(self, queue: str, count: int) -> Iterator[Received]:
         """Yield up to `count` messages. Settle them only after the last, or more would come.
 
         It subscribes, because a quorum queue with a single active consumer refuses `basic.get`.
-        With `keep`, the subscription lasts until the next one; `unsubscribe` before you settle.
+        The subscription lasts until the next one; `unsubscribe` before you settle.
         """
         arrived: deque[Received] = deque()
         self.call(Channel.basic_qos, prefetch_count=count)
@@ -128,15 +116,12 @@ class Link:
                 return
             yield arrived.popleft()
 
-        if not keep:
-            self.unsubscribe()
-
     def unsubscribe(self) -> None:
         """Cancel the subscription of `receive`, unless it has ended."""
         if self._consumer_tag in self.channel().consumer_tags:
             self.call(Channel.basic_cancel, self._consumer_tag)
 
-    def expect(self, condition: Callable[[], object]) -> None:
+    def _expect(self, condition: Callable[[], object]) -> None:
         """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""
         seconds = self.timeout
         if not self.wait(condition, seconds):
@@ -147,17 +132,12 @@ class Link:
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         """Run the loop until the condition holds, and return False if it times out.
 
-        Time under a resource alarm doesn't count. Raises ChannelClosedByBroker once per channel.
+        Raises ChannelClosedByBroker once per channel.
         """
         deadline = monotonic() + seconds
         while not condition():
             self._raise_if_failed()
-            if self.session.blocked:
-                if self.is_stopped():
-                    failure = ConnectionFailure("blocked", "stopped during a resource alarm")
-                    raise LinkError(self.session.broker, failure)
-                deadline = monotonic() + seconds
-            elif monotonic() >= deadline:
+            if monotonic() >= deadline:
                 return False
 
             self._poll(min(seconds, TICK))
@@ -167,14 +147,9 @@ class Link:
         """Run the loop for a while."""
         self.wait(lambda: False, seconds)
 
-    def keep_alive(self) -> None:
-        """Run the loop once. That sends heartbeats, but takes in few deliveries."""
-        self._poll(0.0)
-        self._raise_if_failed()
-
     def close(self) -> None:
         """Close the connection, without waiting long for a broker that doesn't answer."""
-        self.session.close(within=0.0 if self.session.blocked else CLOSE_WITHIN)
+        self.session.close()
         deadline = monotonic() + 2 * CLOSE_WITHIN
         while not self.session.closed and monotonic() < deadline:
             self._poll(TICK)

@@ -98,20 +98,6 @@ class VerbatimProperties(BasicProperties):
         for name in names:
             self.raw_headers.pop(name, None)
 
-    def drop_counts(self) -> None:
-        """Remove the broker's delivery counts, and the header table if it held nothing else."""
-        had_headers = bool(self.raw_headers)
-        self.drop_headers(*headers.COUNTS)
-        if had_headers and not self.raw_headers:
-            del self._raw[self.FLAG_HEADERS]
-
-    def short_string(self, flag: int) -> str | bytes | None:
-        """Return a property that is a short string, or None if the message doesn't have it."""
-        if flag not in self._raw:
-            return None
-        text, _ = data.decode_short_string(self._raw[flag], 0)
-        return text
-
     def set_expiration(self, milliseconds: str) -> None:
         """Add or replace the property `expiration`."""
         pieces: list[bytes] = []

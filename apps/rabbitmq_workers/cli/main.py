@@ -13,7 +13,6 @@ from rabbitmq_workers.cli.check import command as check
 from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
 from rabbitmq_workers.cli.process import run_and_exit
-from rabbitmq_workers.cli.transfer import dump, load, move
 from rabbitmq_workers.runtime.shutdown import Exit
 
 
@@ -67,9 +66,6 @@ def _create_parser() -> argparse.ArgumentParser:
     tick.add_arguments(add(tick.tick, client_settings))
     check.add_arguments(add(check.check))
     dead.add_arguments(add(dead.dead, client_settings))
-    move.add_arguments(add(move.move))
-    dump.add_arguments(add(dump.dump, client_settings))
-    load.add_arguments(add(load.load, client_settings))
     return parser
 
 

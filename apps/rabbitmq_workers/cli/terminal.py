@@ -54,13 +54,6 @@ def header(text: str) -> tuple[str, str]:
     return key, value
 
 
-def hide_login(queue: str) -> str:
-    """Return a queue's name for an error. A URL typed in its place would show its password."""
-    if "://" in queue:
-        return queue.rpartition("@")[2]
-    return queue
-
-
 def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
     """Ask on standard error, and return True for yes. The link keeps its heartbeats meanwhile."""
     answers: list[bytes] = []

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers.address import TlsFiles
-from rabbitmq_workers.cli.management import Management, ManagementError
+from rabbitmq_workers.cli.dev.management import Management, ManagementError
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.management import serving
 from tests.support.certificates import Authority, be_strict_like_python_3_13
@@ -73,10 +73,10 @@ def test_management_api_cert_is_verified_against_tls_server_name(
     name = "rabbit.example.com"
     authority = harness.broker.authority
     files = TlsFiles(Path(harness.broker.tls()["tls_ca"]))
-    with serving({"/api/queues": (200, [])}, authority.issue("management", name)) as url:
-        assert Management(url, "guest", "guest", files, name).get("/api/queues") == []
+    with serving({"/policy": (201, {})}, authority.issue("management", name)) as url:
+        Management(url, "guest", "guest", files, name).put("/policy", {})
         with pytest.raises(ManagementError, match="Hostname mismatch"):
-            Management(url, "guest", "guest", files, "other.example.com").get("/api/queues")
+            Management(url, "guest", "guest", files, "other.example.com").put("/policy", {})
 
 
 def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -20,7 +20,7 @@ from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
 from rabbitmq_workers.cli.dead.letter import UNKNOWN, DeadLetter
 from rabbitmq_workers.cli.dead.reader import Batch, LetterReader, Letters
-from rabbitmq_workers.cli.scan import fingerprint
+from rabbitmq_workers.cli.dead.scan import fingerprint
 from rabbitmq_workers.message import Message, Outgoing
 from rabbitmq_workers.runtime.shutdown import Exit
 

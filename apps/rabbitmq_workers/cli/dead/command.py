@@ -30,12 +30,12 @@ from rabbitmq_workers.cli.dead.actions import (
     show,
 )
 from rabbitmq_workers.cli.dead.reader import LetterReader
+from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.dead.worker_queues import (
     SUFFIX,
     DeadLetterQueues,
     find_dead_letter_queues,
 )
-from rabbitmq_workers.cli.scan import Scan
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.runtime.shutdown import Exit

@@ -13,7 +13,7 @@ from typing import Any
 from rabbitmq_workers.amqp.link import Received
 from rabbitmq_workers.cli.dead import report
 from rabbitmq_workers.cli.dead.letter import DeadLetter
-from rabbitmq_workers.cli.scan import Scan
+from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 

@@ -15,7 +15,7 @@ from pika.spec import NOT_FOUND
 
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.cli.definitions import Definitions, Entry
-from rabbitmq_workers.cli.management import Management
+from rabbitmq_workers.cli.dev.management import Management
 from rabbitmq_workers.telemetry import logs
 
 

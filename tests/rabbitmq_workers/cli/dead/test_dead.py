@@ -15,10 +15,10 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers.amqp.properties import keep_raw_properties
-from rabbitmq_workers.cli.scan import BATCH
+from rabbitmq_workers.cli.dead.scan import BATCH
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.cli.test_scan import scanning
+from tests.rabbitmq_workers.cli.dead.test_scan import scanning
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
 from tests.rabbitmq_workers.worker_process import WORKERS
@@ -245,6 +245,14 @@ def test_list_without_a_queue_finds_an_id_in_any_queue_of_the_app(
 def test_list_without_a_queue_or_a_worker_asks_for_one() -> None:
     done = program.run("dead", "list", MQ_URL="amqp://u:p@127.0.0.1:9")
     assert (done.returncode, done.stderr[:12]) == (Exit.MISCONFIGURED, "name a QUEUE")
+
+
+def test_unreachable_hosts_are_tried_in_turn_and_named_without_the_password() -> None:
+    done = program.run("dead", "list", "orders", MQ_URL="amqp://u:s3cret@127.0.0.1:1,127.0.0.1:9")
+
+    assert done.returncode == Exit.FAILED
+    assert "127.0.0.1:9" in done.stderr
+    assert "s3cret" not in done.stderr
 
 
 def test_full_target_keeps_the_letters(harness: WorkerHarness) -> None:

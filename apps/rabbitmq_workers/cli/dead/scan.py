@@ -47,18 +47,9 @@ def fingerprint(received: Received) -> Hashable:
 
 
 class Scan:
-    """One pass over the messages that a queue holds now. Its methods raise like Link's.
+    """One pass over the messages that a queue holds now. Its methods raise like Link's."""
 
-    Pass the queue's `delivery_limit` if it is known: fewer messages are then kept in memory.
-    """
-
-    def __init__(
-        self,
-        link: Link,
-        publisher: BackgroundPublisher,
-        queue: str,
-        delivery_limit: float | None = None,
-    ) -> None:
+    def __init__(self, link: Link, publisher: BackgroundPublisher, queue: str) -> None:
         self.queue = queue
         self.link = link
         self._publisher = publisher
@@ -81,7 +72,6 @@ class Scan:
         """The delivery tags to give back, by batch."""
         self._at_risk: dict[int, Received] = {}
         """Messages that a delivery limit may drop when they are given back, by tag."""
-        self._delivery_limit = delivery_limit
         self._logged_at = monotonic()
 
     def batches(self) -> Iterator[list[Received]]:
@@ -99,15 +89,7 @@ class Scan:
 
             if not self.wanted and self._can_stop_after(batch[-1]):
                 break
-        self.give_back()
-
-    def messages(self) -> Iterator[Received]:
-        """Yield the messages in order, with one in memory at a time. Then call `give_back`."""
-        return map(self._track, self._read(self.total))
-
-    def count_ready(self) -> int:
-        """Return how many messages the queue could deliver now."""
-        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
+        self._give_back()
 
     def remove(self, received: Received) -> None:
         """Delete a message of the current batch from the queue."""
@@ -150,7 +132,7 @@ class Scan:
     def _receive(self, count: int) -> Iterator[Received]:
         """Yield one batch as it arrives."""
         self._held.append([])
-        for received in self.link.receive(self.queue, count, keep=True):
+        for received in self.link.receive(self.queue, count):
             self._held[-1].append(received.method.delivery_tag)
             yield received
 
@@ -169,13 +151,11 @@ class Scan:
     @cached_property
     def _risky_count(self) -> float:
         """The number of failed deliveries from which a message is at risk."""
-        if self._delivery_limit is not None:
-            return self._delivery_limit
         if self.link.session.version < (4, 3):
             return 0  # Giving a message back is itself a failed delivery.
         return AT_RISK_DELIVERIES
 
-    def give_back(self) -> None:
+    def _give_back(self) -> None:
         """Return the messages that were read and not removed."""
         if not self.seen:
             return
@@ -191,7 +171,7 @@ class Scan:
 
     def _nack_all(self) -> int:
         """Give back what is held, and return how many fewer the queue has than it should."""
-        ready = self.count_ready()
+        ready = self._count_ready()
         expected = ready + sum(map(len, self._held))
 
         # One nack for all would mix up the batches.
@@ -206,19 +186,23 @@ class Scan:
         self.link.sleep(LINGER)
         return expected - self._wait_for_ready(expected)
 
+    def _count_ready(self) -> int:
+        """Return how many messages the queue could deliver now."""
+        return int(self.link.call(Channel.queue_declare, self.queue, passive=True).message_count)
+
     def _wait_for_ready(self, expected: int) -> int:
         """Wait a while for the queue to count this many messages, and return its count."""
         deadline = monotonic() + RETURN_TIMEOUT_SECONDS
-        ready = self.count_ready()
+        ready = self._count_ready()
         while ready < expected and monotonic() < deadline:
             self.link.sleep(POLL_SECONDS)
-            ready = self.count_ready()
+            ready = self._count_ready()
         return ready
 
     def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
         """Read the queue again, and return those that are no longer in it."""
         self._held = []
-        present = Counter(map(fingerprint, self._read(self.count_ready())))
+        present = Counter(map(fingerprint, self._read(self._count_ready())))
         self._nack_all()
 
         dropped = []

@@ -12,17 +12,18 @@ from hypothesis import strategies as st
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
-from rabbitmq_workers.cli import scan
+from rabbitmq_workers.cli.dead import scan
 from rabbitmq_workers.settings import NO_QUEUE, load_settings
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
 
 
 @contextmanager
-def scanning(harness: WorkerHarness, queue: str) -> Iterator[scan.Scan]:
-    login = load_settings({"MQ_URL": harness.broker.url()}, NO_QUEUE)
+def scanning(harness: WorkerHarness, queue: str, url: str = "") -> Iterator[scan.Scan]:
+    login = load_settings({"MQ_URL": url or harness.broker.url()}, NO_QUEUE)
     with (
         keep_raw_properties(),
         closing(BackgroundPublisher(lambda: login)) as publisher,
@@ -42,6 +43,26 @@ def test_scan_of_more_batches_than_the_broker_buffers_keeps_the_order(
         batches = list(whole.batches())
     assert [each.body for [each] in batches] == sent
     assert [body for _, body in harness.fetch(harness.queue)] == sent
+
+
+def test_scan_takes_a_slow_message_and_gives_up_on_one_that_is_gone(
+    harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("rabbitmq_workers.amqp.link.IDLE_SECONDS", 0.5)
+    large = b"x" * 500_000
+    harness.publish(b"gone", large)
+    wait_until(lambda: harness.broker.depth(harness.queue) == 2)
+
+    with (
+        closing(FaultProxy(harness.broker.amqp_port)) as proxy,
+        scanning(harness, harness.queue, proxy.url) as slow,
+        harness.broker.channel() as other_reader,
+    ):
+        other_reader.basic_get(harness.queue, auto_ack=True)
+        proxy.from_broker.bytes_per_second = len(large)
+        [[received]] = slow.batches()
+
+    assert (received.body, slow.unread) == (large, 1)
 
 
 @pytest.mark.parametrize("queue_type", ["quorum", "classic"])

@@ -1,14 +1,12 @@
-"""A minimal client for RabbitMQ's management API."""
+"""Writes to RabbitMQ's management API, since AMQP can't set a policy."""
 
 from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
-from typing import Any
 from urllib.parse import urlsplit
 
 from rabbitmq_workers.address import Host, TlsFiles
@@ -17,16 +15,10 @@ from rabbitmq_workers.settings import Settings
 
 TIMEOUT_SECONDS = 10.0
 PORTS = {"http": 15672, "https": 15671}
-DEFAULT_DELIVERY_LIMIT = 20
-"""Of quorum queues, since RabbitMQ 4.0."""
 
 
 class ManagementError(WorkersError):
     """A request failed."""
-
-
-class RefusedError(ManagementError):
-    """The API refused the login."""
 
 
 @dataclass(frozen=True)
@@ -48,25 +40,16 @@ class Management:
                 f"--management: {self.url!r} is not a management URL; expected http://host:15672"
             )
 
-    def get(self, path: str) -> Any:
-        """GET a path and return its JSON. Raises ManagementError."""
-        status, body = self._request("GET", path)
-        try:
-            document = json.loads(body)
-        except ValueError:
-            document = None
-        if status != 200 or document is None:
-            raise ManagementError(f"{self.url}{path} answers {status}; expected RabbitMQ's JSON")
-        return document
-
     def put(self, path: str, document: object) -> None:
         """PUT a JSON document. Raises ManagementError."""
-        status, _ = self._request("PUT", path, json.dumps(document))
+        status = self._send(path, json.dumps(document))
+        if status in (401, 403):
+            raise ManagementError(f"{self.url} refuses the user {self.username} ({status})")
         if status not in (201, 204):
             raise ManagementError(f"{self.url}{path} answers {status}; expected 201 or 204")
 
-    def _request(self, method: str, path: str, body: str | None = None) -> tuple[int, bytes]:
-        """Return the status and body of the response. Raises ManagementError."""
+    def _send(self, path: str, body: str) -> int:
+        """Return the status of the response. Raises ManagementError."""
         parts = urlsplit(self.url)
         host = parts.hostname or ""
         port = parts.port or PORTS[parts.scheme]
@@ -80,17 +63,13 @@ class Management:
                     connection.sock = self.files.context().wrap_socket(
                         connection.sock, server_hostname=self.server_name or host
                     )
-                connection.request(method, f"{parts.path.rstrip('/')}{path}", body, headers)
-                response = connection.getresponse()
-                if response.status in (401, 403):
-                    refusal = f"{self.url} refuses the user {self.username} ({response.status})"
-                    raise RefusedError(refusal)
-                return response.status, response.read()
+                connection.request("PUT", f"{parts.path.rstrip('/')}{path}", body, headers)
+                return connection.getresponse().status
             except (OSError, HTTPException) as error:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
 
 
-def management_client(settings: Settings, host: Host, url: str | None) -> Management:
+def management_client(settings: Settings, host: Host, url: str) -> Management:
     """Return the API at `url`, or on the host's default port, with the login of the settings."""
     broker = settings.broker
     scheme = "https" if broker.tls else "http"
@@ -101,10 +80,3 @@ def management_client(settings: Settings, host: Host, url: str | None) -> Manage
         settings.tls_files,
         settings.tls_server_name,
     )
-
-
-def queue_setting(queue: Mapping[str, Any], name: str) -> list[Any]:
-    """Return the values that a queue's argument and its policy give to a setting."""
-    argument = (queue.get("arguments") or {}).get(f"x-{name}")
-    policy = (queue.get("effective_policy_definition") or {}).get(name)
-    return [value for value in (argument, policy) if value is not None]

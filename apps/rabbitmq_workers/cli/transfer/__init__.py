@@ -1,1 +1,0 @@
-"""`workers move`, `dump` and `load`: messages between brokers and files."""

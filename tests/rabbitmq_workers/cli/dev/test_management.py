@@ -1,0 +1,23 @@
+"""The errors of the client with which `workers dev` sets policies."""
+
+import pytest
+
+from rabbitmq_workers.address import TlsFiles
+from rabbitmq_workers.cli.dev.management import Management, ManagementError
+from rabbitmq_workers.errors import ConfigError
+from tests.support.broker import Broker
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(
+    ("password", "error"), [("wrong", "refuses the user guest"), ("guest", "answers 400; expected")]
+)
+def test_refused_login_or_policy_is_an_error(broker: Broker, password: str, error: str) -> None:
+    url = f"http://127.0.0.1:{broker.management_port}"
+    with pytest.raises(ManagementError, match=error):
+        Management(url, "guest", password, TlsFiles(), None).put("/api/policies/%2F/empty", {})
+
+
+def test_url_without_a_scheme_is_refused() -> None:
+    with pytest.raises(ConfigError, match="expected http://host:15672"):
+        Management("host:15672", "guest", "guest", TlsFiles(), None)
