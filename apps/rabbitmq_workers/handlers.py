@@ -131,7 +131,7 @@ def is_async(handler: Callable[..., Any]) -> bool:
     return inspect.iscoroutinefunction(loader.unwrap_callable(handler))
 
 
-def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
+def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
     if parameter.annotation is not parameter.empty:
         with suppress(ConfigError):  # It may name what only type checkers import.
@@ -143,7 +143,7 @@ def is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
 def needs_no_argument(function: Callable[..., Any]) -> bool:
     """Return True if all parameters are optional, and the first doesn't ask for the Message."""
     parameters = loader.parameters(function) or []
-    if parameters and is_message(function, parameters[0]):
+    if parameters and _is_message(function, parameters[0]):
         return False
     return loader.describe_mismatch(function, arguments=0) is None
 
@@ -207,7 +207,7 @@ def _asks_for_payload(function: Callable[..., Any]) -> bool:
 
 def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bool) -> bool:
     """Return True if the second parameter asks for the messages. Raises ConfigError."""
-    if not is_message(handler, second):
+    if not _is_message(handler, second):
         return False
 
     annotation = _resolve_annotation(handler, second)

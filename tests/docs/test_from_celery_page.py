@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from pathlib import Path
 
 from tests.docs.guide import File, read_files
@@ -38,27 +40,30 @@ def book(item: str) -> None:
     print("booked", item, "in", current_app.name)
 """,
 }
+ORDER_A_CUP = """\
+from rabbitmq_workers.testing import MemoryBroker
+from worker import app
+print("imported")
+with MemoryBroker(app) as broker:
+    broker.publish("cup", "orders")
+"""
 
 
-def check(folder: Path, project: dict[str, str], *options: str) -> str:
-    """Write a project, and return what `workers check` prints for it."""
+def order_a_cup(folder: Path, project: dict[str, str]) -> list[str]:
+    """Write a project, and return the lines that it prints for one message."""
     for name, text in project.items():
         File(name, text).write(folder)
 
-    done = program.run(
-        "check", "worker:app", *options, PYTHONPATH=folder, DJANGO_SETTINGS_MODULE="store.settings"
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    variables = program.environment(DJANGO_SETTINGS_MODULE="store.settings")
+    command = [sys.executable, "-c", ORDER_A_CUP]
+    printed = subprocess.check_output(command, cwd=folder, env=variables, text=True, timeout=60)
+    return printed.splitlines()
 
 
 def test_django_worker_finds_the_handlers_of_installed_apps(tmp_path: Path) -> None:
-    assert "booked cup in store_booking" in check(tmp_path, DJANGO_PROJECT, "--body=cup")
+    assert "booked cup in store_booking" in order_a_cup(tmp_path, DJANGO_PROJECT)
 
 
-def test_flask_handler_runs_in_an_app_context(tmp_path: Path) -> None:
-    assert "booked cup in shop" in check(tmp_path, FLASK_PROJECT, "--body=cup")
-
-
-def test_flask_app_is_not_created_on_import(tmp_path: Path) -> None:
-    assert "opened the database" not in check(tmp_path, FLASK_PROJECT)
+def test_flask_app_is_created_after_the_import_and_is_the_handlers_context(tmp_path: Path) -> None:
+    printed = order_a_cup(tmp_path, FLASK_PROJECT)
+    assert printed == ["imported", "opened the database", "booked cup in shop"]

@@ -49,8 +49,7 @@ def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Bro
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
-    # `workers check` exits with 1 on a dead letter.
-    assert check_page(GUIDE, tmp_path) == [0, 1, 0]
+    assert check_page(GUIDE, tmp_path) == [0]
 
 
 def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -6,14 +6,13 @@ import sys
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import wraps
-from pathlib import Path
+from types import ModuleType
 from typing import Any, TypeVar
 
 import pytest
 
 from rabbitmq_workers import ConfigError, Message
-from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers import program
+from rabbitmq_workers.testing import MemoryBroker, produce
 from tests.rabbitmq_workers.in_memory import consume
 
 Function = Callable[..., Any]
@@ -149,22 +148,19 @@ def feed(start: Decimal = 0) -> Iterator[str]:
 """
 
 
-@pytest.mark.parametrize(
-    ("arguments", "output"),
-    [
-        (["shop:app", "--queue=orders", '--body={"id": 7}'], "booked Order(id=7) check-1"),
-        (["shop:feed", "--count=1"], "'one'"),
-        (["shop:pay"], "'amount' is annotated Decimal, but name 'Decimal' is not defined; define"),
-    ],
-)
 def test_only_the_payloads_annotation_must_exist_at_run_time(
-    tmp_path: Path, arguments: list[str], output: str
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Python 3.14 defers annotations by itself, and in another way than the import does."""
     header = "" if sys.version_info >= (3, 14) else "from __future__ import annotations"
-    (tmp_path / "shop.py").write_text(header + FOR_CHECKERS)
+    shop = ModuleType("shop")
+    monkeypatch.setitem(sys.modules, "shop", shop)
+    exec(compile(header + FOR_CHECKERS, "shop.py", "exec", dont_inherit=True), vars(shop))  # noqa: S102
 
-    done = program.run("check", *arguments, PYTHONPATH=tmp_path)
+    with MemoryBroker(shop.app) as broker:
+        broker.deliver("orders", [{"id": 7}])
 
-    assert output in done.stdout + done.stderr
-    assert "Traceback" not in done.stderr
+    assert "booked Order(id=7) test-1" in capsys.readouterr().out
+    assert produce(shop.feed).bodies == [b"one"]
+    with pytest.raises(ConfigError, match="'amount' is annotated Decimal, but name 'Decimal' is"):
+        MemoryBroker({"payments": shop.pay})

@@ -74,7 +74,7 @@ def test_invalid_app_is_one_line_and_exits_with_2(tmp_path: Path, source: str, e
     assert done.returncode == 2
 
 
-def test_python_m_workers_checks_an_app_without_publishing(tmp_path: Path) -> None:
+def test_python_m_workers_describes_an_app_without_publishing(tmp_path: Path) -> None:
     (tmp_path / "shop.py").write_text(
         "from __future__ import annotations\n"
         "import dataclasses, rabbitmq_workers\n"
@@ -86,15 +86,15 @@ def test_python_m_workers_checks_an_app_without_publishing(tmp_path: Path) -> No
         "class Order: id: int\n"
     )
     done = subprocess.run(
-        [sys.executable, "-m", "rabbitmq_workers", "check", "shop:app", "--body", '{"id": 1}'],
+        [sys.executable, "-m", "rabbitmq_workers", "definitions", "shop:app"],
         cwd=tmp_path,
         env=program.environment(MQ_URL="amqp://u:p@127.0.0.1:1"),
         capture_output=True,
         text=True,
         check=True,
     )
-    assert "orders: book takes Order" in done.stdout
-    assert "would publish to receipts  8 bytes  application/json" in done.stdout
+    assert '"orders.dead"' in done.stdout
+    assert "it publishes to the queue 'receipts'" in done.stderr
 
 
 class Database:

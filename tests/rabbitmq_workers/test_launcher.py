@@ -28,7 +28,7 @@ def test_worker_as_pid_1_exits_on_sigterm_while_loading_handler(
     stopped = "import os, signal; os.kill(os.getpid(), signal.SIGTERM); os.write(1, b'went on')"
     (tmp_path / "stopped.py").write_text(stopped)
     done = subprocess.run(
-        ["unshare", "--pid", "--fork", WORKERS, "check", "stopped:handle"],
+        ["unshare", "--pid", "--fork", WORKERS, "definitions", "stopped:app"],
         env={**os.environ, "PYTHONPATH": str(tmp_path)},
         capture_output=True,
         check=False,

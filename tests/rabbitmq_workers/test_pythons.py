@@ -40,8 +40,6 @@ async def work_async(job: Job) -> None:
     if job.action == "hang":
         await asyncio.Event().wait()
     work(job)
-
-[walrus := work for _ in "a"]
 """
 
 
@@ -110,7 +108,3 @@ def test_worker_handles_one_message_and_interrupts_another(
 
     assert f"done on {python.replace('.', ' ')}\n" in printed
     assert [body for _, body in harness.fetch(harness.dead)] == [b'{"action": "hang"}']
-
-
-def test_static_check_finds_a_name_that_a_comprehension_binds(pod: Path) -> None:
-    workers(pod, "check", "jobs:walrus", "--static")

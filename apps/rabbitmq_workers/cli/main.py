@@ -9,7 +9,6 @@ from functools import partial
 from importlib import metadata, util
 
 from rabbitmq_workers.cli import definitions, epilogs, produce, publish, run, tick, trigger, wait
-from rabbitmq_workers.cli.check import command as check
 from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
 from rabbitmq_workers.cli.process import run_and_exit
@@ -64,7 +63,6 @@ def _create_parser() -> argparse.ArgumentParser:
     add(produce.produce, epilogs.for_worker("produce"))
     add(wait.wait, epilogs.for_worker("wait"))
     tick.add_arguments(add(tick.tick, client_settings))
-    check.add_arguments(add(check.check))
     dead.add_arguments(add(dead.dead, client_settings))
     return parser
 

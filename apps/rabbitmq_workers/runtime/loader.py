@@ -46,9 +46,9 @@ def find(variable: str, spec: str) -> object:
     try:
         module = importlib.import_module(module_name)
     except ImportError as error:
-        raise config_error(variable, spec, explain_import_error(module_name, error)) from None
+        raise config_error(variable, spec, _explain_import_error(module_name, error)) from None
     except (Exception, SystemExit) as error:
-        raise config_error(variable, spec, explain_import_error(module_name, error)) from error
+        raise config_error(variable, spec, _explain_import_error(module_name, error)) from error
 
     if not inspect.isbuiltin(_thread.start_new_thread):
         reason = (
@@ -60,7 +60,7 @@ def find(variable: str, spec: str) -> object:
     found = getattr(module, name, None)
     if found is None:
         file = getattr(module, "__file__", "")
-        reason = explain_missing_name(module_name, name, vars(module), file)
+        reason = _explain_missing_name(module_name, name, vars(module), file)
         raise config_error(variable, spec, reason)
     return found
 
@@ -73,7 +73,7 @@ def split(variable: str, spec: str) -> tuple[str, str]:
     return module_name, function
 
 
-def explain_missing_name(module_name: str, function: str, names: Iterable[str], file: str) -> str:
+def _explain_missing_name(module_name: str, function: str, names: Iterable[str], file: str) -> str:
     """Explain that a module has only other names."""
     nearest = difflib.get_close_matches(function, names, n=1)
     hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
@@ -109,14 +109,6 @@ def unwrap_callable(function: Callable[..., Any]) -> Any:
     """Return what a call runs: the function itself, or an object's `__call__`."""
     is_plain = inspect.isroutine(function) or isinstance(function, partial)
     return function if is_plain else type(function).__call__
-
-
-def type_hints(function: Callable[..., Any]) -> dict[str, Any]:
-    """Return a function's type hints, or none if they can't be resolved."""
-    try:
-        return get_type_hints(inspect.unwrap(unwrap_callable(function)))
-    except Exception:  # A name may be imported for type checkers only.
-        return {}
 
 
 def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[str, Any]) -> Any:
@@ -217,7 +209,7 @@ def _is_library(frame: FrameType) -> bool:
     return is_generated or is_standard or any(folder in file for folder in LIBRARIES)
 
 
-def explain_import_error(module_name: str, error: BaseException) -> str:
+def _explain_import_error(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
     if isinstance(error, ConfigError):
         return f"{error}{raised_at(error)}"

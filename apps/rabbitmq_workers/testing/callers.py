@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from abc import ABC, abstractmethod
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
@@ -45,7 +46,7 @@ class BorrowedLoop(EventLoop):
         """Leave the loop and its tasks to their owner."""
 
 
-class Caller:
+class Caller(ABC):
     """One call of a broker's method."""
 
     def __init__(self, loop: EventLoop) -> None:
@@ -56,9 +57,9 @@ class Caller:
         self._deadline = Deadline()
         """Always overdue, but enforced only when the worker's code has failed."""
 
+    @abstractmethod
     def run_job(self, job: Job) -> None:
         """Call a plain handler, and block until it returns. The runner's thread calls this."""
-        job()
 
     def pass_on(self, error: BaseException) -> None:
         """End the call with an exception that has hit a handler, but was meant for the test."""

@@ -29,7 +29,7 @@ class Capture:
     blocked = False
 
     def __init__(self, topology: Topology | None = None) -> None:
-        self.topology = topology
+        self._topology = topology
         self.messages: list[Message] = []
         """In the order of publishing, each with its exchange and routing key."""
         self.routed: deque[tuple[str, Message]] = deque()
@@ -66,7 +66,7 @@ class Capture:
         return confirms
 
     def _keep(self, publication: Publication) -> None:
-        queues = self.topology.route(publication) if self.topology else []
+        queues = self._topology.route(publication) if self._topology else []
 
         sent = copy.copy(publication.message.properties)
         if sent.headers:

@@ -57,8 +57,6 @@ def test_app_is_found_from_the_root_and_by_the_python_path_of_its_pod(
     root: Path, layout: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     write(root, LAYOUTS[layout])
-    check = ["check", "shop:app", "--queue=orders", "--body=tea"]
-    assert "tea costs 450" in program.run(*check).stdout
 
     printed = values("shop:app")
     files = printed["workerDefaults"]["code"]["files"]
@@ -72,7 +70,7 @@ def test_app_is_found_from_the_root_and_by_the_python_path_of_its_pod(
     (container,) = consumer.body["spec"]["template"]["spec"]["containers"]
     (path,) = [it["value"] for it in container["env"] if it["name"] == "PYTHONPATH"]
     in_pod = ":".join(f"{tmp_path}/pod{folder}" for folder in path.split(":"))
-    assert "tea costs 450" in program.run(*check, PYTHONPATH=in_pod).stdout
+    assert "orders.dead" in program.run("definitions", "shop:app", PYTHONPATH=in_pod).stdout
 
 
 def test_other_folder_on_the_python_path_is_on_the_pods_too(root: Path) -> None:

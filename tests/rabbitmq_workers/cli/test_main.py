@@ -12,7 +12,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import variables
 from tests.rabbitmq_workers import program
 
-COMMANDS = "dev run publish trigger values definitions produce wait tick check dead"
+COMMANDS = "dev run publish trigger values definitions produce wait tick dead"
 
 
 def settings_in_help(command: str) -> set[str]:

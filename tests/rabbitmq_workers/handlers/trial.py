@@ -204,11 +204,6 @@ def slow_when_large(message: Message) -> None:
     time.sleep(0.2 if len(message.body) > 1000 else 0)
 
 
-def tell(message: Message) -> None:
-    """Print what it knows of a message beside its body."""
-    sys.stdout.write(f"{message.id} {dict(message.headers)} {message.redelivered}\n")
-
-
 def tell_its_trace(message: Message) -> None:
     """Log which trace the message is of, and a line that says nothing of it."""
     logs.event("traced", of_message=message.trace and message.trace.trace_id)

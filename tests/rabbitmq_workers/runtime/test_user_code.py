@@ -116,7 +116,7 @@ def test_forked_child_has_default_signals_and_no_health_socket() -> None:
 def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> None:
     thread = "import threading, time; threading.Thread(target=time.sleep, args=(3600,)).start()"
     (tmp_path / "busy.py").write_text(thread)
-    begin = "import sys, _workers_launcher; sys.argv[1:] = ['check', 'busy:handle']"
+    begin = "import sys, _workers_launcher; sys.argv[1:] = ['definitions', 'busy:handle']"
     done = run(f"{begin}; _workers_launcher.main()", PYTHONPATH=str(tmp_path))
     assert done.stderr.startswith("busy:handle: module 'busy' has no 'handle'")
     assert done.returncode == 2

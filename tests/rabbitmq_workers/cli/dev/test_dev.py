@@ -10,6 +10,7 @@ import subprocess
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.request import urlopen
@@ -301,6 +302,14 @@ def test_delay_that_cannot_work_is_refused_in_one_line(
     [line] = done.stderr.splitlines()
     assert done.returncode == code
     assert error in line
+
+
+def test_header_option_is_split_at_its_first_equals_sign(harness: WorkerHarness) -> None:
+    publish = partial(program.run, "publish", harness.queue, "one", MQ_URL=harness.broker.url())
+
+    assert "expected NAME=VALUE" in publish("--header", "kind").stderr
+    assert publish("--header", "kind=x=y").returncode == 0
+    assert [each.headers for each, _ in harness.fetch(harness.queue)] == [{"kind": "x=y"}]
 
 
 def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -> None:

@@ -1,1 +1,0 @@
-"""`workers check`: finds errors in an app, a handler or a source without a broker."""
