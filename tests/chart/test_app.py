@@ -12,17 +12,16 @@ import yaml
 from chartproof import Chart, render
 from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
-from rabbitmq_workers.cli.values.compare import drift, find_overridden
 from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.settings import for_handler, for_queue, load_settings
 from tests.rabbitmq_workers import program
 
 
-def shop(exchange: str | None = "shop", **options: Any) -> App:
+def shop(**options: Any) -> App:
     """Return an app whose queue `orders` has these options."""
     app = App()
     app.consumer("orders", **options)(print)
-    app.consumer("Mail.out", exchange=exchange)(print)
+    app.consumer("Mail.out", exchange="shop")(print)
     app.declare_queue("receipts")
     return app
 
@@ -106,26 +105,6 @@ def test_worker_with_its_own_queue_does_not_inherit_the_consumers(chart: Chart) 
     assert list(json.loads(own["MQ_QUEUES"])) == ["c"]
 
 
-@pytest.mark.parametrize(
-    ("before", "after", "line"),
-    [
-        (
-            shop(single_active_consumer=True),
-            shop(),
-            "queues.orders.arguments.x-single-active-consumer is true; the app has none",
-        ),
-        (
-            shop(),
-            shop(exchange=None),
-            "queues.Mail.out.bindings.shop has '#'; the app doesn't",
-        ),
-        (shop(exchange=None), shop(), "queues.Mail.out.bindings.shop lacks '#'"),
-    ],
-)
-def test_check_finds_added_changed_and_removed_options(before: App, after: App, line: str) -> None:
-    assert line in drift(after, chart_values(after, "shop:app"), chart_values(before, "shop:app"))
-
-
 def test_values_never_copy_a_decorators_option_into_an_override() -> None:
     app = shop(concurrency=2, prefetch=9, pool="processes", timeout=5, retries=3, backoff=[1])
     assert chart_values(app, "shop:app") == chart_values(shop(), "shop:app")
@@ -139,58 +118,7 @@ def test_long_timeout_gets_a_longer_consumer_timeout_that_grows_with_the_prefetc
     assert 7200 < alone < 10 * 7200 < behind_nine
 
 
-@pytest.mark.parametrize(
-    ("timeout", "orders", "defaults", "is_too_short"),
-    [
-        (7200, {}, {}, True),
-        (7200, {"consumerTimeoutSeconds": 7200}, {}, True),
-        (7200, {"consumerTimeoutSeconds": 50_000}, {}, False),
-        (7200, {"consumerTimeoutSeconds": 50_000, "prefetch": 10}, {}, True),
-        (7200, {"consumerTimeoutSeconds": 50_000}, {"prefetch": 10}, True),
-        (7200, {"handlerTimeoutSeconds": 60}, {}, False),
-        (None, {}, {"handlerTimeoutSeconds": 7200}, True),
-        (60, {}, {"handlerTimeoutSeconds": 7200}, False),
-    ],
-)
-def test_check_finds_a_consumer_timeout_too_short_for_the_saved_values(
-    timeout: int | None, orders: dict[str, int], defaults: dict[str, int], is_too_short: bool
-) -> None:
-    app = shop(timeout=timeout)
-    saved: dict[str, Any] = chart_values(app, "shop:app") | {"workerDefaults": defaults}
-    saved["queues"]["orders"] = orders
-
-    paths = [line.split()[0] for line in drift(app, chart_values(app, "shop:app"), saved)]
-
-    assert ("queues.orders.consumerTimeoutSeconds" in paths) == is_too_short
-
-
-@pytest.mark.parametrize(
-    ("added", "path"),
-    [
-        ({"consumer": {"concurrency": 8}}, "consumer.concurrency"),
-        ({"workerDefaults": {"concurrency": 8}}, "workerDefaults.concurrency"),
-        ({"workerDefaults": {"concurrency": 8}, "consumer": {"concurrency": 2}}, None),
-        ({"consumer": {"concurrency": 8}, "queues": {"orders": {"concurrency": 4}}}, None),
-        ({"consumer": {"concurrency": 0, "prefetch": 8}}, None),
-        ({"consumer": {"retries": 0}}, "consumer.retries"),
-        ({"consumer": {"retries": 5}, "queues": {"orders": {"retries": 0}}}, None),
-        ({"workerDefaults": {"backoffSeconds": [9]}}, "workerDefaults.backoffSeconds"),
-        ({"workerDefaults": {"backoffSeconds": [1, 60]}}, None),
-        ({"workerDefaults": {"backoffSeconds": [], "retries": None}}, None),
-        ({"consumer": {"maxMessagesPerProcess": 9}}, "consumer.maxMessagesPerProcess"),
-    ],
-)
-def test_check_reports_a_worker_wide_value_that_a_decorator_overrides(
-    added: dict[str, Any], path: str | None
-) -> None:
-    app = shop(
-        concurrency=2, retries=3, backoff=[1, 60], pool="processes", max_messages_per_process=5
-    )
-    lines = find_overridden(app, chart_values(app, "shop:app"), added)
-    assert [line.split()[0] for line in lines] == ([path] if path else [])
-
-
-def test_shared_queue_gets_its_longest_timeout_and_check_names_each_overriding_handler() -> None:
+def test_shared_queue_gets_its_longest_timeout() -> None:
     def quick() -> None: ...
     def slow() -> None: ...
 
@@ -199,43 +127,19 @@ def test_shared_queue_gets_its_longest_timeout_and_check_names_each_overriding_h
     app.consumer("jobs", type="slow", timeout=7200)(slow)
 
     values = chart_values(app, "shop:app")
-    lines = find_overridden(app, values, {"consumer": {"handlerTimeoutSeconds": 5}})
 
     assert values["queues"] == {"jobs": {"consumerTimeoutSeconds": 14_700}}
-    assert [line.split(", ")[1] for line in lines] == ["but the decorator of slow sets 7200"]
 
 
-@pytest.mark.parametrize("per_queue", [False, True])
-def test_check_finds_a_removed_consumer(per_queue: bool) -> None:
-    app = shop()
-    before = chart_values(app, "shop:app", per_queue=per_queue)
-    del app.consumers["orders"]
-    [line] = drift(app, chart_values(app, "shop:app", per_queue=per_queue), before)
-    assert "orders" in line
-
-
-def test_printed_values_pass_their_check_with_additions_until_the_app_changes(
-    tmp_path: Path,
-) -> None:
-    source = (
+def test_values_without_code_hold_nothing_that_the_app_prints(tmp_path: Path) -> None:
+    (tmp_path / "shop.py").write_text(
         "from rabbitmq_workers import App\nprint('noise')\napp = App()\napp.consumer('a')(print)\n"
     )
-    (tmp_path / "shop.py").write_text(source)
-    printed = program.run("values", "shop:app", "--no-code", PYTHONPATH=tmp_path)
-    values = yaml.safe_load(printed.stdout)
-    values["consumer"]["replicas"] = 3
-    values["queues"] = {"a": {"maxLength": 10, "concurrency": 4}}
-    file = tmp_path / "values.yaml"
-    file.write_text(yaml.safe_dump(values))
 
-    def check() -> int:
-        return program.run("values", "shop:app", "--check", file, PYTHONPATH=tmp_path).returncode
+    printed = program.run("values", "shop:app", "--no-code", "--per-queue", PYTHONPATH=tmp_path)
 
-    assert check() == 0
-    (tmp_path / "shop.py").write_text(source.replace("'a'", "'a', timeout=7200"))
-    assert check() == 1
-    file.write_text("a: [")
-    assert check() == 2
+    assert printed.stdout.startswith("# From: workers values shop:app --per-queue --no-code\n")
+    assert yaml.safe_load(printed.stdout)["workerDefaults"] == {"code": {"files": None}}
 
 
 @pytest.mark.parametrize("per_queue", [False, True])
@@ -249,13 +153,3 @@ def test_chart_takes_awkward_queue_names_and_adds_no_default_queue(
     assert "test.dead" not in str([each.body for each in render(chart, values).manifests])
     app.consumer("test", retries=1)(print)
     render(chart, chart_values(app, "worker:app", per_queue=per_queue))
-
-
-def test_check_finds_switches_that_stop_the_app_or_drop_its_messages() -> None:
-    found = chart_values(shop(), "shop:app")
-    found["consumer"]["enabled"] = False
-    found["queues"]["orders"] = {"deadLetter": {"enabled": False}}
-    del found["producer"]
-    lines = drift(shop(), chart_values(shop(), "shop:app"), found)
-    paths = ["consumer.enabled", "queues.orders.deadLetter.enabled", "producer.enabled"]
-    assert [line.split()[0] for line in lines] == paths

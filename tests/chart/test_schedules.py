@@ -10,7 +10,6 @@ import pytest
 
 from chartproof import Release, ValuesError
 from rabbitmq_workers import App
-from rabbitmq_workers.cli.values.compare import drift
 from rabbitmq_workers.cli.values.generate import chart_values
 from tests.chart.refusals import faults
 from tests.chart.workers import pod
@@ -32,11 +31,10 @@ def volume(spec: Any, name: str) -> Any:
     return found
 
 
-def shop(schedule: str | None = "0 3 * * *", **options: Any) -> App:
+def shop(schedule: str, **options: Any) -> App:
     app = App()
     app.consumer("mails")(print)
-    if schedule:
-        app.periodic(schedule, queue="mails", name="send_digest", **options)(lambda: None)
+    app.periodic(schedule, queue="mails", name="send_digest", **options)(lambda: None)
     return app
 
 
@@ -52,22 +50,6 @@ def test_periodic_handler_becomes_a_cron_job_that_knows_its_own_schedule(
     assert tick_pod(release)["containers"][0]["args"][1:] == [
         *("--schedule=0 3 * * *", "--time-zone=Europe/Berlin", "--", "mails", "send_digest")
     ]
-
-
-@pytest.mark.parametrize(
-    ("before", "after", "line"),
-    [
-        (shop(), shop("@daily"), 'schedules.send_digest.schedule is "0 3 * * *"; the app has'),
-        (shop(time_zone="Asia/Tokyo"), shop(), 'schedules.send_digest.timeZone is "Asia/Tokyo"'),
-        (shop(None), shop(), "schedules.send_digest.schedule is not set"),
-        (shop(), shop(None), "schedules.send_digest is set; the app has no such"),
-    ],
-)
-def test_check_finds_an_added_changed_or_removed_schedule(
-    before: App, after: App, line: str
-) -> None:
-    lines = drift(after, chart_values(after, "shop:app"), chart_values(before, "shop:app"))
-    assert next(lines).startswith(line)
 
 
 @pytest.mark.parametrize("image", [{}, IMAGE], ids=["no image", "image"])

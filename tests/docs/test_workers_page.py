@@ -18,7 +18,7 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, 
 from rabbitmq_workers.testing import produce
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import File, check_page, follow, section, steps
+from tests.docs.guide import File, check_page, follow, read_files, section, steps
 from tests.support.tools import installed
 
 if TYPE_CHECKING:
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 GUIDE = (REPOSITORY / "docs/workers/guide.md").read_text("utf-8")
 RUNNING = (REPOSITORY / "docs/workers/running.md").read_text("utf-8")
+SAVING = section(GUIDE, "Keep the values in git")
 # A producer and a consumer register these when they start.
 LATE_GAUGES = {
     "workers_unconfirmed",
@@ -49,7 +50,20 @@ def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Bro
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
-    assert check_page(GUIDE, tmp_path) == [0]
+    assert check_page(GUIDE.replace(SAVING, ""), tmp_path) == [0]
+
+
+def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
+    source = read_files("workers/README.md")["shop.py"]
+    (tmp_path / "shop.py").write_text(source)
+    assert check_page(SAVING, tmp_path) == [0, 0]
+
+    (tmp_path / "shop.py").write_text(source.replace("timeout=30", "timeout=7200"))
+    _, comparing = shell_lines(SAVING)
+    (outcome,) = follow(f"```console\n$ {comparing}\n```\n", tmp_path)
+
+    assert outcome.code == 1
+    assert "consumerTimeoutSeconds" in outcome.printed
 
 
 def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.limits import Limits
 from rabbitmq_workers.settings import NO_QUEUE, for_queue, validate_settings
@@ -13,11 +10,11 @@ ANY_URL = "amqp://user:password@localhost/"
 """Settings need one, but nothing connects."""
 
 
-def consumer_timeout(spec: ConsumerSpec, worker_wide: Mapping[str, Any] = {}) -> int | None:
+def consumer_timeout(spec: ConsumerSpec) -> int | None:
     """Return the seconds that a consumer needs, or None if RabbitMQ's default is enough.
 
-    `worker_wide` has settings by field, which the consumer's options override. Raises ConfigError.
+    Raises ConfigError.
     """
-    worker = validate_settings({**worker_wide, "url": ANY_URL, "queue": NO_QUEUE})
+    worker = validate_settings({"url": ANY_URL, "queue": NO_QUEUE})
     settings = for_queue(worker, spec.queue, spec.options)
     return Limits.for_consumer(settings, spec).consumer_timeout

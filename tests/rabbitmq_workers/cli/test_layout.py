@@ -84,16 +84,10 @@ def test_src_that_is_imported_as_a_package_hides_no_library_in_a_pod(root: Path)
     assert "env" not in values("src.jobs:app")["workerDefaults"]
 
 
-def test_check_finds_a_changed_dependency_and_a_lost_python_path(root: Path) -> None:
+def test_extra_option_adds_its_optional_dependencies(root: Path) -> None:
     write(root, LAYOUTS["src"])
-    saved = program.run("values", "shop:app", "--extra=a").stdout
-    write(root, {"good.yaml": saved, "bad.yaml": saved.replace("/src/src", "/lib")})
-
-    assert program.run("values", "shop:app", "--extra=a", "--check=good.yaml").returncode == 0
-    assert program.run("values", "shop:app", "--check=bad.yaml").stdout.splitlines()[:-1] == [
-        "bad.yaml: workerDefaults.code.files has another version of requirements.txt",
-        'bad.yaml: workerDefaults.env.PYTHONPATH is "/lib"; the code needs /src/src',
-    ]
+    files = values("shop:app", "--extra=a")["workerDefaults"]["code"]["files"]
+    assert files["requirements.txt"].endswith("httpx\nsix\n")
 
 
 @pytest.mark.parametrize(

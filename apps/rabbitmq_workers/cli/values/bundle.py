@@ -10,7 +10,7 @@ import shutil
 import stat
 import subprocess
 import tempfile
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
@@ -84,7 +84,7 @@ class _CannotShipError(Exception):
 def collect(
     folder: Path,
     include: Sequence[str] = (),
-    outputs: Collection[os.stat_result] = (),
+    output: os.stat_result | None = None,
     extras: Sequence[str] = (),
 ) -> Bundle:
     """Read a folder's Python files, its requirements, and what `include` names.
@@ -92,8 +92,8 @@ def collect(
     The requirements are requirements.txt, or else pyproject.toml's dependencies with `extras`.
 
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
-    hidden, in a virtualenv or ignored by git ships only if its own path is given. `outputs` never
-    ship. Raises ConfigError if git fails, if something that was asked for can't ship, if a
+    hidden, in a virtualenv or ignored by git ships only if its own path is given. `output` never
+    ships. Raises ConfigError if git fails, if something that was asked for can't ship, if a
     dependency list has credentials, or if the files don't fit into a Helm release.
     """
     folder = folder.resolve()
@@ -116,7 +116,7 @@ def collect(
 
     for path in sorted(selected):
         try:
-            bundle.files[path] = lists.get(path) or _read(folder, path, selected, outputs)
+            bundle.files[path] = lists.get(path) or _read(folder, path, selected, output)
         except _CannotShipError as error:
             bundle.left_out[path] = str(error)
             if path.endswith(".py"):
@@ -265,7 +265,7 @@ def _git(folder: Path, *arguments: str) -> str:
 
 
 def _read(
-    folder: Path, path: str, link_targets: set[str], outputs: Collection[os.stat_result] = ()
+    folder: Path, path: str, link_targets: set[str], output: os.stat_result | None = None
 ) -> str:
     """Return a file's text. Raises _CannotShipError."""
     if "\\" in path or not path.isprintable():
@@ -283,7 +283,7 @@ def _read(
     except OSError as error:
         raise _CannotShipError(error.strerror) from None
 
-    if text.startswith(HEADER) or any(os.path.samestat(status, output) for output in outputs):
+    if text.startswith(HEADER) or (output and os.path.samestat(status, output)):
         raise _CannotShipError("it is this command's output")
     if PRIVATE_KEY.search(text):
         raise _CannotShipError("it holds a private key, which belongs in a Secret")

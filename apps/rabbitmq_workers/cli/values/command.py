@@ -9,17 +9,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from rabbitmq_workers.app import App
 from rabbitmq_workers.cli.inspection import inspect_app, warn
 from rabbitmq_workers.cli.values import bundle, values_file
-from rabbitmq_workers.cli.values.compare import (
-    NOT_INCLUDED,
-    drift,
-    find_code_drift,
-    find_overridden,
-    find_path_drift,
-    get_value,
-)
 from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.cli.values.imports import Imports
 from rabbitmq_workers.cli.values.requirements import (
@@ -29,7 +20,6 @@ from rabbitmq_workers.cli.values.requirements import (
     is_dependency_list,
     lists_packages,
 )
-from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
@@ -45,75 +35,47 @@ def values(arguments: argparse.Namespace) -> Exit:
     Pods install requirements.txt, or else the dependencies in pyproject.toml. Standard error lists
     what ships and what doesn't.
 
-    With --check, it compares a file instead and exits with 1 if they have drifted apart. That file
-    may hold other values too, such as replicas. Its code is compared if it has any. A worker-wide
-    value that a decorator overrides gets a warning.
+    Keep your own values, such as replicas, in a second file. Then `diff` tells whether a saved
+    output is up to date: workers values shop:app | diff - shop.yaml
 
     Example: workers values shop:app > shop.yaml
     """
     try:
-        return _print_or_check(arguments)
+        return _print_values(arguments)
     except BaseException:
         # Helm would take an empty pipe for the default values, and replace the app.
-        if arguments.check is None and not sys.stdout.isatty():
+        if not sys.stdout.isatty():
             print(NOT_VALUES, flush=True)
         raise
 
 
-def _print_or_check(arguments: argparse.Namespace) -> Exit:
+def _print_values(arguments: argparse.Namespace) -> Exit:
     imports = Imports()
     app = inspect_app(arguments.app)
 
-    expected = chart_values(app, arguments.app, per_queue=arguments.per_queue)
-    if arguments.check is not None:
-        return _check(app, expected, arguments, imports)
+    document = chart_values(app, arguments.app, per_queue=arguments.per_queue)
 
     # Null removes the code that an upgrade would reuse from the last revision.
     files = None if arguments.no_code else _collect_code(arguments, imports)
-    expected["workerDefaults"] = {"code": {"files": files}}
+    document["workerDefaults"] = {"code": {"files": files}}
     if folders := imports.python_path(files or {}):
-        expected["workerDefaults"]["env"] = {"PYTHONPATH": ":".join(folders)}
+        document["workerDefaults"]["env"] = {"PYTHONPATH": ":".join(folders)}
 
-    header = bundle.HEADER + _format_options(arguments, has_code=not arguments.no_code)
+    header = bundle.HEADER + _format_options(arguments)
     # Helm reads UTF-8, whatever the terminal's encoding is.
-    sys.stdout.buffer.write(f"{header}\n{values_file.dump(expected)}".encode())
+    sys.stdout.buffer.write(f"{header}\n{values_file.dump(document)}".encode())
     return Exit.DRAINED
 
 
-def _check(app: App, expected: Values, arguments: argparse.Namespace, imports: Imports) -> Exit:
-    saved = values_file.read(arguments.check)
-    warn(find_overridden(app, expected, saved))
-
-    differences = list(drift(app, expected, saved))
-    files = get_value(saved, ("workerDefaults", "code", "files"))
-    saved_code = files if isinstance(files, dict) and not arguments.no_code else {}
-    if saved_code:
-        code = _collect_code(arguments, imports)
-        differences += find_code_drift(code, saved_code)
-        differences += find_path_drift(imports.python_path(code), expected, saved)
-
-    if not differences:
-        print(f"{arguments.check} matches {arguments.app}")
-        return Exit.DRAINED
-
-    for line in differences:
-        print(logs.printable(f"{arguments.check}: {line}"))
-    command = f"workers values {_format_options(arguments, has_code=bool(saved_code))}"
-    print(f"edit these values, or replace the file with the output of `{command}`")
-    if any(line.endswith(NOT_INCLUDED) for line in differences):
-        print("to keep those files, add their --include to that command and to this check")
-    return Exit.FAILED
-
-
-def _format_options(arguments: argparse.Namespace, *, has_code: bool) -> str:
+def _format_options(arguments: argparse.Namespace) -> str:
     words = [arguments.app]
     if arguments.per_queue:
         words.append("--per-queue")
-    if has_code:
+    if arguments.no_code:
+        words.append("--no-code")
+    else:
         words += [f"--include={pattern}" for pattern in arguments.include]
         words += [f"--extra={extra}" for extra in arguments.extra]
-    else:
-        words.append("--no-code")
     return logs.printable(shlex.join(words))
 
 
@@ -128,12 +90,9 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
 
     libraries = imports.libraries()  # Before we import more of our own.
-    outputs = [os.fstat(sys.stdout.fileno())]
-    if arguments.check:
-        outputs.append(arguments.check.stat())
-    code = bundle.collect(Path.cwd(), arguments.include, outputs, arguments.extra)
-    if not arguments.check:
-        print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
+    output = os.fstat(sys.stdout.fileno())
+    code = bundle.collect(Path.cwd(), arguments.include, output, arguments.extra)
+    print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     warn(code.warnings)
     warn(imports.find_stale_copy(module, sources))
     if not lists_packages(code.files.get(REQUIREMENTS, "")):
@@ -191,4 +150,3 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         default=[],
         help="also install these optional dependencies of pyproject.toml; repeatable",
     )
-    command.add_argument("--check", metavar="FILE", type=Path, help="compare with this file")

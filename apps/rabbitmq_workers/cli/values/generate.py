@@ -11,8 +11,6 @@ from rabbitmq_workers.cli.definitions import is_dead_letter_queue
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.errors import ConfigError
 
-CONSUMER_TIMEOUT = "consumerTimeoutSeconds"
-SINGLE_ACTIVE = "x-single-active-consumer"
 MAX_WORKER_NAME = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
 
@@ -69,9 +67,9 @@ def _queue_values(app: App, queue: str) -> Values:
 
     spec = app.consumers[queue]
     if seconds := consumer_timeout(spec):
-        entry[CONSUMER_TIMEOUT] = seconds
+        entry["consumerTimeoutSeconds"] = seconds
     if spec.options.get("single_active_consumer"):
-        entry["arguments"] = {SINGLE_ACTIVE: True}
+        entry["arguments"] = {"x-single-active-consumer": True}
     return entry
 
 

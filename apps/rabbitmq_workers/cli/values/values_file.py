@@ -1,13 +1,10 @@
-"""Reads and writes a file of Helm values."""
+"""Writes a file of Helm values."""
 
 from __future__ import annotations
 
 import re
 import sys
-from pathlib import Path
 from typing import Any
-
-from rabbitmq_workers.errors import ConfigError
 
 Values = dict[str, Any]
 
@@ -35,21 +32,3 @@ def _style(text: str) -> str | None:
     if "\n" in text:
         return "|"
     return '"' if AMBIGUOUS.fullmatch(text) else None
-
-
-def read(file: Path) -> Values:
-    """Return the values in the file of `--check`. Raises ConfigError."""
-    import yaml
-
-    try:
-        values = yaml.safe_load(file.read_bytes())
-    except OSError as error:
-        raise ConfigError(f"--check {file}: {error.strerror}") from None
-    except yaml.YAMLError as error:
-        mark = getattr(error, "problem_mark", None)
-        line = mark.line + 1 if mark else 1
-        raise ConfigError(f"{file}:{line}: it is not valid YAML") from None
-
-    if not isinstance(values, dict):
-        raise ConfigError(f"--check {file}: it has no values; expected a map")
-    return values

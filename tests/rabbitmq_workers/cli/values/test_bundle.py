@@ -153,25 +153,6 @@ def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
     assert yaml.safe_load(printed)["workerDefaults"] == {"code": {"files": PACKAGE}}
 
 
-def test_check_finds_changed_added_and_removed_files_only_if_the_values_have_code(
-    folder: Path,
-) -> None:
-    without_header = program.run("values", "shop:app").stdout.partition("\n")[2]
-    without_code = program.run("values", "shop:app", "--no-code").stdout
-    write(folder, {"code.yaml": without_header, "image.yaml": without_code})
-    assert program.run("values", "shop:app", "--check", "code.yaml").returncode == 0
-    write(folder, {"requirements.txt": "httpx\n"})
-    (folder / "shop/db/__init__.py").rename(folder / "shop/models.py")
-    checked = program.run("values", "shop:app", "--check", "code.yaml")
-    assert checked.returncode == 1
-    assert checked.stdout.splitlines()[:-1] == [
-        "code.yaml: workerDefaults.code.files has another version of requirements.txt",
-        "code.yaml: workerDefaults.code.files has shop/db/__init__.py; the folder doesn't",
-        "code.yaml: workerDefaults.code.files lacks shop/models.py",
-    ]
-    assert program.run("values", "shop:app", "--check", "image.yaml").returncode == 0
-
-
 def test_app_that_is_ignored_or_elsewhere_is_an_error(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -200,7 +181,6 @@ def test_helm_reads_back_any_text(tmp_path: Path) -> None:
         "input": values_file.dump({"files": files}),
     }
     write(tmp_path, chart)
-    assert values_file.read(tmp_path / "input") == {"files": files}
     for helm in (HELM3, HELM4):
         command = [str(helm.path()), "template", str(tmp_path), f"--values={tmp_path}/input"]
         rendered = yaml.safe_load(subprocess.check_output(command))
@@ -249,14 +229,6 @@ def test_include_adds_hidden_and_ignored_files_only_by_their_own_path(
 def test_include_that_names_nothing_in_the_folder_is_refused(folder: Path, pattern: str) -> None:
     with pytest.raises(ConfigError, match=r"^--include "):
         collect(folder, [pattern])
-
-
-def test_check_without_the_include_of_the_saved_file_says_so(folder: Path) -> None:
-    write(folder, {"a.html": "x"})
-    write(folder, {"saved": program.run("values", "shop:app", "--include=a.html").stdout})
-    check = ["values", "shop:app", "--check=saved"]
-    assert "a.html, which ships only with --include" in program.run(*check).stdout
-    assert program.run(*check, "--include=a.html").returncode == 0
 
 
 def test_files_that_the_requirements_refer_to_ship_or_are_missed(folder: Path) -> None:
