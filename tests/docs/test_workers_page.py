@@ -6,6 +6,7 @@ import copy
 import re
 import runpy
 import sqlite3
+import sys
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -14,12 +15,19 @@ from uuid import uuid4
 
 import pytest
 
+from devcluster.forward import free_ports
+from devcluster.wheels import download_wheels
+from rabbitmq_workers import ConfigError
+from rabbitmq_workers.cli.values.bundle import collect
+from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import produce
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, read_files, section, steps
+from tests.support.servers import running
 from tests.support.tools import installed
+from tests.support.words import Words
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -27,6 +35,16 @@ if TYPE_CHECKING:
 GUIDE = (REPOSITORY / "docs/workers/guide.md").read_text("utf-8")
 RUNNING = (REPOSITORY / "docs/workers/running.md").read_text("utf-8")
 SAVING = section(GUIDE, "Keep the values in git")
+PYPROJECT = """\
+[project]
+name = "shop"
+version = "1"
+requires-python = ">=3.11"
+dependencies = ["typing-extensions"]
+
+[{table}]
+typing-extensions.url = "{url}"
+"""
 # A producer and a consumer register these when they start.
 LATE_GAUGES = {
     "workers_unconfirmed",
@@ -123,6 +141,39 @@ def test_installed_workers_record_spans_under_opentelemetry(
 
     assert outcome.code == 0, outcome.printed
     assert '"name": "process orders"' in outcome.printed
+
+
+@pytest.mark.slow
+@pytest.mark.needs("packages")
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize(
+    ("package", "table"),
+    [("uv", "tool.uv.sources"), ("poetry-plugin-export", "tool.poetry.dependencies")],
+)
+def test_refused_project_ships_its_source_after_the_export_that_the_error_names(
+    tmp_path: Path, venv: Path, package: str, table: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for variable in ("UV_CACHE_DIR", "POETRY_CACHE_DIR"):
+        monkeypatch.setenv(variable, str(tmp_path / ".cache"))
+
+    wheels = download_wheels(DEFAULT_PYTHON)
+    (wheel,) = wheels.glob("typing_extensions-*.whl")
+    (port,) = free_ports(1)
+    url = f"http://127.0.0.1:{port}/{wheel.name}"
+    (tmp_path / "pyproject.toml").write_text(PYPROJECT.format(table=table, url=url))
+
+    with pytest.raises(ConfigError) as refusal:
+        collect(tmp_path)
+    export = str(refusal.value).rpartition(": ")[2]
+    assert export in shell_lines(section(GUIDE, "Export from uv or Poetry"))
+
+    server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", wheels, f"{port}"]
+    script = f"pip install {package} && {export}"
+    with running(server, port, tmp_path / "server.log"):
+        (outcome,) = follow(f"```console\n$ {script}\n```\n", tmp_path, venv=venv)
+
+    assert outcome.code == 0, outcome.printed
+    assert f"typing-extensions @ {url}" in collect(tmp_path).files["requirements.txt"]
 
 
 def test_documented_metrics_are_the_exported_ones() -> None:

@@ -150,7 +150,7 @@ def _add_pyproject(
     if lists:
         with suppress(ConfigError):  # requirements.txt is the way around what we can't read.
             project = Project(folder)
-            bundle.warnings += project.check_python()
+            bundle.warnings += project.check_settings()
             if unlisted := project.find_unlisted("\n".join(lists.values())):
                 bundle.warnings.append(
                     f"pods install {REQUIREMENTS}, which lacks {', '.join(unlisted)} of"
@@ -163,7 +163,7 @@ def _add_pyproject(
         return
 
     bundle.files[REQUIREMENTS], warnings = project.export(extras)
-    bundle.warnings += [*warnings, *project.check_python()]
+    bundle.warnings += [*warnings, *project.check_settings()]
     bundle.is_from_pyproject = True
     bundle.left_out.pop(PYPROJECT, None)
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+import shlex
 import tomllib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +15,6 @@ from packaging.requirements import InvalidRequirement, Requirement
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
-from rabbitmq_workers.cli.values import poetry
 from rabbitmq_workers.cli.values.requirements import LOCK_FILES, PYPROJECT, REQUIREMENTS, check_line
 from rabbitmq_workers.errors import ConfigError
 
@@ -21,7 +22,11 @@ OUR_NAME = "rabbitmq-workers"
 PYTHONS = ("3.11", "3.12", "3.13", "3.14")
 DEFAULT_PYTHON = "3.13"
 """That of the chart's Python image, and of the worker image."""
-WRITE_A_LIST = f"list the packages in {REQUIREMENTS}, which pods then install instead"
+POETRY_EXPORT = f"poetry export --without-hashes -o {REQUIREMENTS}"
+UV_EXPORT = (
+    f"uv export --no-dev --no-hashes --no-emit-project --no-emit-package {OUR_NAME}"
+    f" -o {REQUIREMENTS}"
+)
 
 
 class Project:
@@ -29,14 +34,12 @@ class Project:
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-        self._warnings: list[str] = []
         try:
             self._document = tomllib.loads((folder / PYPROJECT).read_text("utf-8-sig"))
         except (OSError, ValueError) as error:
             raise ConfigError(f"{PYPROJECT}: {error}; expected a TOML file") from None
 
-        name = self._get("project.name", "") or self._get("tool.poetry.name", "")
-        self._name = canonicalize_name(name)
+        self._name = canonicalize_name(self._get("project.name", ""))
 
     @property
     def exists(self) -> bool:
@@ -45,36 +48,56 @@ class Project:
 
     def export(self, extras: Sequence[str]) -> tuple[str, list[str]]:
         """Return the text of a requirements.txt, and warnings about where pods may differ."""
+        self._refuse_poetry_dependencies(extras)
+        requirements = self._requirements(extras)
+        self._refuse_uv_sources(requirements, extras)
+
         lines = [f"# From {PYPROJECT}"]
         if excluded := self._excluded_pythons():
             # The chart's installer reads this line.
             lines.append(f"# requires-python excludes {' '.join(excluded)}")
 
-        for requirement in self._requirements(extras):
-            line = str(self._with_source(requirement))
-            self._warnings += check_line(f"{PYPROJECT}: {requirement.name}", line)
-            lines.append(line)
+        warnings = []
+        for requirement in requirements:
+            if canonicalize_name(requirement.name) == OUR_NAME:  # The pod has it.
+                requirement.url = None
+            warnings += check_line(f"{PYPROJECT}: {requirement.name}", str(requirement))
+            lines.append(str(requirement))
 
-        self._warn_about_indexes()
         for lock in LOCK_FILES:
             if (self._folder / lock).exists():
-                self._warnings.append(
+                warnings.append(
                     f"pods ignore {lock}, and may get newer versions; to pin them, export it"
                     f" to {REQUIREMENTS}"
                 )
-        return "".join(f"{line}\n" for line in dict.fromkeys(lines)), self._warnings
+        return "".join(f"{line}\n" for line in dict.fromkeys(lines)), warnings
 
     def find_unlisted(self, text: str) -> list[str]:
         """Return the dependencies that the text of a requirements file never mentions."""
         words = {canonicalize_name(word) for word in re.findall(r"[\w.-]+", text)}
-        names = {canonicalize_name(it.name) for it in self._requirements([]) if not it.marker}
+        # `uv export` on a Poetry project succeeds, and lists nothing.
+        names = {name for name, entry in self._poetry_packages().items() if not _is_optional(entry)}
+        with suppress(ConfigError):  # They may be dynamic.
+            names |= {canonicalize_name(it.name) for it in self._requirements([]) if not it.marker}
         return sorted(names - words - {OUR_NAME})
 
-    def check_python(self) -> Iterator[str]:
-        """Yield a warning if the project doesn't run on the pods' default Python."""
+    def check_settings(self) -> Iterator[str]:
+        """Yield a warning for each setting that pods may not follow."""
+        yield from self._check_indexes()
+        yield from self._check_python()
+
+    def _check_python(self) -> Iterator[str]:
+        """Yield a warning if the project may not run on the pods' default Python."""
+        of_poetry = self._get("tool.poetry.dependencies.python", "")
+        if of_poetry and not self._python_range():
+            yield (
+                f"pods have Python {DEFAULT_PYTHON} by default, and skip what Poetry exports unless"
+                f" {of_poetry} includes it; to have that checked, set project.requires-python"
+            )
+
         excluded = self._excluded_pythons()
         allowed = [python for python in PYTHONS if python not in excluded]
-        found = f"{PYPROJECT} requires Python {' or '.join(map(str, self._python_ranges()))}"
+        found = f"{PYPROJECT} requires Python {self._python_range()}"
         if not allowed:
             yield f"{found}, but workers support {PYTHONS[0]} to {PYTHONS[-1]}; widen that range"
         elif DEFAULT_PYTHON in excluded:
@@ -101,12 +124,9 @@ class Project:
         """Return a table by the normal form of its names."""
         return {canonicalize_name(name): value for name, value in self._get(key, {}).items()}
 
-    def _python_ranges(self) -> list[SpecifierSet]:
+    def _python_range(self) -> SpecifierSet:
         try:
-            if standard := self._get("project.requires-python", ""):
-                return [SpecifierSet(standard)]
-            alternatives = re.split(r"\|\|?", self._get("tool.poetry.dependencies.python", "*"))
-            return list(map(poetry.to_specifiers, alternatives))
+            return SpecifierSet(self._get("project.requires-python", ""))
         except ValueError:
             raise ConfigError(
                 f"{PYPROJECT}: can't read the versions of Python; expected project.requires-python"
@@ -114,11 +134,11 @@ class Project:
             ) from None
 
     def _excluded_pythons(self) -> list[str]:
-        ranges = self._python_ranges()
+        allowed = self._python_range()
         return [
             python
             for python in PYTHONS
-            if not any(f"{python}.{patch}" in each for each in ranges for patch in range(50))
+            if not any(f"{python}.{patch}" in allowed for patch in range(50))
         ]
 
     def _requirements(self, extras: Sequence[str]) -> list[Requirement]:
@@ -145,81 +165,45 @@ class Project:
                     yield inner
 
     def _dependencies(self) -> list[Requirement]:
-        if standard := self._get("project.dependencies", []):
-            return _parse("project.dependencies", standard)
-
-        is_dynamic = "dependencies" in self._get("project.dynamic", [])
-        if is_dynamic and not self._get("tool.poetry.dependencies", {}):
+        if "dependencies" in self._get("project.dynamic", []):
             raise ConfigError(
                 f"{PYPROJECT}: the dependencies are dynamic, so only a build knows them;"
-                f" {WRITE_A_LIST}"
+                f" list the packages in {REQUIREMENTS}, which pods then install instead"
             )
-
-        names = self._get_named("tool.poetry.dependencies").keys() - {"python"}
-        return self._from_poetry(sorted(names), with_optional=False)
+        return _parse("project.dependencies", self._get("project.dependencies", []))
 
     def _extra(self, extra: str) -> list[Requirement]:
         name = canonicalize_name(extra)
-        standard = self._get_named("project.optional-dependencies")
-        if name in standard:
-            return _parse(f"project.optional-dependencies.{name}", standard[name])
+        extras = self._get_named("project.optional-dependencies")
+        if name not in extras:
+            known = ", ".join(extras) or "none"
+            raise ConfigError(f"{PYPROJECT} has no extra {extra!r}; it lists {known}")
+        return _parse(f"project.optional-dependencies.{name}", extras[name])
 
-        of_poetry = self._get_named("tool.poetry.extras")
-        if name in of_poetry:
-            members = _parse(f"tool.poetry.extras.{name}", of_poetry[name])
-            return self._from_poetry([it.name for it in members], with_optional=True)
+    def _poetry_packages(self) -> dict[str, Any]:
+        """Return the entries of Poetry's own table, without those that every pod has."""
+        table = self._get_named("tool.poetry.dependencies")
+        return {name: entry for name, entry in table.items() if name not in ("python", OUR_NAME)}
 
-        known = ", ".join([*standard, *of_poetry]) or "none"
-        raise ConfigError(f"{PYPROJECT} has no extra {extra!r}; it lists {known}")
-
-    def _from_poetry(self, names: Sequence[str], *, with_optional: bool) -> list[Requirement]:
-        requirements = []
-        for name in names:
-            try:
-                requirements += [
-                    Requirement(poetry.to_requirement(name, entry))
-                    for entry in self._entries("tool.poetry.dependencies", name)
-                    if with_optional or not entry.get("optional")
-                ]
-            except (TypeError, ValueError):
-                raise ConfigError(
-                    f"{PYPROJECT}: pip has no way to say tool.poetry.dependencies.{name};"
-                    f" give it one range of versions, or {WRITE_A_LIST}"
-                ) from None
-        return requirements
-
-    def _entries(self, key: str, name: str) -> list[dict[str, Any]]:
-        """Return a package's tables. uv and Poetry allow several, and Poetry a bare version."""
-        found = self._get_named(key).get(canonicalize_name(name), [])
-        entries = found if isinstance(found, list) else [found]
-        return [entry if isinstance(entry, dict) else {"version": entry} for entry in entries]
-
-    def _with_source(self, requirement: Requirement) -> Requirement:
-        """Add the URL from uv's or Poetry's table. Without it, pip would ask the index."""
-        name = requirement.name
-        if canonicalize_name(name) == OUR_NAME:  # The pod has it.
-            requirement.url = None
-            return requirement
-
-        sources = self._entries("tool.uv.sources", name)
-        sources += self._entries("tool.poetry.dependencies", name)
-        if any(source.keys() & {"path", "workspace", "file"} for source in sources):
+    def _refuse_poetry_dependencies(self, extras: Sequence[str]) -> None:
+        if names := self._poetry_packages():
+            options = "".join(f" --extras {shlex.quote(extra)}" for extra in extras)
             raise ConfigError(
-                f"{PYPROJECT}: {name} comes from a local path, which pods can't install;"
-                " publish its wheel, or build an image and pass --no-code"
+                f"{PYPROJECT}: tool.poetry.dependencies has {min(names)}, but pods can't read that"
+                f" table. Install poetry-plugin-export, and run: {POETRY_EXPORT}{options}"
             )
 
-        remote = [source for source in sources if source.keys() & {"git", "url"}]
-        if not remote:
-            return requirement
-        if len(sources) > 1 or remote[0].keys() & {"marker", "extra", "group"}:
-            raise ConfigError(f"{PYPROJECT}: the source of {name} has conditions; {WRITE_A_LIST}")
+    def _refuse_uv_sources(self, requirements: list[Requirement], extras: Sequence[str]) -> None:
+        """Without its source, pip would take whatever has a package's name on the index."""
+        needed = {canonicalize_name(it.name) for it in requirements} - {OUR_NAME}
+        if names := self._get_named("tool.uv.sources").keys() & needed:
+            options = "".join(f" --extra {shlex.quote(extra)}" for extra in extras)
+            raise ConfigError(
+                f"{PYPROJECT}: tool.uv.sources has {min(names)}, but pods can't read that table."
+                f" Run: {UV_EXPORT}{options}"
+            )
 
-        requirement.url = _source_url(remote[0])
-        requirement.specifier = SpecifierSet()
-        return requirement
-
-    def _warn_about_indexes(self) -> None:
+    def _check_indexes(self) -> Iterator[str]:
         settings: tuple[tuple[str, object], ...] = (
             ("tool.uv.index", []),
             ("tool.uv.index-url", ""),
@@ -233,7 +217,7 @@ class Project:
             places.append("uv.toml, and any index in it")
 
         for place in places:
-            self._warnings.append(
+            yield (
                 f"pods ignore {place}; set workerDefaults.packageIndex.url, or they get whatever"
                 " has those packages' names on PyPI"
             )
@@ -254,15 +238,5 @@ def _parse(key: str, lines: object) -> list[Requirement]:
     return requirements
 
 
-def _source_url(source: dict[str, Any]) -> str:
-    url = str(source.get("url"))
-    if "git" in source:
-        # pip doesn't know the short form, git@host:path.
-        url = re.sub(r"^([\w.-]+@[\w.-]+):", r"ssh://\1/", str(source["git"]))
-        url = f"git+{url.removeprefix('git+')}"
-        if revision := source.get("rev") or source.get("tag") or source.get("branch"):
-            url += f"@{revision}"
-
-    if "subdirectory" in source:
-        url += f"#subdirectory={source['subdirectory']}"
-    return url
+def _is_optional(poetry_entry: object) -> bool:
+    return isinstance(poetry_entry, dict) and bool(poetry_entry.get("optional"))

@@ -14,6 +14,7 @@ from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.errors import ConfigError
 
 POETRY = "[tool.poetry.dependencies]\n"
+DYNAMIC = '[project]\ndynamic = ["dependencies"]\n'
 UV = "[tool.uv.sources]\n"
 
 
@@ -57,46 +58,34 @@ def test_extras_that_name_the_project_are_expanded_and_never_asked_of_the_index(
 
 
 @pytest.mark.parametrize(
-    ("entry", "expected"),
+    ("table", "command"),
+    [(POETRY, "poetry export .* --extras pdf$"), (UV, "uv export .* --extra pdf$")],
+)
+def test_export_command_keeps_the_extras(tmp_path: Path, table: str, command: str) -> None:
+    text = project() + 'optional-dependencies.pdf = ["a"]\n' + table + 'a = {git = "https://a/a"}'
+    with pytest.raises(ConfigError, match=command):
+        bundle(tmp_path, text, "pdf")
+
+
+def test_source_of_a_package_that_pods_do_not_need_is_no_obstacle(tmp_path: Path) -> None:
+    code = bundle(tmp_path, project("a") + UV + 'linter = {path = "../linter"}')
+    assert installed(code) == [Requirement("a")]
+
+
+@pytest.mark.parametrize(
+    ("text", "warning"),
     [
-        ('"^1.2.3"', "a>=1.2.3,<2"),
-        ('"^0.2.3"', "a>=0.2.3,<0.3"),
-        ('"^0.0"', "a>=0.0,<0.1"),
-        ('"~1.2.3"', "a>=1.2.3,<1.3"),
-        ('"~1"', "a>=1,<2"),
-        ('"~=1.2"', "a~=1.2"),
-        ('"1.2.*"', "a==1.2.*"),
-        ('">= 1.2, < 1.5"', "a>=1.2,<1.5"),
-        ('"*"', "a"),
-        ('{version = "1", extras = ["b"], platform = "linux"}', "a[b]==1; sys_platform=='linux'"),
-        ('[{version = "1", python = "<3.12"}]', "a==1; python_version<'3.12'"),
-        ('{url = "https://example.com/a.whl"}', "a @ https://example.com/a.whl"),
-        ('{git = "git@example.com:a.git", tag = "v1"}', "a @ git+ssh://git@example.com/a.git@v1"),
+        (DYNAMIC + POETRY + 'a = "^1"\nb = {optional = true}', "lacks a of pyproject.toml"),
+        (POETRY + 'python = "~3.12"', "skip what Poetry exports unless ~3.12 includes it"),
+        (project() + '[[tool.uv.index]]\nurl = "https://a"', "pods ignore tool.uv.index"),
     ],
 )
-def test_poetry_notation_becomes_pips(tmp_path: Path, entry: str, expected: str) -> None:
-    code = bundle(tmp_path, f'{POETRY}python = "^3.11"\na = {entry}')
-    assert installed(code) == [Requirement(expected)]
-
-
-def test_empty_standard_list_does_not_hide_the_dependencies_of_poetry(tmp_path: Path) -> None:
-    assert installed(bundle(tmp_path, project() + POETRY + 'a = "*"')) == [Requirement("a")]
-
-
-def test_optional_dependency_of_poetry_needs_its_extra(tmp_path: Path) -> None:
-    text = (
-        f'[project]\ndynamic = ["dependencies"]\n{POETRY}a = {{version = "1", optional = true}}\n'
-    )
-    text += '[tool.poetry.extras]\npdf = ["a"]'
-    assert installed(bundle(tmp_path, text)) == []
-    assert installed(bundle(tmp_path, text, "pdf")) == [Requirement("a==1")]
-
-
-def test_source_of_uv_replaces_the_index(tmp_path: Path) -> None:
-    source = 'A_b = {git = "https://example.com/a", rev = "1f", subdirectory = "b"}'
-    assert installed(bundle(tmp_path, project("a-b[c]>=1") + UV + source)) == [
-        Requirement("a-b[c] @ git+https://example.com/a@1f#subdirectory=b")
-    ]
+def test_what_an_export_may_have_lost_gets_a_warning(
+    tmp_path: Path, text: str, warning: str
+) -> None:
+    (tmp_path / "requirements.txt").write_text("# exported")
+    (printed,) = bundle(tmp_path, text).warnings
+    assert warning in printed
 
 
 @pytest.mark.parametrize(
@@ -104,7 +93,7 @@ def test_source_of_uv_replaces_the_index(tmp_path: Path) -> None:
     [
         project("rabbitmq-workers") + UV + 'rabbitmq-workers = {path = "../apps"}',
         project("rabbitmq-workers @ file:///clone/apps"),
-        POETRY + 'rabbitmq-workers = {git = "https://example.com/a"}',
+        project("rabbitmq-workers") + POETRY + 'rabbitmq-workers = {git = "https://example.com/a"}',
     ],
 )
 def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: str) -> None:
@@ -116,17 +105,17 @@ def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: s
     ("text", "error"),
     [
         ("[project", "expected a TOML file"),
-        ('[project]\ndynamic = ["dependencies"]', "the dependencies are dynamic"),
+        (DYNAMIC, "the dependencies are dynamic"),
         ('[project]\ndependencies = "a"', "project.dependencies is of type str; expected list"),
         ('[project]\nrequires-python = "3.12"', "can't read the versions of Python"),
         (project("a", "https://hunter2@example.com"), r"dependencies\[1\] is invalid"),
         (project("a @ file:///a"), "a: pods can't install a local path"),
         (project("a @ {root:uri}/a"), "a: pods can't install a local path"),
-        (project("a") + UV + "a = {workspace = true}", "a comes from a local path"),
-        (project("a") + POETRY + 'a = {path = "../a"}', "a comes from a local path"),
-        (project("a") + UV + 'a = {url = "https://a/a.whl", marker = "x"}', "has conditions"),
-        (project("a") + UV + 'a = {git = "https://hunter2@a/a"}', "a: a URL has credentials"),
-        (POETRY + 'a = "^1 || ^2"', "pip has no way to say tool.poetry.dependencies.a"),
+        (project("a @ git+https://hunter2@a/a"), "a: a URL has credentials"),
+        (project("a-b") + UV + 'A_b = {git = "https://hunter2@a/a"}', "has a-b, .* uv export"),
+        (POETRY + 'a = "^1"', "has a, .* poetry export"),
+        (DYNAMIC + POETRY + 'a = "^1"', "has a, .* poetry export"),
+        (project("a") + POETRY + 'a = {path = "../a"}', "has a, .* poetry export"),
     ],
 )
 def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
@@ -145,9 +134,7 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
     [
         (project() + 'requires-python = ">=3.14"', "set reconciler.image.tag to 3.14-slim"),
         (project() + 'requires-python = "==3.12.4"', "set reconciler.image.tag to 3.12-slim"),
-        (POETRY + 'python = "~3.9 || ~3.12"', "set reconciler.image.tag to 3.12-slim"),
-        (POETRY + 'python = "~3.9"', "workers support 3.11 to 3.14"),
-        (project("a") + '[[tool.uv.index]]\nurl = "https://a"', "pods ignore tool.uv.index"),
+        (project() + 'requires-python = "<3.10"', "workers support 3.11 to 3.14"),
         (project("a") + '[tool.uv]\nfind-links = ["wheels"]', "pods ignore tool.uv.find-links"),
         (project("a @ http://host/a.tar.gz"), "a: each pod runs this URL's build code"),
         (project("a @ git+https://host/a"), "the default images have no git"),
