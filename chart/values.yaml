@@ -539,9 +539,6 @@ workerDefaults:
   batch: 0
   # -- Seconds to wait for a batch to fill
   batchWaitSeconds: 0.1
-  # -- Deduplication store, as module:class; rabbitmq_workers.dedup:Recent remembers the last 100,000 ids per
-  # pod
-  dedup: ""
   # -- Retries before a message is dead-lettered; -1 for no limit, null for 10
   retries: null
   # -- Seconds before each retry, of which the last repeats; empty for [5, 5, 60, 60, 60, 600]

@@ -5,7 +5,6 @@ Describe a service with `App`, send messages with `publish`, and test both with
 """
 
 from rabbitmq_workers.app import App
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.errors import (
     BadMessageError,
     ConfigError,
@@ -35,7 +34,6 @@ __all__ = [
     "BadMessageError",
     "Body",
     "ConfigError",
-    "Dedup",
     "HandlerTimeout",
     "InvalidPayloadError",
     "LifespanError",

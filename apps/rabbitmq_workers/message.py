@@ -142,8 +142,6 @@ class Result(Enum):
     """It raised an exception during a shutdown, which costs no attempt."""
     SKIPPED = "skipped"
     """It was a periodic run, and the next was due."""
-    DUPLICATE = "duplicate"
-    """The deduplication store has seen it, so the handler was skipped."""
 
     @property
     def failed(self) -> bool:

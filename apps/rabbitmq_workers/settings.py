@@ -167,11 +167,6 @@ class Settings(BaseModel):
         None,
         description="exit once all queues have been idle this long; default: never",
     )
-    dedup: str | None = Field(
-        None,
-        description="deduplication store, as module:class; rabbitmq_workers.dedup:Recent"
-        " remembers the last 100000 ids",
-    )
     retries: int = Field(
         10, ge=-1, description="retries before a message is dead-lettered; -1: no limit"
     )

@@ -18,7 +18,7 @@ def create_tick(
     headers: dict[str, Any] = {SCHEDULE: name}
     if next_at:
         headers[STALE_AT] = encode_due_time(next_at.timestamp())
-        # Kubernetes may run a Job twice. MQ_DEDUP looks up every message that has a due time.
+        # Kubernetes may run a Job twice. A due time makes `Message.repeated` true.
         headers[DUE_AT] = encode_due_time(scheduled_at.timestamp())
 
     timestamp = int(scheduled_at.timestamp())

@@ -310,7 +310,6 @@ consumer:
   handlerTimeoutSeconds: 300
   batch: 50
   batchWaitSeconds: 0.5
-  dedup: rabbitmq_workers.dedup:Recent
   handler: orders:handle
   queues: [orders.urgent]
   extraContainers: []

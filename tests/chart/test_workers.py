@@ -108,7 +108,6 @@ def test_workers_accept_the_settings_of_every_case(
         ("consumer", {"batch": 10}, {"MQ_BATCH": "10"}),
         ("consumer", {"batchWaitSeconds": 2}, {"MQ_BATCH_WAIT": "2"}),
         ("consumer", {"handlerTimeoutSeconds": 0.5}, {"MQ_HANDLER_TIMEOUT": "0.5"}),
-        ("consumer", {"dedup": "mine:Ids"}, {"MQ_DEDUP": "mine:Ids"}),
     ],
     ids=str,
 )
@@ -135,7 +134,7 @@ def test_shared_log_and_connection_values_reach_both_roles(render: Render) -> No
 
 
 def test_unset_limits_set_no_variable(release: Release) -> None:
-    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_DEDUP", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
+    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
     unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
     assert not unset & {name for _, given in worker_environments(release) for name in given}
 

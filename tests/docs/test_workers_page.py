@@ -17,11 +17,11 @@ import pytest
 
 from devcluster.forward import free_ports
 from devcluster.wheels import download_wheels
-from rabbitmq_workers import ConfigError
+from rabbitmq_workers import ConfigError, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
-from rabbitmq_workers.testing import produce
+from rabbitmq_workers.testing import MemoryBroker, produce
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, read_files, section, steps
@@ -82,6 +82,27 @@ def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
 
     assert outcome.code == 1
     assert "consumerTimeoutSeconds" in outcome.printed
+
+
+def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    page = section(GUIDE, "Duplicates")
+    check_page(page, tmp_path)
+    (create_table,) = re.findall(r"```sql\n(.*)", page)
+    app = runpy.run_path("payments.py")["app"]
+    payment = Publishing({"account": 1, "cents": 450}, id="payment-1")
+
+    with closing(sqlite3.connect("shop.db")) as shop, MemoryBroker(app) as broker:
+        shop.execute(create_table)
+        assert broker.deliver("payments", [payment]).dead  # There are no accounts yet.
+
+        shop.execute("create table accounts as select 1 as id, 0 as cents")
+        [result] = broker.deliver("payments", [payment], lose_connection_after=1).results
+
+        assert (result.acked, len(result.attempts)) == (True, 2)
+        assert shop.execute("select cents from accounts").fetchone() == (450,)
 
 
 def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from rabbitmq_workers import App, Body, Dedup
+from rabbitmq_workers import App, Body
 from rabbitmq_workers.testing import Consumed, MemoryBroker
 
 
@@ -11,7 +11,6 @@ def consume(
     handler: Callable[..., object],
     messages: Iterable[Body],
     *,
-    dedup: Dedup | None = None,
     lose_connection_after: int | None = None,
     **options: Any,
 ) -> Consumed:
@@ -19,5 +18,5 @@ def consume(
     app = App()
     app.consumer("queue", **options)(handler)
 
-    with MemoryBroker(app, dedup=dedup) as broker:
+    with MemoryBroker(app) as broker:
         return broker.deliver("queue", messages, lose_connection_after=lose_connection_after)

@@ -56,10 +56,10 @@ def test_handler_is_loaded_by_module_and_name() -> None:
             " (trial.py: def generated(_message: Message) -> Iterator[None]:)",
         ),
         (
-            "trial:Forgetful",
-            "it is a class; expected a function (trial.py: class Forgetful:)",
+            "trial:Shop",
+            "it is a class; expected a function (trial.py: class Shop:)",
         ),
-        ("trial:no_store", f"it takes (); {SHAPE} (trial.py: def no_store() -> None:)"),
+        ("trial:takes_nothing", f"it takes (); {SHAPE} (trial.py: def takes_nothing() -> None:)"),
         (
             "trial:two_of_them",
             f"it takes (message, count); {SHAPE}"

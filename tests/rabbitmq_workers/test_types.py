@@ -45,11 +45,10 @@ GOOD = {
         with MemoryBroker(app) as broker:
             orders: list[Order] = broker.published("receipts", Order)
         """,
-    "two sources and a store": """\
+    "two sources": """\
         from collections.abc import Iterator
 
-        from rabbitmq_workers import Dedup, PositionedSource, Source
-        from rabbitmq_workers.dedup import Recent
+        from rabbitmq_workers import PositionedSource, Source
 
         def feed() -> Iterator[str]:
             yield "one"
@@ -59,7 +58,6 @@ GOOD = {
 
         source: Source = feed
         positioned: PositionedSource = resumed
-        dedup: Dedup = Recent(10)
         """,
     "tests of both": """\
         from rabbitmq_workers import Message, Publishing
@@ -93,13 +91,6 @@ BAD = {
         def feed() -> list[int]:
             return [1]
         source: Source = feed
-        """,
-    "a store that remembers nothing": """\
-        from rabbitmq_workers import Dedup
-        class Store:
-            def seen(self, message_id: str) -> bool:
-                return False
-        dedup: Dedup = Store()
         """,
     "a test of what is no handler": """\
         from rabbitmq_workers.testing import MemoryBroker

@@ -9,7 +9,6 @@ from contextlib import closing
 from threading import Thread
 from time import monotonic
 
-from rabbitmq_workers import dedup
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
@@ -50,16 +49,13 @@ class Service:
         self._loop = EventLoop()
         self._queue_settings = dict(_resolve_settings(settings, specs))
 
-        store = dedup.load(settings.dedup) if settings.dedup else None
-        stores = dedup.split_by_queue(store, app, list(self._queue_settings))
-
         self._runners: dict[str, Runner] = {}
         self._restart_plan = RestartPlan(self._runners, self._drain)
         self._lifespan: RunningLifespan | None = None
         try:
             for spec in specs:
                 self._runners[spec.queue] = create_runner(
-                    self._queue_settings[spec.queue], spec, stores.get(spec.queue), self._loop
+                    self._queue_settings[spec.queue], spec, self._loop
                 )
         except BaseException:
             self._close()

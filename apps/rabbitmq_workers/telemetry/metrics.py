@@ -70,7 +70,6 @@ class ConsumerMetrics(Metrics):
         super().__init__()
         self.consumed = self._counter("consumed_total", "Messages by result", "handler", "result")
         self.redelivered = self._counter("redelivered_total", "Redelivered messages")
-        self.duplicates = self._counter("duplicates_total", "Duplicates that were skipped")
         self.retried = self._counter(
             "retried_total", "Failed messages that get another attempt", "handler"
         )
@@ -95,10 +94,9 @@ class ConsumerMetrics(Metrics):
             self.retried.labels(name)
             self.dead_lettered.labels(name)
             self._durations[name] = self.handler_seconds.labels(name)
-
-            self._results[name] = {Result.DUPLICATE: self.duplicates}
-            for result in set(Result) - {Result.DUPLICATE}:
-                self._results[name][result] = self.consumed.labels(name, result.value)
+            self._results[name] = {
+                result: self.consumed.labels(name, result.value) for result in Result
+            }
 
     def count(self, handler: str, result: Result, seconds: float) -> None:
         """Count a result and the handler's duration."""

@@ -16,7 +16,6 @@ from rabbitmq_workers import delays, payloads
 from rabbitmq_workers.app import App, FunctionApp, check_app
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
-from rabbitmq_workers.dedup import Dedup, split_by_queue
 from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.message import Body, Message, Payload, Properties
 from rabbitmq_workers.publishing import Publisher
@@ -67,7 +66,6 @@ class MemoryBroker:
             broker only captures, and without `queues` too it accepts any route.
         queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
             `{"audit": {"shop": ["order.*"]}}`.
-        dedup: A deduplication store, as MQ_DEDUP would create it.
         timeout: Seconds without progress after which a method raises TimeoutError. A handler that
             blocks your thread in C code has to return first.
 
@@ -94,11 +92,9 @@ class MemoryBroker:
         app: App | Mapping[str, Callable[..., object]] | None = None,
         *,
         queues: OtherQueues = (),
-        dedup: Dedup | None = None,
         timeout: float = 30.0,
     ) -> None:
         self._app = _as_app(app)
-        self._stores = split_by_queue(dedup, self._app, list(self._app.consumers))
         self._timeout = timeout
 
         knows_queues = bool(self._app.queues or queues)
@@ -254,7 +250,7 @@ class MemoryBroker:
         self._loop = loop
         self._context = self._capture.run(copy_context)
         for queue, spec in self._app.consumers.items():
-            self._consumers[queue] = MemoryConsumer(spec, self._stores.get(queue))
+            self._consumers[queue] = MemoryConsumer(spec)
 
         with ExitStack() as stack:
             stack.enter_context(self._capture)

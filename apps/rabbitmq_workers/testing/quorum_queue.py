@@ -26,7 +26,6 @@ from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.dispatcher import Route
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.headers import COUNTS, DUE_AT
@@ -235,29 +234,24 @@ class WatchedConsumer(Consumer):
 class CallerRunner(ThreadRunner):
     """Runs a plain handler where the caller wants it, one call at a time."""
 
-    def __init__(
-        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, caller: Caller
-    ) -> None:
+    def __init__(self, settings: Settings, spec: ConsumerSpec, caller: Caller) -> None:
         self._caller = caller
-        super().__init__(settings.model_copy(update={"concurrency": 1}), spec, dedup, caller.loop)
+        super().__init__(settings.model_copy(update={"concurrency": 1}), spec, caller.loop)
 
     def _run_job(self, call: Handle, job: Job) -> None:
         self._caller.run_job(partial(super()._run_job, call, job))
 
-    def _finish(
-        self, job: Job, route: Route, fresh: list[Message], failures: Failures, started: float
-    ) -> None:
+    def _finish(self, job: Job, route: Route, failures: Failures, started: float) -> None:
         for failure in failures.values():
             if failure.error and not isinstance(failure.error, HANDLER_ERRORS):
                 self._caller.pass_on(failure.error)
-        super()._finish(job, route, fresh, failures, started)
+        super()._finish(job, route, failures, started)
 
 
 class MemoryConsumer:
     """Handles one list of a queue's messages after another. Raises ConfigError."""
 
-    def __init__(self, spec: ConsumerSpec, dedup: Dedup | None) -> None:
-        self._dedup = dedup
+    def __init__(self, spec: ConsumerSpec) -> None:
         overrides = {
             "queue": spec.queue,
             "pool": "threads",
@@ -290,8 +284,8 @@ class MemoryConsumer:
 
     def _create_runner(self, caller: Caller) -> Runner:
         if self._spec.is_async:
-            return create_runner(self._settings, self._spec, self._dedup, caller.loop)
-        return CallerRunner(self._settings, self._spec, self._dedup, caller)
+            return create_runner(self._settings, self._spec, caller.loop)
+        return CallerRunner(self._settings, self._spec, caller)
 
 
 def as_message(given: Body, number: int) -> Message:

@@ -9,7 +9,6 @@ pool: threads
 handlerTimeoutSeconds: 0
 batch: 0
 batchWaitSeconds: 0.1
-dedup: ""
 retries: null
 backoffSeconds: []
 maxMessagesPerProcess: 0

@@ -58,7 +58,6 @@ MQ_QUEUES: ""
 MQ_SOURCE: ""
 MQ_CHECKPOINT_FILE: ""
 MQ_HANDLER: ""
-MQ_DEDUP: ""
 {{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
 {{- range $name, $value := pick $settings "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" "MQ_HEARTBEAT" }}
 {{- if not (hasKey $.values.env $name) }}

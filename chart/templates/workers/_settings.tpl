@@ -69,9 +69,6 @@ MQ_BACKOFF: {{ toJson . | trimAll "[]" | quote }}
 {{- with $values.maxMessagesPerProcess }}
 MQ_MAX_MESSAGES_PER_PROCESS: {{ toJson . | quote }}
 {{- end }}
-{{- with $values.dedup }}
-MQ_DEDUP: {{ quote . }}
-{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -85,7 +85,7 @@ def nothing(_message: Message) -> None:
 def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
     metrics = ConsumerMetrics()
     runner = create_runner(
-        settings, ConsumerSpec.from_function(settings.queue, nothing), None, EventLoop()
+        settings, ConsumerSpec.from_function(settings.queue, nothing), EventLoop()
     )
     return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
 

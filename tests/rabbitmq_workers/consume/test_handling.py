@@ -1,4 +1,4 @@
-"""Batches, deadlines, processes, retries and de-duplication, with a real broker."""
+"""Batches, deadlines, processes and retries, with a real broker."""
 
 from __future__ import annotations
 
@@ -265,20 +265,6 @@ def test_a_connection_lost_on_the_way_to_the_delay_queue_loses_no_message(
     assert all(
         properties.headers and (properties.headers.get("x-republished")) for properties, _ in left
     )
-
-
-def test_dedup_skips_republished_message_already_handled(harness: WorkerHarness) -> None:
-    harness.produce(1)
-    [(properties, body)] = harness.fetch(harness.queue)
-    properties.headers = {"x-republished": True}
-    with harness.broker.channel() as channel:
-        for _ in range(3):
-            channel.basic_publish("", harness.queue, body, properties)
-    consumer = harness.start("run", dedup="rabbitmq_workers.dedup:Recent")
-    consumer.until(lambda: consumer.metric("duplicates_total") == 2, "two duplicates")
-    assert consumer.stop() == 0
-    assert set(consumer.handled.values()) == {1}
-    assert harness.broker.depth(harness.queue) == 0
 
 
 def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) -> None:

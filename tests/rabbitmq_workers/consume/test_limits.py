@@ -119,9 +119,7 @@ def test_concurrency_runs_handlers_in_parallel_threads() -> None:
     together = Barrier(4)
     consumer = ConsumerSpec.from_function("queue", lambda _: together.wait(60))
 
-    with closing(
-        create_runner(make_settings(concurrency=3), consumer, None, EventLoop())
-    ) as runner:
+    with closing(create_runner(make_settings(concurrency=3), consumer, EventLoop())) as runner:
         runner.start(lambda: None)
         for _ in range(3):
             runner.submit([delivery()])
@@ -137,9 +135,7 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
     first, *others = [delivery() for _ in range(4)]
     with closing(
-        create_runner(
-            make_settings(), ConsumerSpec.from_function("queue", handler), None, EventLoop()
-        )
+        create_runner(make_settings(), ConsumerSpec.from_function("queue", handler), EventLoop())
     ) as runner:
         runner.start(lambda: None)
         for each in (first, *others):
@@ -157,9 +153,7 @@ def find_problem(runner: Runner) -> str | None:
 
 def test_runner_reports_a_thread_that_has_ended() -> None:
     with closing(
-        create_runner(
-            make_settings(), ConsumerSpec.from_function("queue", plain), None, EventLoop()
-        )
+        create_runner(make_settings(), ConsumerSpec.from_function("queue", plain), EventLoop())
     ) as runner:
         assert find_problem(runner) is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.

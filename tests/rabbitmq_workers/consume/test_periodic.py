@@ -58,20 +58,9 @@ def test_only_the_latest_of_three_waiting_ticks_runs(
     assert worker.exit_code() == 0
     [ran] = worker.find("ran")
     assert (ran["id"], ran["timestamp"]) == (jobs[2], minute * 60)
+    assert ran["repeated"], "Kubernetes may run a Job twice"
     assert [line["id"] for line in worker.find("skipped", handler="digest")] == jobs[:2]
     assert (shop.first.broker.depth(shop.first.queue), shop.first.dead_letters) == (0, 0)
-
-
-@pytest.mark.needs("broker")
-def test_job_that_ran_twice_is_one_run_with_a_deduplication_store(shop: AppHarness) -> None:
-    job = f"digest-{int(time.time()) // 60}"
-    for name in (job, job, "by-hand"):
-        tick(shop, name, "0 0 29 2 *")
-
-    worker = shop.run(PLAIN_APP, dedup="rabbitmq_workers.dedup:Recent")
-
-    worker.wait_for("ran", id="by-hand")
-    assert [line["id"] for line in worker.find("ran")] == [job, "by-hand"]
 
 
 @pytest.mark.needs("broker")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 
 import pytest
-from pika import BasicProperties
 
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.consume.conftest import AppHarness
@@ -154,17 +153,6 @@ def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> N
     finally:
         broker.delete_user(user)
     assert [line["queue"] for line in worker.find("refused")] == [shop.second.queue]
-
-
-def test_id_handled_on_one_queue_is_no_duplicate_on_another(shop: AppHarness) -> None:
-    marked = BasicProperties(message_id="same", headers={"x-republished": True})
-    shop.first.publish(b"one", b"again", properties=marked)
-    source = TWO.replace("concurrency=2", "concurrency=1").replace("0.5", "0.01")
-    worker = shop.run(source, dedup="rabbitmq_workers.dedup:Recent")
-    worker.wait_for("first", body="one")
-    worker.until(lambda: worker.metric("duplicates_total", queue=shop.first.queue), "a duplicate")
-    shop.second.publish(b"{}", properties=marked)
-    worker.wait_for("second")
 
 
 @pytest.mark.parametrize(

@@ -157,35 +157,12 @@ def generated(_message: Message) -> Iterator[None]:
     yield
 
 
-class Forgetful:
-    """No de-duplication: it has no `add`."""
-
-    def seen(self, _message_id: str) -> bool:
-        """Know nothing."""
-        return False
+class Shop:
+    """Be a class, which is no handler."""
 
 
-class Asynchronous:
-    """No de-duplication: what `seen` returns is true, whatever it finds."""
-
-    async def seen(self, _message_id: str) -> bool:
-        """Know nothing, later."""
-        return False
-
-    def add(self, message_id: str) -> None:
-        """Remember nothing."""
-
-
-class Timed(Forgetful):
-    """No de-duplication: its `add` wants more than an id."""
-
-    def add(self, message_id: str, seconds: float) -> None:
-        """Remember nothing."""
-
-
-def no_store() -> None:
-    """Fail as a store that is not reachable."""
-    raise OSError("no route to the store")
+def takes_nothing() -> None:
+    """Take no message."""
 
 
 def measure(message: Message) -> None:

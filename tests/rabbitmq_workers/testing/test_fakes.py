@@ -17,7 +17,6 @@ from pika import BasicProperties
 
 from rabbitmq_workers import Message, Publisher, Publishing, Reject
 from rabbitmq_workers.app import OPTION_NAMES
-from rabbitmq_workers.dedup import Recent
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import MemoryBroker, SourceFailedError, produce
@@ -38,8 +37,6 @@ class Scenario:
     handler: str = "single"
     settings: dict[str, Any] = field(default_factory=dict)
     retries: int = DELIVERY_LIMIT
-    dedup: bool = False
-    same_id: bool = False
     headers: dict[str, Any] = field(default_factory=dict)
 
     @property
@@ -48,7 +45,7 @@ class Scenario:
         return [
             Message(
                 body.encode(),
-                "a-1" if self.same_id else f"a-{number}",
+                f"a-{number}",
                 content_type="text/x-test",
                 headers=self.headers or None,
             )
@@ -74,13 +71,6 @@ SCENARIOS = {
     "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
-    "known again": Scenario(
-        ("ok", "ok", "ok"), dedup=True, same_id=True, headers={"x-republished": True}
-    ),
-    "not known again": Scenario(("ok", "ok"), dedup=True, same_id=True),
-    "known again in a batch": Scenario(
-        ("ok",) * 4, "many", {"batch": 1}, DELIVERY_LIMIT, True, True, {"x-republished": True}
-    ),
     "headers": Scenario(("fail twice", "reject"), headers={"kind": "x", "n": 7}),
 }
 
@@ -101,7 +91,6 @@ def run_in_memory(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> Histo
             getattr(faithful, scenario.handler),
             scenario.messages,
             retries=scenario.retries,
-            dedup=Recent() if scenario.dedup else None,
             **options,
         )
     lines = fields_of(caplog, "seen")
@@ -121,7 +110,6 @@ def fields_of(caplog: pytest.LogCaptureFixture, event: str) -> list[dict[str, An
 
 def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History) -> History:
     harness.redeclare(delivery_limit=scenario.retries + 5)
-    dedup: dict[str, Any] = {"dedup": "rabbitmq_workers.dedup:Recent"} if scenario.dedup else {}
     publish(harness, scenario.messages)
     consumer = harness.start(
         "run",
@@ -129,7 +117,6 @@ def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History)
         retries=scenario.retries,
         dead_letter_routing_key=harness.dead,
         throttle_rate=0,  # It would break batches up.
-        **dedup,
         **scenario.settings,
     )
     ends = len(scenario.bodies)
@@ -149,8 +136,7 @@ def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History)
 
 
 def acked(consumer: WorkerProcess) -> float:
-    """Return how many messages were handled now, or known as handled before."""
-    return consumer.metric("consumed_total", result="handled") + consumer.metric("duplicates_total")
+    return consumer.metric("consumed_total", result="handled")
 
 
 def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[dict[str, Any]]]:
@@ -270,13 +256,9 @@ def test_batches_are_filled_to_batch_size() -> None:
 
 
 @pytest.mark.parametrize("prefetch", [1, 2])  # At 1, the first is acknowledged before the second.
-def test_dedup_skips_handler_for_redelivered_messages(prefetch: int) -> None:
-    calls: list[Message] = []
-    consumed = consume(
-        calls.append, ["a", "b"], lose_connection_after=2, dedup=Recent(), prefetch=prefetch
-    )
-    assert len(calls) == 2
-    assert [history.results[-1] for history in consumed.results] == [Result.DUPLICATE] * 2
+def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: int) -> None:
+    consumed = consume(handle, ["a", "b"], lose_connection_after=2, prefetch=prefetch)
+    assert [history.results for history in consumed.results] == [[HANDLED, HANDLED]] * 2
 
 
 def test_memory_broker_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:

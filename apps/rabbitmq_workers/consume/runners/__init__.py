@@ -8,16 +8,13 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import ProcessRunner
 from rabbitmq_workers.consume.runners.threads import ThreadRunner
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.settings import Settings
 
 
-def create_runner(
-    settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
-) -> Runner:
+def create_runner(settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> Runner:
     """Return the runner for a consumer. Raises ConfigError if the settings don't fit it."""
     if settings.pool == "processes":
-        return ProcessRunner(settings, spec, dedup, loop)
+        return ProcessRunner(settings, spec, loop)
     if spec.is_async:
-        return AsyncRunner(settings, spec, dedup, loop)
-    return ThreadRunner(settings, spec, dedup, loop)
+        return AsyncRunner(settings, spec, loop)
+    return ThreadRunner(settings, spec, loop)

@@ -8,11 +8,9 @@ from functools import partial
 from queue import Empty
 from time import monotonic
 
-from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.settings import Settings
 
 CANCEL_WITHIN = 1.0
@@ -22,10 +20,8 @@ CANCEL_WITHIN = 1.0
 class AsyncRunner(Runner):
     """A task for each running job. Waiting jobs have none, so a drain can take them back."""
 
-    def __init__(
-        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
-    ) -> None:
-        super().__init__(settings, spec, dedup, loop)
+    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
+        super().__init__(settings, spec, loop)
         self._tasks: set[asyncio.Task[None]] = set()
         self._unstarted: set[object] = set()
         self._is_woken = False
@@ -92,16 +88,11 @@ class AsyncRunner(Runner):
         started = monotonic()
         route = self._begin(job)
         self._loop.assign(asyncio.current_task())
-        fresh = route.messages
+        messages = route.messages
 
         try:
-            if self._dedup is not None:  # The store may block.
-                fresh = await asyncio.to_thread(deduplication.drop_duplicates, self._dedup, fresh)
-            failures = await route.invocation.run_async(fresh) if fresh else {}
-            if self._dedup is not None:
-                handled = [message for message in fresh if message not in failures]
-                await asyncio.to_thread(deduplication.record, self._dedup, handled)
+            failures = await route.invocation.run_async(messages) if messages else {}
         except BaseException as error:
-            failures = route.invocation.reporter.report(fresh, error)
+            failures = route.invocation.reporter.report(messages, error)
 
-        self._finish(job, route, fresh, failures, started)
+        self._finish(job, route, failures, started)

@@ -18,8 +18,7 @@ from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.dispatcher import Dispatcher, Route
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current_watch
-from rabbitmq_workers.dedup import Dedup
-from rabbitmq_workers.message import Message, Result
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.user_metrics import Source
@@ -40,9 +39,7 @@ STUCK = (
 class Runner(ABC):
     """Runs at most `limits.concurrency` jobs at a time. Call its methods from the I/O thread."""
 
-    def __init__(
-        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
-    ) -> None:
+    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self.limits = Limits.for_consumer(settings, spec)
         self.dispatcher = Dispatcher(settings, spec, loop)
         self.in_flight = 0
@@ -57,7 +54,6 @@ class Runner(ABC):
         self._settings = settings
         self._loop = loop
         self._longest_timeout = longest_timeout(settings, spec)
-        self._dedup = dedup
 
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by identity."""
@@ -181,7 +177,7 @@ class Runner(ABC):
             reporter = self.dispatcher.invocations[watch.handler].reporter
             failures = reporter.report(messages, self._describe_overdue(watch))
             started = monotonic() - watch.overdue_seconds - watch.timeout
-            self._announce(job, watch.handler, messages, failures, started)
+            self._announce(job, watch.handler, failures, started)
 
     def _describe_overdue(self, watch: Watch) -> BaseException:
         error = timeout_error(watch.timeout)
@@ -231,28 +227,19 @@ class Runner(ABC):
         del self._submitted_at[id(job)]
         self.in_flight -= len(job)
 
-    def _finish(
-        self, job: Job, route: Route, fresh: list[Message], failures: Failures, started: float
-    ) -> None:
+    def _finish(self, job: Job, route: Route, failures: Failures, started: float) -> None:
         """End a job, in its own thread or task."""
         if watch := self._watches.pop(id(job), None):
             watch.stop()
-        self._announce(job, route.invocation.name, fresh, route.refused | failures, started)
+        self._announce(job, route.invocation.name, route.refused | failures, started)
 
-    def _announce(
-        self, job: Job, handler: str, fresh: list[Message], failures: Failures, started: float
-    ) -> None:
-        """Hand a job's outcomes to the I/O thread. What isn't `fresh` was a duplicate."""
+    def _announce(self, job: Job, handler: str, failures: Failures, started: float) -> None:
+        """Hand a job's outcomes to the I/O thread."""
         seconds = (monotonic() - started) / len(job)
         outcomes = []
         for delivery in job:
-            if failure := failures.get(delivery.message):
-                result = failure.result
-            elif len(fresh) == len(job) or delivery.message in fresh:
-                result = Result.HANDLED
-            else:
-                result = Result.DUPLICATE
-
+            failure = failures.get(delivery.message)
+            result = failure.result if failure else Result.HANDLED
             name = failure.handler if failure else handler
             outcomes.append(Outcome(delivery, result, seconds, failure, name))
         self._finished.append((job, outcomes))

@@ -7,14 +7,12 @@ from functools import partial
 from threading import Thread
 from time import monotonic
 
-from rabbitmq_workers import dedup as deduplication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
-from rabbitmq_workers.dedup import Dedup
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import Settings
 
@@ -24,10 +22,8 @@ Handle = Callable[[Invocation, list[Message]], Failures]
 class ThreadRunner(Runner):
     """A thread for each handler that may run at the same time."""
 
-    def __init__(
-        self, settings: Settings, spec: ConsumerSpec, dedup: Dedup | None, loop: EventLoop
-    ) -> None:
-        super().__init__(settings, spec, dedup, loop)
+    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
+        super().__init__(settings, spec, loop)
         self._deadlines: list[Deadline] = []
         self._closed = False
 
@@ -66,19 +62,14 @@ class ThreadRunner(Runner):
     def _run_job(self, call: Handle, job: Job) -> None:
         started = monotonic()
         route = self._begin(job)
-        fresh = route.messages
+        messages = route.messages
 
         try:
-            if self._dedup is not None:
-                fresh = deduplication.drop_duplicates(self._dedup, fresh)
-            failures = call(route.invocation, fresh) if fresh else {}
-            if self._dedup is not None:
-                handled = [message for message in fresh if message not in failures]
-                deduplication.record(self._dedup, handled)
-        except BaseException as error:  # Even sys.exit() in the store must not end this thread.
-            failures = route.invocation.reporter.report(fresh, error)
+            failures = call(route.invocation, messages) if messages else {}
+        except BaseException as error:  # Such as the crash of the handler's process.
+            failures = route.invocation.reporter.report(messages, error)
 
-        self._finish(job, route, fresh, failures, started)
+        self._finish(job, route, failures, started)
 
 
 def _call_in_time(deadline: Deadline, invocation: Invocation, messages: list[Message]) -> Failures:

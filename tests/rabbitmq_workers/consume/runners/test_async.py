@@ -16,7 +16,6 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from rabbitmq_workers.dedup import Recent
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.in_memory import consume
 
@@ -194,11 +193,6 @@ def test_handler_that_cancels_all_tasks_runs_once_per_message() -> None:
             task.cancel()
 
     assert len(consume(cancel, ["a", "b", "c"]).acked) == len(ran) == 3
-
-
-def test_async_handler_skips_duplicates() -> None:
-    consumed = consume(handle, ["a"], lose_connection_after=1, dedup=Recent())
-    assert (ran, consumed.results[0].results[-1].value) == ([b"a"], "duplicate")
 
 
 def generated(_message: Message) -> Iterator[int]:

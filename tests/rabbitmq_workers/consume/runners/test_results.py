@@ -2,35 +2,26 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Callable
 from contextlib import closing
 from typing import Any, cast
 
 import pytest
 
-from rabbitmq_workers import Dedup, Message, PartialBatchFailure, Reject
+from rabbitmq_workers import Message, PartialBatchFailure, Reject
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.dedup import Recent
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing.fakes import make_settings
 from tests.support.waiting import wait_until
 
-HANDLED, FAILED, REJECTED, DUPLICATE = (
-    Result.HANDLED,
-    Result.FAILED,
-    Result.REJECTED,
-    Result.DUPLICATE,
-)
+HANDLED, FAILED, REJECTED = Result.HANDLED, Result.FAILED, Result.REJECTED
 
 
-def outcomes(
-    handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
-) -> list[Outcome]:
+def outcomes(handler: Callable[[Any], object], given: Message | list[Message]) -> list[Outcome]:
     """Run one job in a runner."""
 
     def in_batches(messages: list[Message]) -> object:
@@ -41,17 +32,15 @@ def outcomes(
     spec = ConsumerSpec.from_function("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
-        closing(create_runner(make_settings(), spec, dedup, loop)) as runner,
+        closing(create_runner(make_settings(), spec, loop)) as runner,
     ):
         runner.start(lambda: None)
         runner.submit(job)
         return wait_until(runner.collect, every_s=0.001)
 
 
-def results(
-    handler: Callable[[Any], object], given: Message | list[Message], dedup: Dedup | None = None
-) -> list[Result]:
-    return [each.result for each in outcomes(handler, given, dedup)]
+def results(handler: Callable[[Any], object], given: Message | list[Message]) -> list[Result]:
+    return [each.result for each in outcomes(handler, given)]
 
 
 def raising(error: BaseException) -> Callable[[object], None]:
@@ -59,10 +48,6 @@ def raising(error: BaseException) -> Callable[[object], None]:
         raise error
 
     return handler
-
-
-def nothing(_given: object) -> None:
-    """Handle at once."""
 
 
 @pytest.mark.parametrize(
@@ -162,52 +147,6 @@ def test_partial_batch_failure_matches_messages_by_identity() -> None:
     ]
 
 
-def sent(id_: str | None, again: bool = False) -> Message:
-    return Message(b"", id_, redelivered=again)
-
-
-def test_redelivery_of_handled_message_is_duplicate() -> None:
-    dedup = Recent()
-    assert results(nothing, sent("a"), dedup) == [HANDLED]
-    assert results(nothing, sent("a", again=True), dedup) == [DUPLICATE]
-    republished = Message(b"", "a", headers={"x-republished": True})
-    assert results(nothing, republished, dedup) == [DUPLICATE]
-
-
-def test_redelivery_of_failed_message_is_handled_again() -> None:
-    dedup = Recent()
-    assert results(raising(ValueError()), sent("a"), dedup) == [FAILED]
-    assert results(nothing, sent("a", again=True), dedup) == [HANDLED]
-
-
-def test_first_delivery_skips_dedup_lookup() -> None:
-    dedup = Recent()
-    dedup.add("a")
-    assert results(nothing, sent("a"), dedup) == [HANDLED]
-
-
-def test_a_message_without_an_id_is_always_handled() -> None:
-    dedup = Recent()
-    assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
-    assert results(nothing, sent(None, again=True), dedup) == [HANDLED]
-
-
-def test_empty_store_that_is_falsy_still_deduplicates() -> None:
-    class Store(set[str]):
-        def seen(self, message_id: str) -> bool:
-            return message_id in self
-
-    store: Any = Store()
-    assert results(nothing, sent("a"), store) == [HANDLED]
-    assert results(nothing, sent("a", again=True), store) == [DUPLICATE]
-
-
-def test_store_that_returns_a_coroutine_fails_the_message() -> None:
-    store: Any = Recent()
-    store.seen = lambda _id: asyncio.sleep(0)
-    assert results(nothing, sent("a", again=True), store) == [FAILED]
-
-
 def test_falsy_exception_in_an_awaitable_fails_the_message() -> None:
     class EmptyError(Exception):
         def __len__(self) -> int:
@@ -216,32 +155,4 @@ def test_falsy_exception_in_an_awaitable_fails_the_message() -> None:
     async def fail() -> None:
         raise EmptyError
 
-    assert results(lambda _message: fail(), sent("a")) == [FAILED]
-
-
-class Broken(Recent):
-    """A store that cannot be reached, which may even end the program."""
-
-    def __init__(self, error: BaseException) -> None:
-        super().__init__()
-        self._error = error
-
-    def seen(self, _message_id: str) -> bool:
-        """Raise."""
-        raise self._error
-
-
-@pytest.mark.parametrize("error", [ConnectionError("no store"), SystemExit(1)])
-def test_dedup_store_error_fails_message_but_not_thread(error: BaseException) -> None:
-    assert results(nothing, sent("a", again=True), Broken(error)) == [FAILED]
-    assert results(nothing, [sent("a"), sent("b", again=True)], Broken(error)) == [FAILED, FAILED]
-
-
-def test_duplicates_are_removed_from_batch() -> None:
-    given: list[list[Message]] = []
-    dedup = Recent()
-    first, again, other = sent("a"), sent("a", again=True), sent("b")
-    assert results(given.append, [first], dedup) == [HANDLED]
-    assert results(given.append, [again, other], dedup) == [DUPLICATE, HANDLED]
-    assert results(given.append, [again], dedup) == [DUPLICATE]
-    assert given == [[first], [other]]
+    assert results(lambda _message: fail(), Message(b"")) == [FAILED]
