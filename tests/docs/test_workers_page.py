@@ -17,7 +17,7 @@ import pytest
 
 from devcluster.forward import free_ports
 from devcluster.wheels import download_wheels
-from rabbitmq_workers import ConfigError, Publishing
+from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
@@ -25,6 +25,7 @@ from rabbitmq_workers.testing import MemoryBroker, produce
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, read_files, section, steps
+from tests.rabbitmq_workers import program
 from tests.support.servers import running
 from tests.support.tools import installed
 from tests.support.words import Words
@@ -103,6 +104,22 @@ def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(
 
         assert (result.acked, len(result.attempts)) == (True, 2)
         assert shop.execute("select cents from accounts").fetchone() == (450,)
+
+
+@pytest.mark.needs("broker")
+def test_dead_letter_that_was_set_aside_returns_to_its_queue(shop_broker: Broker) -> None:
+    for queue in ("orders", "orders.dead", "orders.parked"):
+        shop_broker.declare(queue, x_queue_type="quorum")
+    with Publisher(shop_broker.url()) as publisher:
+        publisher.publish("an order", "orders.dead", headers={"x-exception-type": "KeyError"})
+
+    aside, back = (
+        program.run(*command.split()[1:], MQ_URL=shop_broker.url()).stdout
+        for command in shell_lines(section(GUIDE, "Dead letters"))
+    )
+
+    assert aside == "moved 1 from orders.dead: 1 to orders.parked\n"
+    assert back == "moved 1 from orders.parked: 1 to orders\n"
 
 
 def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

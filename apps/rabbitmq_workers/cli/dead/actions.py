@@ -110,11 +110,7 @@ def _move(reader: LetterReader, letters: Batch) -> list[str]:
 
 def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publication | None:
     """Return a letter's copy for its target, or count it as skipped."""
-    arguments = reader.arguments
-    target = arguments.to or letter.queue
-    if arguments.max_redrives is not None and letter.redrives >= arguments.max_redrives:
-        target = arguments.parking
-
+    target = reader.arguments.to or letter.queue
     if not target or len(target.encode()) > LONGEST_SHORT_STRING:
         reader.skipped["original queue unknown; choose a target with --to"] += 1
         return None

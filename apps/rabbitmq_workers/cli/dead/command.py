@@ -63,9 +63,6 @@ def dead(arguments: argparse.Namespace) -> Exit:
 
     Example: workers dead redrive orders --cause KeyError
     """
-    if (arguments.max_redrives is None) != (arguments.parking is None):
-        raise ConfigError("--max-redrives and --parking must be used together")
-
     settings = load_settings(queue=NO_QUEUE)
     if arguments.queue is None:
         queues = _dead_letter_queues_of_worker(arguments)
@@ -206,7 +203,6 @@ def _parse_text(text: str) -> str:
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the subcommands and their arguments."""
-    command.set_defaults(max_redrives=None, parking=None)
     actions = command.add_subparsers(dest="action", required=True, metavar="ACTION")
     listing = _add_action(actions, "list", list_letters)
     listing.add_argument("--each", action="store_true", help="one row per message")
@@ -216,10 +212,6 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     moving = _add_action(actions, "redrive", redrive)
     moving.add_argument("--to", metavar="QUEUE", type=name, help="default: where each one failed")
     moving.add_argument("--limit", metavar="N", type=count, help="move at most N")
-    moving.add_argument(
-        "--max-redrives", metavar="N", type=count, help="park those that were redriven N times"
-    )
-    moving.add_argument("--parking", metavar="QUEUE", type=name, help="the queue for those")
 
     purging = _add_action(actions, "purge", purge)
     purging.add_argument("--yes", action="store_true", help="don't ask")

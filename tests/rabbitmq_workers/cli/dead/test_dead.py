@@ -270,12 +270,6 @@ def test_redrive_reads_a_queue_with_a_single_active_consumer(harness: WorkerHarn
     assert ids(harness, harness.queue) == ["a"]
 
 
-def test_letter_redriven_too_often_is_parked(harness: WorkerHarness) -> None:
-    plant(harness, ["a"], x_redrives=3, x_failed_queue="missing")
-    done = dead(harness, "redrive", "--max-redrives", "3", "--parking", harness.queue)
-    assert (done.returncode, ids(harness, harness.queue)) == (Exit.DRAINED, ["a"])
-
-
 def test_purge_asks_first_and_selects_by_age(harness: WorkerHarness) -> None:
     def purge(answer: str) -> CompletedProcess[str]:
         words = [str(WORKERS), "dead", "purge", harness.queue, "--older-than", "1d"]
@@ -403,12 +397,17 @@ def test_looking_restores_a_letter_that_a_delivery_limit_drops(
     assert [body for _, body in harness.fetch(harness.dead)] == [b"bad"]
 
 
-def test_missing_queue_and_bad_arguments_are_explained(harness: WorkerHarness) -> None:
-    missing = program.run("dead", "list", "missing", MQ_URL=harness.broker.url())
-    assert (missing.returncode, "missing.dead" in missing.stderr) == (Exit.REFUSED, True)
-    for words, text in [(["--older-than", "2"], "such as 90s"), (["--parking", "p"], "together")]:
-        done = dead(harness, "redrive", *words)
-        assert (done.returncode, text in done.stderr) == (Exit.MISCONFIGURED, True)
+@pytest.mark.parametrize(
+    ("option", "expected"),
+    [
+        ("--older-than=2", "such as 90s"),
+        ("--limit=0", "a positive int"),
+        ("--to=", "1 to 255 bytes"),
+    ],
+)
+def test_invalid_option_exits_with_2_and_says_what_is_expected(option: str, expected: str) -> None:
+    done = program.run("dead", "redrive", "orders", option)
+    assert (done.returncode, expected in done.stderr) == (Exit.MISCONFIGURED, True)
 
 
 @pytest.mark.slow
