@@ -254,7 +254,6 @@ GROUPS = {
 }
 """Headings in the help, by the first field of each group."""
 QUEUE_ALIAS = "MQ_CH"
-REPLACED_BY_BACKOFF = ("MQ_RETRY_DELAY", "MQ_RETRY_MAX_DELAY", "MQ_DELAYED_RETRY", "MQ_RETRY_QUEUE")
 FOR_EACH_QUEUE = (
     "concurrency",
     "prefetch",
@@ -509,10 +508,6 @@ def _find_unknown_variables(environ: Mapping[str, str]) -> Iterator[str]:
 
     for name in sorted(environ.keys() - known.keys() - {QUEUE_ALIAS}):
         if not name.startswith(PREFIX) or name.startswith(services) or not environ[name]:
-            continue
-
-        if name in REPLACED_BY_BACKOFF:
-            yield f"{name}: retries now wait in delay queues; remove it, and see MQ_BACKOFF"
             continue
 
         nearest = difflib.get_close_matches(name, known, n=1)

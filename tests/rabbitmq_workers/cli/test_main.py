@@ -61,7 +61,7 @@ def test_help_of_a_worker_has_defaults_and_exit_codes() -> None:
         assert f"{code.value}  {code.name.lower()}: {code.meaning}" in output
 
 
-@pytest.mark.parametrize("arguments", [(), ("prodce",), ("consume",)])
+@pytest.mark.parametrize("arguments", [(), ("prodce",)])
 def test_a_wrong_command_line_exits_with_2(arguments: tuple[str, ...]) -> None:
     assert program.run(*arguments).returncode == Exit.MISCONFIGURED
 

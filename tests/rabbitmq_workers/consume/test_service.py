@@ -159,7 +159,6 @@ def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> N
     ("arguments", "variables", "error"),
     [
         ("nope", {}, "the app has no consumer for the queue 'nope'; it consumes "),
-        ("", {"retry_queue": "later"}, "MQ_RETRY_QUEUE: retries now wait in delay queues"),
         ("", {"queues": "a,b"}, "MQ_QUEUES=a,b: it is not JSON"),
         ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b: MQ_QUEUES is set too"),
     ],
