@@ -124,17 +124,13 @@ def test_each_message_goes_to_the_handler_of_its_type() -> None:
         list[Welcome],
     ],
 )
-@pytest.mark.parametrize(
-    "body",
-    [DeleteAccount(1), UrgentWelcome(1, 5), Publishing({"user": 1}, type="account.delete")],
-    ids=["same fields", "subclass", "dotted name"],
-)
-def test_only_handler_never_gets_another_type(annotation: Any, body: Any) -> None:
+def test_only_handler_never_gets_another_type(annotation: Any) -> None:
     mail = Mail(welcome=annotation)
-    [letter] = mail.deliver(body)
+    same_fields, subclass = DeleteAccount(1), UrgentWelcome(1, 5)
+    letters = mail.deliver(same_fields, subclass, Publishing({"user": 1}, type="account.delete"))
 
     assert not mail.got
-    assert letter["x-exception-type"] == "UnknownTypeError"
+    assert [letter["x-exception-type"] for letter in letters] == ["UnknownTypeError"] * 3
 
 
 def test_only_handler_of_a_typed_dict_takes_dicts_but_no_other_type() -> None:

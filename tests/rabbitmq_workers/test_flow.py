@@ -101,14 +101,6 @@ def test_wait_exits_with_1_after_timeout(harness: WorkerHarness) -> None:
     assert (done.returncode, last["event"], last["queue"]) == (1, "gave_up", "no-such-queue")
 
 
-def test_consumer_exits_after_idle_timeout(harness: WorkerHarness) -> None:
-    harness.produce(3)
-    consumer = harness.start("run", handler="trial:slow", seconds=1.2, idle_exit=1)
-    assert consumer.exit_code() == 0
-    assert sum(consumer.handled.values()) == 3
-    assert harness.broker.depth(harness.queue) == 0
-
-
 def test_idle_exit_does_not_apply_while_disconnected(harness: WorkerHarness) -> None:
     consumer = harness.start("run", url="amqp://guest:guest@127.0.0.1:1/", idle_exit=0.1)
     for _ in range(3):

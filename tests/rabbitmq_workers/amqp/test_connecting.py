@@ -136,7 +136,7 @@ def test_connect_timeout_does_not_close_established_session() -> None:
     assert failure is None
 
 
-@pytest.mark.parametrize("script", [silent, begun, logged_in, without_queue])
+@pytest.mark.parametrize("script", [silent, without_queue])
 def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)

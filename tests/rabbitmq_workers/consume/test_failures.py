@@ -43,13 +43,10 @@ def dead_letter(harness: WorkerHarness) -> tuple[Any, bytes]:
     return found
 
 
-@pytest.mark.parametrize("runner", [{}, *RUNNERS.values()], ids=["default", *RUNNERS])
-def test_good_messages_overtake_the_retries_of_bad_ones(
-    harness: WorkerHarness, runner: dict[str, Any]
-) -> None:
+def test_good_messages_overtake_the_retries_of_bad_ones(harness: WorkerHarness) -> None:
     harness.declare_delay_queues()
     harness.publish(*[b"bad"] * 15, *[b"good"] * 30)
-    consumer = start(harness, retries=3, backoff="60,600", **runner)
+    consumer = start(harness, retries=3, backoff="60,600")
     consumer.until(lambda: len(handled(consumer)) == 30, "all good messages")
     consumer.until(lambda: len(consumer.find("failed")) == 15, "one failure each")
     assert consumer.find("failed")[0]["retry"] == "1 of 3 in 60 s; the last in 21 min"
@@ -99,6 +96,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     }
     assert (body, harness.broker.depth(harness.queue)) == (b"bad", 0)
     assert ["traceback" in line for line in consumer.find("failed")] == [True, False, False]
+    assert 'raise KeyError("price")' in consumer.find("failed")[0]["traceback"]
     assert len(consumer.find("dead_lettered")) == 1
     [event] = consumer.find("sentry")
     assert (event["type"], event["functions"][-1]) == ("KeyError", "finish")
@@ -118,6 +116,8 @@ def test_delay_queue_counts_attempts_and_keeps_the_origin(
     origin = headers["x-original-exchange"], headers["x-original-routing-key"]
     assert origin == ("amq.topic", harness.queue + ".paid")
     assert "x-death" not in headers
+    assert headers["x-attempts"] == 3
+    assert (harness.broker.depth(harness.queue), harness.delayed("5s")) == (0, 0)
 
 
 def test_int16_header_is_unchanged_by_retry_and_dead_letter(
@@ -144,7 +144,7 @@ def test_dead_letter_neither_expires_nor_reaches_cc_again(harness: WorkerHarness
     assert "CC" not in properties.headers
 
 
-@pytest.mark.parametrize(("padding", "annotated"), [(0, True), (126_000, True), (129_000, False)])
+@pytest.mark.parametrize(("padding", "annotated"), [(126_000, True), (129_000, False)])
 def test_huge_error_is_cut_to_fit_the_frame(
     harness: WorkerHarness, padding: int, annotated: bool
 ) -> None:

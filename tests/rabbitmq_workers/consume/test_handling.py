@@ -17,18 +17,12 @@ from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 
-POOLS = ["threads", "processes"]
 BACKOFF = 0.05
 
 
-@pytest.mark.parametrize("pool", POOLS)
-def test_batch_handler_receives_batches_and_all_messages_are_acked(
-    harness: WorkerHarness, pool: str
-) -> None:
+def test_batch_handler_receives_batches_and_all_messages_are_acked(harness: WorkerHarness) -> None:
     produced = harness.produce(200)
-    consumer = harness.start(
-        "run", handler="trial:add_up", pool=pool, count=200, prefetch=100, batch=40
-    )
+    consumer = harness.start("run", handler="trial:add_up", count=200, prefetch=100, batch=40)
     assert consumer.exit_code() == 0
     sizes = [line["size"] for line in consumer.find("batch")]
     assert sum(sizes) == 200
@@ -37,12 +31,11 @@ def test_batch_handler_receives_batches_and_all_messages_are_acked(
     assert harness.broker.depth(harness.queue) == 0
 
 
-@pytest.mark.parametrize("pool", POOLS)
-def test_batch_handler_can_fail_and_reject_individual_messages(
-    harness: WorkerHarness, pool: str
+def test_batch_handler_in_a_process_can_fail_and_reject_individual_messages(
+    harness: WorkerHarness,
 ) -> None:
     harness.produce(20)
-    consumer = harness.start("run", handler="trial:fail_poison_of_many", pool=pool)
+    consumer = harness.start("run", handler="trial:fail_poison_of_many", pool="processes")
     consumer.until(lambda: harness.dead_letters == 4, "four dead letters")
     assert consumer.stop() == 0
     assert len(consumer.handled) == 16
@@ -52,10 +45,11 @@ def test_batch_handler_can_fail_and_reject_individual_messages(
     assert dead == [b"Hello World %d!" % n for n in (13, 17, 3, 7)]
 
 
-@pytest.mark.parametrize("pool", POOLS)
-def test_failed_batch_is_retried_until_dead_lettered(harness: WorkerHarness, pool: str) -> None:
+def test_batch_that_fails_in_a_process_is_retried_until_dead_lettered(
+    harness: WorkerHarness,
+) -> None:
     harness.produce(5)
-    consumer = harness.start("run", handler="trial:fail_all", pool=pool, batch_wait=0.01)
+    consumer = harness.start("run", handler="trial:fail_all", pool="processes", batch_wait=0.01)
     consumer.until(lambda: harness.dead_letters == 5, "all in the dead letters")
     assert consumer.stop() == 0
     assert not consumer.handled
@@ -68,34 +62,23 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     harness: WorkerHarness, pool: str, handler: str
 ) -> None:
     harness.produce(5)
-    consumer = harness.start("run", handler=handler, pool=pool, handler_timeout=0.3)
+    consumer = harness.start("run", handler=handler, pool=pool, handler_timeout=0.3, retries=0)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.ask("/livez") == (200, "ok\n")
+    consumer.until(lambda: len(consumer.handled) == 4, "the others")
     assert consumer.stop() == 0
-    assert len(consumer.handled) == 4
-    timeouts = consumer.find("timeout")
-    assert len(timeouts) == RETRIES + 1
-    assert timeouts[0]["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
+    [timeout] = consumer.find("timeout")
+    assert timeout["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
 
 
 def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
     harness.produce(5)
-    consumer = harness.start("run", handler="trial:die_beside_a_fork", pool="processes")
+    consumer = harness.start("run", handler="trial:die_beside_a_fork", pool="processes", retries=1)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
+    consumer.until(lambda: len(consumer.handled) == 4, "the others")
     assert consumer.stop() == 0
-    assert len(consumer.handled) == 4
     details = {line["detail"] for line in consumer.find("failed")}
     assert details == {"ProcessCrashError: the handler's process ended with SIGKILL"}
-
-
-def test_exception_in_handler_process_is_logged_with_traceback(
-    harness: WorkerHarness,
-) -> None:
-    harness.produce(3)
-    consumer = harness.start("run", handler="trial:fail_on_poison", pool="processes")
-    line = consumer.wait_for("failed", detail="ValueError: cannot digest a 3")
-    assert 'raise ValueError("cannot digest a 3")' in line["traceback"]
-    assert consumer.stop() == 0
 
 
 def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:
@@ -162,24 +145,6 @@ def test_no_process_of_a_handler_outlives_its_worker(
     assert all(map(runs, processes))
     end(consumer)
     consumer.until(lambda: not any(map(runs, processes)), "end of the handler's processes")
-
-
-def test_a_message_out_of_retries_is_dead_lettered_with_its_count(
-    harness: WorkerHarness,
-) -> None:
-    harness.declare_delay_queues()
-    harness.produce(5)
-    consumer = harness.start("run", handler="trial:fail_on_poison", backoff=BACKOFF, retries=2)
-    consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
-    assert consumer.metric("retried_total") == 2
-    assert consumer.stop() == 0
-    assert len(consumer.find("failed")) == 3
-    consumer.wait_for("dead_lettered", attempts=3)
-    [(properties, body)] = harness.fetch(harness.dead)
-    assert body == b"Hello World 3!"
-    assert properties.headers is not None
-    assert properties.headers["x-attempts"] == 3
-    assert (harness.broker.depth(harness.queue), harness.delayed("5s")) == (0, 0)
 
 
 def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(

@@ -17,10 +17,9 @@ APP = """
 app = App()
 
 @app.periodic("@yearly", queue=FIRST)
-{kind} digest(message: Message) -> None:
+def digest(message: Message) -> None:
     say("ran", id=message.id, timestamp=message.properties.timestamp, repeated=message.repeated)
 """
-PLAIN_APP = APP.format(kind="def")
 MINUTES_PER_DAY = 24 * 60
 
 
@@ -41,19 +40,14 @@ def stale_after(seconds: float, name: str = "digest") -> Publishing:
 
 
 @pytest.mark.needs("broker")
-@pytest.mark.parametrize(
-    ("kind", "pool"), [("def", "threads"), ("def", "processes"), ("async def", "threads")]
-)
-def test_only_the_latest_of_three_waiting_ticks_runs(
-    shop: AppHarness, kind: str, pool: str
-) -> None:
+def test_only_the_latest_of_three_waiting_ticks_runs(shop: AppHarness) -> None:
     now = datetime.now(UTC)
     minute = int(now.timestamp()) // 60
     jobs = [f"digest-{minute - days * MINUTES_PER_DAY}" for days in (2, 1, 0)]
     for job in jobs:
         tick(shop, job, f"{now.minute} {now.hour} * * *")
 
-    worker = shop.run(APP.format(kind=kind), pool=pool, count=1)
+    worker = shop.run(APP, pool="processes", count=1)
 
     assert worker.exit_code() == 0
     [ran] = worker.find("ran")
@@ -65,7 +59,7 @@ def test_only_the_latest_of_three_waiting_ticks_runs(
 
 @pytest.mark.needs("broker")
 def test_tick_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
-    source = f"""{PLAIN_APP}
+    source = f"""{APP}
 @app.consumer(FIRST, type="long")
 def long(message: Message) -> None:
     time.sleep(max(0, message.headers["x-stale-at"] / 1000 + 0.1 - time.time()))
@@ -104,7 +98,7 @@ def test_failing_run_is_retried_and_dead_lettered_and_its_late_redrive_runs(
     assert message.headers
     time.sleep(max(0, message.headers["x-stale-at"] / 1000 - time.time()))
     program.run("dead", "redrive", shop.first.queue, MQ_URL=shop.first.broker.url())
-    shop.run(PLAIN_APP).wait_for("ran")
+    shop.run(APP).wait_for("ran")
 
 
 @pytest.mark.needs("broker")

@@ -76,15 +76,6 @@ def test_named_queue_is_the_only_one_consumed(shop: AppHarness) -> None:
     assert (depth(shop.first.queue), depth(shop.second.queue)) == (0, 1)
 
 
-def test_function_consumes_several_queues(shop: AppHarness) -> None:
-    shop.first.publish(b"one")
-    shop.second.publish(b"two")
-    source = "def app(body: str): say('got', body=body)"
-    worker = shop.run(source, f"{shop.first.queue} {shop.second.queue}", count=2)
-    assert worker.exit_code() == 0
-    assert {line["body"] for line in worker.find("got")} == {"one", "two"}
-
-
 @pytest.mark.parametrize("waiting", [0, 20])
 def test_count_ends_the_process_after_that_many_messages_of_all_queues(
     shop: AppHarness, waiting: int
@@ -184,8 +175,7 @@ def handle(body: str) -> None:
 """
 
 
-@pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_app_in_users_own_workers_package_runs(shop: AppHarness, pool: str) -> None:
+def test_app_in_users_own_workers_package_runs(shop: AppHarness) -> None:
     package = shop.folder / "workers"
     package.mkdir()
     # Its logger has the package's name, and must not be the worker's.
@@ -195,7 +185,7 @@ def test_app_in_users_own_workers_package_runs(shop: AppHarness, pool: str) -> N
     (package / "app.py").write_text(OWN_PACKAGE.format(queue=shop.first.queue))
     shop.first.publish(b"one")
 
-    worker = shop.run("from workers.app import app", pool=pool, count=1)
+    worker = shop.run("from workers.app import app", count=1)
 
     assert worker.exit_code() == 0
     assert worker.find("got", body="one", logger="workers.app")

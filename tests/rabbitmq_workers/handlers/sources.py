@@ -63,13 +63,6 @@ def breaks_after_two_hundred() -> Iterator[str]:
     raise ValueError("row 201 is spoilt")
 
 
-def gives_a_number() -> Iterator[object]:
-    """Give what is no body as the third message."""
-    yield "one"
-    yield "two"
-    yield 3
-
-
 def rich() -> Iterator[Publishing]:
     """Give all that a message can have."""
     yield Publishing(b"{}", "order-1", {"x-shop": "north", "x-try": 2}, "application/json")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import ctypes
 import logging
 import multiprocessing
@@ -27,12 +26,6 @@ def nothing(_message: Message) -> None:
 def slow(_message: Message) -> None:
     """Take TRIAL_SECONDS."""
     time.sleep(float(os.environ["TRIAL_SECONDS"]))
-
-
-def fail_until(_message: Message) -> None:
-    """Fail while the clock is before TRIAL_SECONDS: what it needs is down."""
-    if time.time() < float(os.environ["TRIAL_SECONDS"]):
-        raise ConnectionError("the database restarts")
 
 
 def have_another_program_take_long(_message: Message) -> None:
@@ -147,11 +140,6 @@ def read_headers(message: Message) -> None:
     assert "none" not in message.headers
 
 
-async def asleep(_message: Message) -> None:
-    """Take TRIAL_SECONDS, and leave the event loop to others."""
-    await asyncio.sleep(float(os.environ["TRIAL_SECONDS"]))
-
-
 def generated(_message: Message) -> Iterator[None]:
     """Never run: nothing iterates over it."""
     yield
@@ -168,17 +156,6 @@ def takes_nothing() -> None:
 def measure(message: Message) -> None:
     """Say how many bytes it has."""
     logs.event("measured", size=len(message.body))
-
-
-def sleep_as_told(message: Message) -> None:
-    """Take as many seconds as the body says."""
-    time.sleep(float(message.body))
-
-
-def slow_when_large(message: Message) -> None:
-    """Log how many bytes it has, and take long for many."""
-    measure(message)
-    time.sleep(0.2 if len(message.body) > 1000 else 0)
 
 
 def tell_its_trace(message: Message) -> None:
@@ -198,10 +175,6 @@ def two_of_them(message: Message, count: int) -> None:
 
 def named_only(*, message: Message) -> None:
     """Take it by its name only."""
-
-
-def takes_bytes(body: bytes) -> None:
-    """Take a body for a message."""
 
 
 def takes_a_tuple(messages: tuple[Message, ...]) -> None:

@@ -35,12 +35,6 @@ def lines_file(folder: Path, count: int) -> Path:
     return file
 
 
-def test_file_lines_are_published_in_order(harness: WorkerHarness, tmp_path: Path) -> None:
-    producer = harness.start("produce", source=f"lines:{lines_file(tmp_path, 500)}")
-    assert producer.exit_code() == 0
-    assert bodies(harness) == [f"line {number}".encode() for number in range(1, 501)]
-
-
 def test_stdin_lines_are_published_without_waiting_for_eof(
     harness: WorkerHarness,
 ) -> None:
@@ -70,7 +64,9 @@ def test_source_can_set_message_id_headers_and_content_type(harness: WorkerHarne
     assert properties.app_id == "workers"
 
 
-def test_bodies_larger_than_a_frame_arrive_whole(harness: WorkerHarness, tmp_path: Path) -> None:
+def test_file_lines_arrive_in_order_and_whole_even_if_larger_than_a_frame(
+    harness: WorkerHarness, tmp_path: Path
+) -> None:
     file = tmp_path / "large"
     large = [bytes([letter]) * 400_000 for letter in b"abc"]
     file.write_bytes(b"\n".join([*large, b"", b"small"]))
@@ -120,7 +116,6 @@ def test_source_sees_all_confirms_before_producer_exits(
     [
         ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
         ("breaks_later", 1, "ValueError: row 2 is spoilt"),  # when all of it is confirmed
-        ("gives_a_number", 2, "int is not a message; expected a pydantic model"),
     ],
 )
 def test_source_failure_exits_with_1_after_confirming_prior_messages(

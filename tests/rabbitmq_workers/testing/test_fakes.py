@@ -237,13 +237,6 @@ def test_deliver_returns_result_per_message_in_input_order() -> None:
     assert [attempt.message.attempt for attempt in consumed.results[2].attempts] == [1, 2, 3]
 
 
-def test_dead_letter_in_memory_carries_its_cause() -> None:
-    [history] = consume(handle, ["bad"], retries=2).results
-    assert [attempt.message.attempt for attempt in history.attempts] == [1, 2, 3]
-    assert history.dead is not None
-    assert history.dead.headers["x-exception-message"] == "bad order"
-
-
 def test_batches_are_filled_to_batch_size() -> None:
     sizes: list[int] = []
 

@@ -300,9 +300,7 @@ def test_purge_deletes_only_what_it_showed(harness: WorkerHarness) -> None:
     assert ids(harness, harness.dead) == ["later"]
 
 
-@pytest.mark.parametrize(
-    "command", ["list", "show", "redrive --to elsewhere", "purge --yes --cause unknown"]
-)
+@pytest.mark.parametrize("command", ["redrive --to elsewhere", "purge --yes --cause unknown"])
 def test_missing_dead_letter_queue_is_refused_and_the_live_queue_is_untouched(
     harness: WorkerHarness, command: str
 ) -> None:

@@ -164,16 +164,7 @@ def test_signal_to_dev_alone_ends_its_worker(tmp_path: Path, url: str, number: i
     assert "exit=drained" in terminal.text
 
 
-def test_url_option_overrides_the_broker_and_login_of_the_environment(
-    tmp_path: Path, url: str
-) -> None:
-    save(tmp_path, "v1")
-    (tmp_path / "MQ_URL").write_text("amqp://127.0.0.1:9")
-    with dev(tmp_path, "--url", url, MQ_SECRETS_DIR=str(tmp_path), MQ_PASSWORD="x") as terminal:
-        terminal.expect("declared  queues=orders")
-
-
-def test_app_that_sets_mq_url_still_publishes_to_the_broker_of_dev(
+def test_url_option_overrides_the_environment_and_an_app_that_sets_mq_url(
     tmp_path: Path, url: str
 ) -> None:
     save(tmp_path, "v1")
@@ -182,7 +173,8 @@ def test_app_that_sets_mq_url_still_publishes_to_the_broker_of_dev(
         module.write(
             "app.consumer('relay')(lambda _: rabbitmq_workers.publish({'n': 1}, 'orders'))"
         )
-    with dev(tmp_path, "--url", url) as terminal:
+    (tmp_path / "MQ_URL").write_text("amqp://127.0.0.1:9")
+    with dev(tmp_path, "--url", url, MQ_SECRETS_DIR=str(tmp_path), MQ_PASSWORD="x") as terminal:
         terminal.expect("connected")
         program.run("publish", "relay", "x", MQ_URL=url)
         terminal.expect("v1 1.0")

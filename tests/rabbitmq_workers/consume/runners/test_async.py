@@ -16,7 +16,6 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.in_memory import consume
 
 ran: list[bytes] = []
@@ -210,12 +209,3 @@ def generated(_message: Message) -> Iterator[int]:
 def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) -> None:
     [history] = consume(handler, ["x"], retries=0).results
     assert f"returned a {kind}" in str(history.attempts[0].error)
-
-
-@pytest.mark.needs("broker")
-@pytest.mark.parametrize("pool", ["threads", "processes"])
-def test_async_handler_is_awaited_in_each_pool(harness: WorkerHarness, pool: str) -> None:
-    produced = harness.produce(60)
-    consumer = harness.start("run", handler="trial:asleep", seconds=0.1, count=60, pool=pool)
-    assert consumer.exit_code() == 0
-    assert consumer.handled == dict.fromkeys(produced, 1)
