@@ -237,6 +237,23 @@ def test_deliver_returns_result_per_message_in_input_order() -> None:
     assert [attempt.message.attempt for attempt in consumed.results[2].attempts] == [1, 2, 3]
 
 
+def test_unannotated_second_parameter_gets_the_message_by_its_name() -> None:
+    ids = []
+
+    def note(_body: str, message) -> None:  # type: ignore[no-untyped-def]
+        ids.append(message.id)
+
+    consume(note, ["one"])
+    assert ids == ["test-1"]
+
+
+def test_failure_of_a_standard_library_function_is_located_there() -> None:
+    with MemoryBroker({"orders": json.loads}) as broker:
+        [history] = broker.deliver("orders", ["one"]).results
+    assert history.dead is not None
+    assert history.dead.headers["x-exception-location"].startswith("__init__.py:")
+
+
 def test_batches_are_filled_to_batch_size() -> None:
     sizes: list[int] = []
 
