@@ -113,11 +113,11 @@ format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
 	$(BIN)/ruff format .
 
-# Skips the leak tests, because coverage data looks like a leak, and uninterruptible handlers,
-# because Python 3.11 stalls traced code while an interrupt is pending.
+# Skips the leak tests, because coverage data looks like a leak, and files that shadow an import,
+# because they would shadow coverage's too.
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs a broker
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -k "not uninterruptible" --ignore=tests/rabbitmq_workers/amqp/test_leaks.py \
+	$(BIN)/coverage run -m pytest -k "not shadows_an_import" --ignore=tests/rabbitmq_workers/amqp/test_leaks.py \
 	  $(or $(ONLY),tests/rabbitmq_workers tests/docs/test_workers_page.py)
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
