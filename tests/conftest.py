@@ -95,14 +95,6 @@ def pytest_collection() -> Generator[None, object, object]:
 
 
 @pytest.fixture(scope="session", autouse=True)
-def _nothing_is_cached() -> Iterator[None]:
-    """Bypass cached lint results, whose keys don't cover what a test patches."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("chartproof.lint.cache.results", lambda: None)
-        yield
-
-
-@pytest.fixture(scope="session", autouse=True)
 def _a_pytest_of_a_test_is_a_first_one() -> Iterator[None]:
     """Isolate nested pytest runs, so that they report normally."""
     with pytest.MonkeyPatch.context() as patch:

@@ -287,7 +287,7 @@ def test_commands_use_suites_but_snapshots_do_not(tmp_path: Path) -> None:
         return CliRunner().invoke(app, [command, str(tmp_path), *options]).stdout
 
     assert "value: 8080" in run("render", "--case", "pod/test")
-    assert "], in pod/test" in run("lint", "--no-cache")
-    assert "1 error" in run("lint", "--no-cache", "--case", "pod/test")
+    assert "], in pod/test" in run("lint")
+    assert "1 error" in run("lint", "--case", "pod/test")
     assert "%" in run("coverage", "--case", "pod/test")
     assert chart.cases() == []

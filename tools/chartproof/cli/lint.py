@@ -58,7 +58,6 @@ Explain = Annotated[
     ),
 ]
 Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]
-NoCache = Annotated[bool, typer.Option("--no-cache", help="Don't read or write the cache.")]
 All = Annotated[bool, typer.Option("--all", help="List every warning and note, not just a few.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
@@ -84,7 +83,6 @@ def lint(
     update_baseline: UpdateBaseline = False,
     changed_since: ChangedSince = None,
     jobs: Jobs = None,
-    no_cache: NoCache = False,
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
     """Lint charts with the given values, or with their defaults, every case and generated ones."""
@@ -105,7 +103,6 @@ def lint(
         selection,
         request,
         LintOptions(not request.has_values, tuple(crds or ()), server),
-        uses_cache=not no_cache,
         updates_baseline=update_baseline,
     )
     if output is OutputFormat.TEXT:

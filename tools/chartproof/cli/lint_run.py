@@ -11,7 +11,6 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.findings import Finding, Severity
 from chartproof.cli.request import Request
 from chartproof.cli.selection import Selection
-from chartproof.lint.cache import cached_lint
 from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.options import LintOptions
 from chartproof.lint.report_formats import FORMATS
@@ -31,7 +30,6 @@ class LintRun:
     selection: Selection
     request: Request
     options: LintOptions
-    uses_cache: bool
     updates_baseline: bool
     findings: list[Finding] = field(default_factory=list)
     waived: list[Waived] = field(default_factory=list)
@@ -66,7 +64,7 @@ class LintRun:
         }
         repositories = {root: Repository(root) for root in set(roots.values())}
 
-        work = partial(_lint, self.request, self.options, self.uses_cache)
+        work = partial(_lint, self.request, self.options)
         for chart, (cases, unfiltered, failures) in self.selection.run(work):
             repository = repositories[roots[chart]]
             report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
@@ -96,10 +94,9 @@ class LintRun:
 
 
 def _lint(
-    request: Request, options: LintOptions, uses_cache: bool, path: Path
+    request: Request, options: LintOptions, path: Path
 ) -> tuple[list[str], Report, list[Finding]]:
     """Return the names of a chart's cases, its report, and the errors that nothing may hide."""
     cases = request.cases(path)
-    check = cached_lint if uses_cache else lint_with_waivers
-    report = check(Chart.load(path), cases, options, is_whole=not request.has_values)
+    report = lint_with_waivers(Chart.load(path), cases, options, is_whole=not request.has_values)
     return [case.name for case in cases], *split_total_failure(report, cases)

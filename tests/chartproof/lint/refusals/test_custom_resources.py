@@ -5,7 +5,6 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart.render import render
-from chartproof.lint import cache
 from chartproof.lint.rules import RULES
 from tests.chartproof.lint.refusals.verdicts import WIDGETS
 from tests.support.command_line import Run, runner
@@ -20,9 +19,8 @@ UNCHECKED = "Not checked without a CRD (use --crds or --server): Widget.verdicts
 
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Lint a chart with a Widget but no CRD, with a cache."""
+    """Lint a chart with a Widget but no CRD."""
     write_chart(tmp_path / "chart", {"templates/a.yaml": f"{WIDGET}  size: 10\n"})
-    monkeypatch.setattr(cache, "results", lambda: tmp_path / "results")
     return runner(monkeypatch, capsys, "lint", str(tmp_path / "chart"))
 
 
@@ -54,14 +52,13 @@ def test_hostile_crd_neither_hangs_nor_reads_a_file(tmp_path: Path, schema: str)
     assert messages(list(RULE.findings(render(write_chart(tmp_path, files))))) == []
 
 
-def test_summary_names_kinds_without_a_crd_also_from_the_cache(run: Run) -> None:
-    first, cached = run(), run()
-    assert first == cached
-    assert first.code == 0
-    assert UNCHECKED in first.out
+def test_summary_names_kinds_without_a_crd(run: Run) -> None:
+    ended = run()
+    assert ended.code == 0
+    assert UNCHECKED in ended.out
 
 
-def test_crds_option_checks_the_kind_and_follows_edits(run: Run, tmp_path: Path) -> None:
+def test_crds_option_checks_the_kind_against_the_given_crd(run: Run, tmp_path: Path) -> None:
     file = tmp_path / "crds" / "nested" / "widgets.yml"
     file.parent.mkdir(parents=True)
     file.write_text(f"kind: Other\n---\n{CRD}")

@@ -12,7 +12,7 @@ import pytest
 
 from chartproof.kubernetes.api_server import ApiServer
 from chartproof.kubernetes.status import causes
-from chartproof.lint import cache, dry_run
+from chartproof.lint import dry_run
 from tests.support.command_line import Ended, Run, runner
 from tests.support.inline import write_chart
 
@@ -33,7 +33,6 @@ Lint = Callable[[int, str], Ended]
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
     write_chart(tmp_path / "chart", {"templates/a.yaml": SECRET})
-    monkeypatch.setattr(cache, "results", lambda: tmp_path / "results")
     return runner(monkeypatch, capsys, "lint", str(tmp_path / "chart"), "--output=json")
 
 
@@ -85,11 +84,6 @@ def test_hostile_names_cannot_escape_the_dry_run(lint: Lint, writes: list[httpx.
     lint(422, "provided port is already allocated")
     assert {it.url.path for it in writes} == {"/api/v1/namespaces/-/secrets"}
     assert [it.url.params.get_list("dryRun") for it in writes] == [["All"], ["All"]]
-
-
-def test_result_is_never_cached(lint: Lint) -> None:
-    assert server_findings(lint(201, "")) == []
-    assert server_findings(lint(400, "denied")) != []
 
 
 def test_secret_that_a_webhook_repeats_is_masked(lint: Lint) -> None:
