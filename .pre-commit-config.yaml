@@ -1,4 +1,4 @@
-# Runs the checks of `make lint` from .venv, so pre-commit downloads nothing.
+# Runs the checks of `make lint`, and documents the values. All from .venv, so pre-commit installs nothing.
 repos:
   - repo: local
     hooks:
@@ -29,9 +29,9 @@ repos:
         language: system
         files: ^(chart|tools)/
         pass_filenames: false
-      - id: chartproof-docs
-        name: chartproof docs
-        entry: .venv/bin/chartproof docs chart --strict
+      - id: values-docs
+        name: chart/README.md and the schema
+        entry: .venv/bin/python -m scripts.values_docs
         language: system
-        files: ^(chart|tools)/
+        files: ^chart/(README|values)
         pass_filenames: false

@@ -14,10 +14,3 @@
   language: python
   files: \.(ya?ml|json|tpl|txt)$
   pass_filenames: false
-- id: chartproof-docs
-  name: chartproof docs
-  description: Update README.md and values.schema.json from the comments in values.yaml
-  entry: chartproof docs --strict
-  language: python
-  files: (^|/)(values\.yaml|values\.schema\.json|README\.md)$
-  pass_filenames: false

@@ -100,14 +100,13 @@ test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
 	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
 
-lint: .venv/ready ## run ruff, codespell and mypy, and check the chart and its docs
+lint: .venv/ready ## run ruff, codespell and mypy, and check the chart
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
 	$(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
-	$(BIN)/chartproof docs chart --check --strict
 
 format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
@@ -123,7 +122,7 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs 
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
 
 docs: .venv/ready ## regenerate the values tables and the rule reference
-	$(BIN)/chartproof docs chart
+	$(BIN)/python -m scripts.values_docs
 	$(BIN)/python -m scripts.rules_page
 
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages

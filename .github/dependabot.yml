@@ -5,7 +5,6 @@ updates:
     directories:
       - /
       - /tools/ci/github
-      - /tools/chartproof/cli/scaffold/templates/project/.github/workflows
     schedule:
       interval: weekly
     cooldown:

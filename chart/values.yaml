@@ -62,7 +62,7 @@ users: {}
 broker:
   # -- Run RabbitMQ in this release; set to false to use externalBroker
   enabled: true
-  # -- Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two. An upgrade or
+  # -- (int) Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two. An upgrade or
   # rollback that changes it moves the replicas of quorum queues and streams. With null, an install
   # has one broker, and an upgrade removes none
   replicas: null
@@ -262,7 +262,7 @@ broker:
     # -- Before an upgrade restarts the brokers, run a Job in which RabbitMQ reads its new
     # configuration on its new image
     enabled: true
-    # -- Seconds for that Job, including the image's download. Keep it below Helm's --timeout
+    # -- Seconds for that Job, including the image's download. Keep it below Helm's `--timeout`
     timeoutSeconds: 120
   upgradeGuard:
     # -- Before a RabbitMQ upgrade, run a Job that rejects unsupported version jumps and disabled
@@ -297,7 +297,7 @@ broker:
   # its queues
   terminationGracePeriodSeconds: 120
 
-  serviceAccount: &serviceAccount
+  serviceAccount:
     # -- Create a ServiceAccount
     create: true
     # -- ServiceAccount name; if empty, derived from the component, or `default` if none is created
@@ -368,7 +368,7 @@ reconciler:
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
   # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
-  # the values. Keep it 30 seconds or more below Helm's --timeout, so that Helm can print the reason
+  # the values. Keep it 30 seconds or more below Helm's `--timeout`, so that Helm can print the reason
   timeoutSeconds: 240
   # -- Requests and limits, also of the hooks that check the brokers, and of `schedules`
   resources:
@@ -434,17 +434,17 @@ externalBroker:
 # it: maps merge, null removes a key from a map, and lists other than envFrom replace. For example:
 #   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
 producer:
-  # -- Run this worker; null for workerDefaults.enabled
+  # -- (bool) Run this worker; null for workerDefaults.enabled
   enabled: null
-  # -- Number of pods; null for workerDefaults.replicas
+  # -- (int) Number of pods; null for workerDefaults.replicas
   replicas: null
   # -- Requests and limits, merged over workerDefaults.resources
   resources: {}
 
 consumer:
-  # -- Run this worker; null for workerDefaults.enabled
+  # -- (bool) Run this worker; null for workerDefaults.enabled
   enabled: null
-  # -- Number of pods; null for workerDefaults.replicas
+  # -- (int) Number of pods; null for workerDefaults.replicas
   replicas: null
   # -- Requests and limits, merged over workerDefaults.resources
   resources: {}
@@ -539,7 +539,7 @@ workerDefaults:
   batch: 0
   # -- Seconds to wait for a batch to fill
   batchWaitSeconds: 0.1
-  # -- Retries before a message is dead-lettered; -1 for no limit, null for 10
+  # -- (int) Retries before a message is dead-lettered; -1 for no limit, null for 10
   retries: null
   # -- Seconds before each retry, of which the last repeats; empty for [5, 5, 60, 60, 60, 600]
   backoffSeconds: []
@@ -665,7 +665,15 @@ workerDefaults:
   strategy: {}
   # -- Annotations of the Deployment
   annotations: {}
-  serviceAccount: *serviceAccount
+  serviceAccount:
+    # -- Create a ServiceAccount
+    create: true
+    # -- ServiceAccount name; if empty, derived from the component, or `default` if none is created
+    name: ""
+    # -- Annotations of the ServiceAccount
+    annotations: {}
+    # -- Mount the token so that your code can call the Kubernetes API; the chart doesn't need it
+    automount: false
   # -- Labels of the pods
   podLabels: {}
   # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar

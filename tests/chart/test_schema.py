@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,7 @@ ROOT = Path(__file__).parents[2]
 OF_OTHERS = {"enabled", "runtime", "workerDefaults.role"}
 # values.yaml lists their keys once, under workerDefaults.
 INHERITING = ("producer.", "consumer.")
+MARKER_AND_TYPE = re.compile(r"^-- (\(\w+\) )?")
 
 
 def keys_of_schema(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
@@ -54,7 +56,7 @@ def comments_of_values(text: str) -> dict[str, str]:
             line -= 1
             block.insert(0, lines[line].strip().removeprefix("#").strip())
         start = next((i for i, part in enumerate(block) if part.startswith("-- ")), len(block))
-        return " ".join(block[start:]).removeprefix("-- ")
+        return MARKER_AND_TYPE.sub("", " ".join(block[start:]))
 
     def walk(node: yaml.Node | None, prefix: str) -> Iterator[tuple[str, str]]:
         if isinstance(node, yaml.MappingNode):

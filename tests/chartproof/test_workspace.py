@@ -47,7 +47,6 @@ def depend_on(folder: Path | str) -> None:
         ("render c", "sub/file", "../private/token"),
         ("lint c", "c/ci/a-values.yaml", "../private/token"),
         ("lint c", "c/chartproof.yaml", "../private/token"),
-        ("docs c --check", "c/README.md", "../private/token"),
     ],
 )
 def test_link_out_of_the_clone_is_refused(run: Run, command: str, name: str, target: str) -> None:
@@ -140,12 +139,12 @@ def test_chart_at_the_root_of_a_clone_sees_neither_git_nor_ignored_files(
     assert ": <>\n" in run("render", "c").err
 
 
-@pytest.mark.parametrize("name", ["file", "chartproof.yaml", "ci/a-values.yaml", "README.md"])
+@pytest.mark.parametrize("name", ["file", "chartproof.yaml", "ci/a-values.yaml"])
 def test_link_to_an_ignored_file_is_refused(run: Run, name: str) -> None:
     Path(".gitignore").write_text(".env")
     Path(".env").write_text("a: swordfish: b")
     link(f"c/{name}", ".env")
-    code, out, err = run("docs" if name == "README.md" else "lint", "c")
+    code, out, err = run("lint", "c")
     assert (code, out) == (2, "")
     assert "expected a file that git doesn't ignore" in err
 

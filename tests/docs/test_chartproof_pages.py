@@ -11,11 +11,13 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from chartproof.cli.scaffold import create
+from scripts.values_docs import HELM_DOCS
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import check_page, section
+from tests.support.charts import helm_create
 from tests.support.clones import commit, git
 from tests.support.inline import write_chart
+from tests.support.tools import HELM4
 
 pytestmark = pytest.mark.slow
 
@@ -40,13 +42,13 @@ def test_existing_chart_gets_snapshots_that_catch_a_change(tmp_path: Path) -> No
     assert check_page(page, copy_sample("wiki", tmp_path)) == [0, 0, 0, 1]
 
 
-def test_new_chart_passes_every_check(tmp_path: Path) -> None:
-    assert check_page(section(read_page("README.md"), "Start a new chart"), tmp_path) == [0, 0]
+@pytest.mark.needs("helm4")
+def test_chart_from_helm_create_is_documented_and_passes_the_checks(tmp_path: Path) -> None:
+    page = section(read_page("README.md"), "Start a new chart")
+    programs = f"{HELM4.path().parent}:{HELM_DOCS.path().parent}"
 
-
-def test_values_are_documented_and_a_missing_description_fails(tmp_path: Path) -> None:
-    write_chart(tmp_path / "chart", {})
-    assert check_page(read_page("documenting.md"), tmp_path) == [0, 0, 0, 1]
+    assert check_page(page, tmp_path, programs) == [0, 0, 0, 0]
+    assert "| replicaCount |" in (tmp_path / "shop/README.md").read_text()
 
 
 def test_renamed_value_needs_a_major_version(tmp_path: Path) -> None:
@@ -83,10 +85,10 @@ def test_example_settings_make_their_cases(heading: str, names: set[str], tmp_pa
 
 
 def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
-    create(tmp_path / "shop")
-    commit(tmp_path / "shop")
+    helm_create(tmp_path / "shop")
+    commit(tmp_path)
 
-    assert check_page(read_page("ci.md"), tmp_path / "shop") == [0] * 7
+    assert check_page(read_page("ci.md"), tmp_path) == [0] * 6
 
 
 @pytest.mark.parametrize(

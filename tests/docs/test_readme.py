@@ -41,8 +41,8 @@ def test_pip_installs_both_commands_from_a_clone(venv: Path, tmp_path: Path) -> 
     installs = [code for code in inline_code(PAGE) if code.startswith("pip install")]
     uses = [
         f"{venv}/bin/workers --help",
-        f"{venv}/bin/chartproof new ../web",
-        f"cd ../web && {venv}/bin/chartproof lint chart && {venv}/bin/chartproof test chart",
+        f"{venv}/bin/chartproof lint tests/chartproof/charts/cases",
+        f"{venv}/bin/chartproof test tests/chartproof/charts/cases --update",
     ]
     page = "".join(f"```console\n$ {command}\n```\n" for command in installs + uses)
 
@@ -57,7 +57,6 @@ def test_package_declares_everything_that_it_imports(project: str, folder: str) 
     modules = {
         name.partition(".")[0]
         for file in (REPOSITORY / folder).rglob("*.py")
-        if "templates" not in file.parts
         for node in ast.walk(ast.parse(file.read_text("utf-8")))
         for name in imported(node)
     }

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import helm_python
+
 from chartproof import Chart
 from chartproof.chart.cases import Case
 from chartproof.chart.config.file import load_cases
@@ -19,3 +21,9 @@ def chart(name: str) -> Chart:
 def rendering_cases(folder: Path) -> list[Case]:
     """Return a chart's cases, except those that are expected to fail."""
     return [case for case in load_cases(folder) if case.expected_failure is None]
+
+
+def helm_create(folder: Path) -> None:
+    """Write the chart that `helm create` makes."""
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    helm_python.Chart.create(folder.name, folder.parent).close()

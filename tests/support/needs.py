@@ -21,7 +21,6 @@ from devcluster.debian import packages_problem
 from devcluster.node.check import machine_problem, namespaces_problem
 
 REQUIRE = "CHARTPROOF_REQUIRE"
-OLDEST_NODE = 20
 
 
 def missing_root() -> str | None:
@@ -61,16 +60,6 @@ def missing_package(name: str) -> Callable[[], str | None]:
 def missing_gnupg() -> str | None:
     """Return why GnuPG is unavailable, or None."""
     return None if shutil.which("gpg") and shutil.which("gpg-agent") else "it needs GnuPG"
-
-
-def missing_node() -> str | None:
-    """Return why npm packages cannot run here, or None."""
-    if not (shutil.which("node") and shutil.which("npm")):
-        return "it needs Node.js with npm"
-    result = subprocess.run(["node", "--version"], capture_output=True, text=True, check=False)
-    version = result.stdout.strip()
-    is_new = int(version.lstrip("v").partition(".")[0] or 0) >= OLDEST_NODE
-    return None if is_new else f"it needs Node.js {OLDEST_NODE} or newer, this is {version}"
 
 
 @cache
@@ -125,7 +114,6 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "web": missing_package("caddy"),
     "go": missing_go,
     "gnupg": missing_gnupg,
-    "node": missing_node,
     "packages": missing_packages,
 }
 
@@ -145,7 +133,6 @@ SLOW = frozenset(
         "registry",
         "web",
         "go",
-        "node",
     )
 )
 """Privileges and third-party programs. Their tests run only in `make test-all`."""

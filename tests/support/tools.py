@@ -77,7 +77,6 @@ ZIZMOR = Program("zizmor", "zizmor", "1.23.1")
 KUBE_SCORE = GoTool("github.com/zegl/kube-score/cmd/kube-score", "v1.20.0")
 KUBECONFORM = GoTool("github.com/yannh/kubeconform/cmd/kubeconform", "v0.8.0")
 PROMTOOL = DebianTool("prometheus", "promtool")
-BUSYBOX = DebianTool("busybox-static", "busybox")
 CADDY = DebianTool("caddy", "caddy")
 DOCKER_REGISTRY = DebianTool("docker-registry", "docker-registry")
 

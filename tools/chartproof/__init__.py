@@ -3,8 +3,8 @@
 These names are the public API. Each is imported on first use, because every pytest run and
 `chartproof --help` load this package.
 
-The examples use the chart from `chartproof new shop`. In them, `chart` is that chart and `release`
-is its default render, like the pytest plugin's fixtures.
+The examples use the chart from `helm create shop`, with a schema and `ci/large-values.yaml`. In
+them, `chart` is that chart and `release` is its default render, like the pytest plugin's fixtures.
 """
 
 from importlib import import_module

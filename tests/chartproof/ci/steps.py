@@ -53,14 +53,6 @@ def _holds(condition: str | None, given: Mapping[str, str]) -> bool:
     return given[found[1]] == found[2]
 
 
-def workflow_steps(file: Path) -> list[Step]:
-    """Return the scripts of a workflow's one job."""
-    workflow = yamlio.load(file.read_text())
-    (job,) = workflow["jobs"].values()
-    scripts = [step["run"] for step in job["steps"] if "run" in step]
-    return [Step(text, text, {}, ("bash", "-e")) for text in scripts]
-
-
 def gitlab_jobs(file: Path, variables: Mapping[str, str]) -> tuple[Step, dict[str, Step]]:
     """Return a GitLab template's before_script, and its jobs by name."""
     template = yamlio.load(file.read_text())

@@ -10,22 +10,20 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.cli.scaffold import create
-from tests.chartproof.ci.steps import Machine, Step, action_steps, gitlab_jobs, workflow_steps
-from tests.support.charts import CHARTS
+from tests.chartproof.ci.steps import Machine, Step, action_steps, gitlab_jobs
+from tests.support.charts import CHARTS, helm_create
 from tests.support.clones import clone_project, commit, git
 
 REPOSITORY = Path(__file__).parents[3]
 ACTION = REPOSITORY / "tools/ci/github/action.yml"
 TEMPLATE = REPOSITORY / "tools/ci/gitlab/chart.gitlab-ci.yml"
 HOOKS = REPOSITORY / ".pre-commit-hooks.yaml"
-WORKFLOW = ".github/workflows/chart.yaml"
 COMMANDS = """
 import chartproof
 from chartproof.cli.main import app
 for words in (
-    "render cases", "diff cases cases", "docs cases", "lint --explain value-is-read",
-    "package cases", "publish cases-0.1.0.tgz --to site --apply", "new jobs",
+    "render cases", "diff cases cases", "lint --explain value-is-read",
+    "package cases", "publish cases-0.1.0.tgz --to site --apply",
 ):
     assert not app(words.split(), standalone_mode=False), words
 print(chartproof.__file__)
@@ -40,55 +38,45 @@ def machine(tmp_path: Path) -> Machine:
 
 @pytest.fixture
 def shop(tmp_path: Path) -> Path:
-    """Give a repository with a chart."""
+    """Give a repository with a chart and its snapshots."""
     folder = tmp_path / "shop"
-    create(folder)
+    helm_create(folder / "my charts/chart")
+    subprocess.run(
+        [sys.executable, "-m", "chartproof", "test", "--update"], cwd=folder, check=True, timeout=60
+    )
     commit(folder)
     return folder
 
 
-def plant_faults(chart: Path) -> None:
+def plant_fault(chart: Path) -> None:
     """Change a chart so that each check finds something."""
-    for name, old, new in (
-        ("templates/service.yaml", "targetPort: http", "targetPort: web"),
-        ("values.yaml", "# -- Number of pods", "# -- How many pods"),
-    ):
-        text = (chart / name).read_text()
-        assert old in text
-        (chart / name).write_text(text.replace(old, new))
+    service = chart / "templates/service.yaml"
+    service.write_text(service.read_text().replace("targetPort: http", "targetPort: web"))
 
 
 @pytest.mark.slow
 def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(machine: Machine, shop: Path) -> None:
     install, check = action_steps(ACTION, {"changed-since": "HEAD"})
     (shop / "pip.py").write_text("open('harmed', 'w').close()")
-    # The origin of this checkout may be on the internet.
-    (shop / "requirements.txt").write_text(f"chartproof @ {machine.clone.as_uri()}\n")
-    for step in (install, *workflow_steps(shop / WORKFLOW)):
-        done = machine.run(step, shop)
-        assert done.returncode == 0, (step.script, done.stdout, done.stderr)
+    installed = machine.run(install, shop)
+    assert installed.returncode == 0, installed.stderr
 
-    (shop / "my charts").mkdir()
-    shutil.move(shop / "chart", shop / "my charts/chart")
-    shutil.move(shop / "tests/chart", shop / "tests/my charts/chart")
-    commit(shop)
     assert machine.run(check, shop).returncode == 0
-    plant_faults(shop / "my charts/chart")
+    plant_fault(shop / "my charts/chart")
     found = machine.run(check, shop)
     assert found.returncode == 1
-    assert found.stdout.endswith("chartproof failed in: lint test docs\n")
+    assert found.stdout.endswith("chartproof failed in: lint test\n")
     assert "::error file=my charts/chart/templates/service.yaml,line=" in found.stdout
     assert '+ "web"' in (machine.folder / "summary.md").read_text()
     inputs = {"charts": "my charts/chart\n", "changed-since": "", "lint": "false"}
     _, fewer = action_steps(ACTION, inputs)
-    assert machine.run(fewer, shop).stdout.endswith("chartproof failed in: test docs\n")
+    assert machine.run(fewer, shop).stdout.endswith("chartproof failed in: test\n")
 
     install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart", "CHARTPROOF": "chartproof"})
     assert machine.run(install, shop).returncode == 0
     assert {name: machine.run(job, shop).returncode for name, job in jobs.items()} == {
         "chartproof lint": 1,
         "chartproof test": 1,
-        "chartproof docs": 1,
     }
     assert not (shop / "harmed").exists()
     assert "<testsuite" in (shop / "chartproof-lint.xml").read_text()
@@ -121,22 +109,19 @@ def test_comment_is_posted_once_and_then_updated(
 
 @pytest.mark.slow
 def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) -> None:
-    def run(*hooks: str) -> str:
-        words = [sys.executable, "-m", "pre_commit", "run", "--all-files", *hooks]
-        home = {"PRE_COMMIT_HOME": str(machine.folder / "pre-commit")}
-        return machine.run(Step("pre-commit", shlex.join(words), home), shop).stdout
-
-    hooks = [{"id": f"chartproof-{check}"} for check in ("lint", "test", "docs")]
+    hooks = [{"id": f"chartproof-{check}"} for check in ("lint", "test")]
     revision = git(machine.clone, "rev-parse", "HEAD").strip()
     repository = {"repo": str(machine.clone), "rev": revision, "hooks": hooks}
     (shop / ".pre-commit-config.yaml").write_text(json.dumps({"repos": [repository]}))
-    plant_faults(shop / "chart")
+    plant_fault(shop / "my charts/chart")
     commit(shop)
-    output = run()
-    assert output.count("Failed\n") == 3, output
+
+    words = [sys.executable, "-m", "pre_commit", "run", "--all-files"]
+    home = {"PRE_COMMIT_HOME": str(machine.folder / "pre-commit")}
+    output = machine.run(Step("pre-commit", shlex.join(words), home), shop).stdout
+
+    assert output.count("Failed\n") == 2, output
     assert output.count("- exit code: 1\n") == 2
-    assert output.count("- files were modified by this hook") == 1
-    assert "Passed" in run("chartproof-docs")
 
 
 @pytest.mark.parametrize(
@@ -144,13 +129,10 @@ def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) ->
     [
         ("vendor.github-actions", ACTION),
         ("vendor.gitlab-ci", TEMPLATE),
-        ("vendor.github-workflows", WORKFLOW),
     ],
 )
-def test_ci_templates_match_the_github_and_gitlab_schemas(
-    schema: str, file: Path | str, shop: Path
-) -> None:
-    words = ["check_jsonschema", "--builtin-schema", schema, str(shop / file)]
+def test_ci_templates_match_the_github_and_gitlab_schemas(schema: str, file: Path) -> None:
+    words = ["check_jsonschema", "--builtin-schema", schema, str(file)]
     done = subprocess.run([sys.executable, "-m", *words], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout
 

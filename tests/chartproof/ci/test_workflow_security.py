@@ -1,4 +1,4 @@
-"""Our workflows, the action and the scaffold's workflow are pinned, and pass their linters."""
+"""Our workflows and the action are pinned, and pass their linters."""
 
 import re
 import subprocess
@@ -13,10 +13,7 @@ from tests.support.tools import ACTIONLINT, COSIGN, SHELLCHECK, ZIZMOR
 
 ACTION = ROOT / "tools/ci/github/action.yml"
 DEPENDABOT = ROOT / ".github/dependabot.yml"
-WORKFLOWS = [
-    *sorted((ROOT / ".github/workflows").iterdir()),
-    ROOT / "tools/chartproof/cli/scaffold/templates/project/.github/workflows/chart.yaml",
-]
+WORKFLOWS = sorted((ROOT / ".github/workflows").iterdir())
 
 
 def assert_passes(command: list[str | Path], folder: Path = ROOT) -> None:

@@ -270,15 +270,6 @@ def test_diff_of_a_changed_library_shows_each_user_and_moved_new_or_removed_char
     )
 
 
-def test_docs_search_leaves_charts_without_a_table_alone(run: Run) -> None:
-    run("docs", "charts/cart")
-    append("charts/cart/values.yaml", "\nport: 80")
-    code, out, err = run("docs", "--check")
-    assert code == 1
-    assert "skipped 3 charts without a table" in out
-    assert err.endswith("run: chartproof docs charts/cart\n")
-
-
 def test_python_files_of_the_repository_are_never_run(run: Run) -> None:
     for folder in (".", "charts", "charts/cart", "charts/cart/ci"):
         for module in ("pickle", "yaml", "conftest", "__init__", "test_it"):

@@ -30,11 +30,11 @@ class Chart:
     """A loaded chart: its path, and the archive that every render starts from.
 
     Example:
-        >>> chart = Chart.load(Path("shop/chart"))
-        >>> chart.name, chart.values["containerPort"]
-        ('shop', 8080)
-        >>> chart.case("everything-on").name
-        'everything-on'
+        >>> chart = Chart.load(Path("shop"))
+        >>> chart.name, chart.values["replicaCount"]
+        ('shop', 1)
+        >>> chart.case("large").name
+        'large'
     """
 
     path: Path

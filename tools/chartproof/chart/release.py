@@ -24,9 +24,9 @@ class Release:
     by template name.
 
     Example:
-        >>> release = render(chart, {"containerPort": 3000})
+        >>> release = render(chart, {"replicaCount": 3})
         >>> [manifest.kind for manifest in release.manifests]
-        ['ServiceAccount', 'Service', 'Deployment']
+        ['ServiceAccount', 'Service', 'Deployment', 'Pod']
         >>> release.get("Deployment", "shop").name
         'release-name-shop'
     """

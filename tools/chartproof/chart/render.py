@@ -70,9 +70,9 @@ class ValuesError(InputError):
     """The schema, `fail` or `required` rejected the values.
 
     Example:
-        >>> render(chart, {"containerPort": "http"})
+        >>> render(chart, {"replicaCount": "two"})
         Traceback (most recent call last):
-        chartproof.chart.render.ValuesError: values at containerPort: got string, want integer
+        chartproof.chart.render.ValuesError: values at replicaCount: got string, want integer
     """
 
 
@@ -99,7 +99,7 @@ def render(
     sorting needs to parse the document.
 
     Example:
-        >>> chart = Chart.load(Path("shop/chart"))
+        >>> chart = Chart.load(Path("shop"))
         >>> release = render(chart, {"service": {"type": "NodePort"}})
         >>> release.get("Service", "shop").body["spec"]["type"]
         'NodePort'

@@ -71,8 +71,8 @@ def load_values(
     Raises InputError.
 
     Example:
-        >>> load_values([Path("shop/chart/ci/default-values.yaml")], ["image.tag=v2"])
-        {'image': {'tag': 'v2'}}
+        >>> load_values([Path("shop/ci/large-values.yaml")], ["image.tag=v2"])
+        {'replicaCount': 5, 'image': {'tag': 'v2'}}
     """
     values: dict[str, Any] = {}
     for file in files:

@@ -1,1 +1,1 @@
-"""The command line, with one module per command, and the templates for `chartproof new`."""
+"""The command line, with one module per command."""

@@ -13,9 +13,7 @@ from typer.core import TyperCommand, TyperGroup, TyperOption
 from chartproof.cli.coverage import coverage
 from chartproof.cli.dependencies import dependencies
 from chartproof.cli.diff import diff
-from chartproof.cli.docs import docs
 from chartproof.cli.lint import lint
-from chartproof.cli.new import new
 from chartproof.cli.package import package
 from chartproof.cli.publish import publish
 from chartproof.cli.render import render
@@ -25,7 +23,7 @@ from chartproof.terminal import echo
 
 COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
     "Check": (lint, test, coverage, diff),
-    "Develop": (new, dependencies, render, docs),
+    "Develop": (dependencies, render),
     "Publish": (package, publish),
 }
 

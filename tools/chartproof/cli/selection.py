@@ -54,14 +54,8 @@ class Selection:
         raise typer.Exit(max([int(has_failed), *codes]))
 
 
-def select(
-    paths: Sequence[Path] | None,
-    changed_since: str | None,
-    jobs: int | None,
-    *,
-    renders: bool = True,
-) -> Selection:
-    """Find the charts for a command. If it `renders`, a library's users take the library's place.
+def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | None) -> Selection:
+    """Find the charts for a command. A library's users take the library's place.
 
     Raises InputError.
     """
@@ -69,7 +63,7 @@ def select(
     charts = repository.find_charts(paths)
     is_single = charts == [*paths] and len(charts) == 1 and not changed_since
 
-    libraries = [*filter(repository.is_library, charts)] if renders else []
+    libraries = [*filter(repository.is_library, charts)]
     if libraries:
         charts = [
             chart for chart in repository.with_library_users(charts) if chart not in libraries

@@ -1,5 +1,5 @@
 name: chartproof
-description: Lint Helm charts, test their snapshots and docs, and show what an upgrade does
+description: Lint Helm charts, test their snapshots, and show what an upgrade does
 inputs:
   charts:
     description: Charts or folders to search, one on each line; by default the whole repository
@@ -14,9 +14,6 @@ inputs:
     default: "true"
   test:
     description: Compare every case with its snapshots
-    default: "true"
-  docs:
-    description: Check that README.md and values.schema.json match values.yaml
     default: "true"
   diff:
     description: Put the upgrade of each changed chart in the job summary
@@ -45,7 +42,6 @@ runs:
         CHANGED_SINCE: ${{ inputs.changed-since }}
         LINT: ${{ inputs.lint }}
         TEST: ${{ inputs.test }}
-        DOCS: ${{ inputs.docs }}
         DIFF: ${{ inputs.diff }}
       run: bash "$GITHUB_ACTION_PATH/check.sh"
     - name: Comment

@@ -19,7 +19,6 @@ check() { # command, options
 check dependencies
 [[ $LINT != true ]] || check lint --strict --output github
 [[ $TEST != true ]] || check test
-[[ $DOCS != true ]] || check docs --check --strict
 if [[ $DIFF == true && $CHANGED_SINCE ]]; then
   check diff --output markdown >"$RUNNER_TEMP/chartproof-diff.md"
   cat "$RUNNER_TEMP/chartproof-diff.md" >>"$GITHUB_STEP_SUMMARY"

@@ -25,8 +25,3 @@ chartproof test:
   extends: .chartproof
   script:
     - chartproof test ${CHART:+"$CHART"}
-
-chartproof docs:
-  extends: .chartproof
-  script:
-    - chartproof docs ${CHART:+"$CHART"} --check --strict

@@ -1,7 +1,0 @@
-# Explicit names instead of generated ones.
-fullnameOverride: shop
-image:
-  tag: "1.2.3"
-serviceAccount:
-  create: false
-  name: shop
