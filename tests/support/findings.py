@@ -21,6 +21,7 @@ def found(
     tried = chart(f"rules/{name}")
     found = list(RULES[rule].findings(render(tried, values, options)))
     found += RULES[rule].findings_of_chart(LintContext(tried, [Case("defaults"), *tried.cases()]))
+    assert {finding.severity for finding in found} <= set(RULES[rule].severities)
     return sorted(found, key=lambda finding: finding.line or 0)
 
 

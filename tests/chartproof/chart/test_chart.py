@@ -89,7 +89,7 @@ def test_dependency_absent_from_charts_is_reported_as_missing(tmp_path: Path) ->
 
 
 def test_aliased_subchart_file_is_located_in_the_subchart_folder() -> None:
-    aliased = Chart.load(Path(__file__).parents[1] / "lint/rules/planted/clinic")
+    aliased = Chart.load(CHARTS / "valid-clinic")
     located = aliased.locate("clinic/charts/visits/templates/all.yaml")
     assert located == aliased.path / "charts/ledger/templates/all.yaml"
     assert located.is_file()

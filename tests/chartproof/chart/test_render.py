@@ -32,7 +32,7 @@ SHAPES = [
     "strict-schema",
     "subcharts-by-condition",
     "values-seen",
-    *(f"rules/{folder.name}/good" for folder in sorted(CHARTS.glob("rules/*"))),
+    "valid-shop",
 ]
 
 

@@ -101,6 +101,7 @@ def test_reference_is_no_plaintext_secret(key: str, text: str) -> None:
     ("key", "text"),
     [
         ("password", "changeme"),
+        ("ADMIN_PASSPHRASE", "horse"),
         ("password", "p@ss:w0rd!"),
         ("password", "my_pass,word"),
         ("secret", "wJalrXUtnFEMI/K7MDENG/bPxRfiCY=="),
@@ -185,7 +186,11 @@ def test_refused_defaults_are_an_error_if_no_case_renders(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize(
     ("sub_path", "args", "expected"),
-    [("log.conf", "[]", "warning"), ("log.conf", "[/etc/a]", "error"), ("ap.conf", "[]", "error")],
+    [
+        ("log.conf", "[--verbose]", "warning"),
+        ("log.conf", "[/etc/a]", "error"),
+        ("ap.conf", "[]", "error"),
+    ],
 )
 def test_missing_sub_path_is_an_error_if_misspelled_or_opened(
     sub_path: str, args: str, expected: str

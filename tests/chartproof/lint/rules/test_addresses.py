@@ -187,24 +187,9 @@ def test_long_blob_is_not_searched(rule: str) -> None:
     assert found_in(rule, config_map % data) == []
 
 
-SECRET_POD = """
----
-apiVersion: v1
-kind: Pod
-metadata: {name: web}
-spec:
-  containers:
-    - name: main
-      image: main:1
-      envFrom: [{secretRef: {name: NAME}}]
-"""
-
-
 def test_address_of_kubernetes_api_service_is_accepted() -> None:
-    pod = SECRET_POD.replace("envFrom: [{secretRef: {name: NAME}}]", "env: [ENV]").replace(
-        "ENV", "{name: API_URL, value: 'https://kubernetes.default.svc/'}"
-    )
-    assert found_in("url-names-a-service", pod) == []
+    container = "env: [{name: API_URL, value: 'https://kubernetes.default.svc/'}]"
+    assert found_in(RULE, pod(container)) == []
 
 
 SERVICE_ON_4445 = (
@@ -229,3 +214,23 @@ def test_url_with_a_separate_port_setting_has_no_default_port(
     container: str, is_reported: bool
 ) -> None:
     assert bool(found_in(RULE, f"{SERVICE_ON_4445}\n---\n{pod(container)}")) is is_reported
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "release-name-web:80,release-name-web:8080",
+        "upstream a { server release-name-web:8080; }",
+        "wget -qO- release-name-web:8080/metrics",
+    ],
+)
+def test_wrong_port_is_found_in_a_list_an_upstream_or_before_a_path(text: str) -> None:
+    (message,) = check_address(text)
+    assert "port 8080 of Service release-name-web" in message
+
+
+@pytest.mark.parametrize("field", ["command: %s", "readinessProbe: {exec: {command: %s}}"])
+def test_missing_service_is_found_in_a_command(field: str) -> None:
+    container = field % "[curl, 'http://release-name-wbe/']"
+    (finding,) = found_in(RULE, pod(container) + RELEASE_SERVICE)
+    assert finding.hint == "release-name-web"

@@ -115,9 +115,10 @@ def test_projected_sources_may_share_a_key() -> None:
     assert found_in(ITEM_RULE, POD + PROJECTED.replace("PATH", "tls.crt")) == []
 
 
-def test_projected_sources_writing_the_same_path_are_reported() -> None:
-    (finding,) = found_in(ITEM_RULE, POD + PROJECTED.replace("PATH", "ca.crt"))
-    assert finding.field == "spec.volumes[all].projected.sources[1].secret.items[0].path"
+def test_projected_token_that_overwrites_another_source_is_reported() -> None:
+    token = "          - serviceAccountToken: {path: token}"
+    (finding,) = found_in(ITEM_RULE, POD + PROJECTED.replace("PATH", "token") + token)
+    assert finding.field == "spec.volumes[all].projected.sources[2].serviceAccountToken.path"
 
 
 def test_unnamed_containers_are_not_duplicates() -> None:

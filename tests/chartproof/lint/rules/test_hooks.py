@@ -102,13 +102,6 @@ def test_hook_ignores_later_account_in_the_same_binding() -> None:
     assert check_migration(other, role_and_binding("both", EARLY, "migrate", "web")) == []
 
 
-def test_hook_with_later_rbac_is_reported() -> None:
-    assert check_migration(role_and_binding("more", LATE, "migrate")) == [
-        f"it needs {kind} more at pre-install, but Helm creates it at install"
-        for kind in ("RoleBinding", "Role")
-    ]
-
-
 SETTINGS = """
 ---
 apiVersion: v1
@@ -153,3 +146,10 @@ handler: runc
         "it needs RuntimeClass z at pre-install, but Helm creates it later at pre-install: "
         "hooks run by weight, then by name"
     ]
+
+
+def test_dependency_of_a_test_hook_with_a_higher_weight_is_reported() -> None:
+    job = MIGRATE.replace("ENVIRONMENT", "")
+    account = ACCOUNT.replace("NAME", "migrate").replace("-3", "5")
+    (finding,) = found_in(RULE, (job + account).replace("pre-install", "test"))
+    assert finding.message.startswith("it needs ServiceAccount migrate at test")

@@ -120,3 +120,10 @@ def test_case_that_pins_the_version_hides_no_case_that_follows_it(tmp_path: Path
     chart = write_chart(tmp_path, {"templates/a.yaml": template})
     assert not [*RULES[RULE].findings(render(chart, {"tag": chart.version}))]
     assert [*RULES[RULE].findings(render(chart))]
+
+
+def test_version_in_the_selector_of_a_deployment_is_reported() -> None:
+    deployment = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n"
+    spec = "spec: {selector: {matchLabels: {version: v{{ .Chart.Version }} }}}"
+    (finding,) = found_in(RULE, deployment + spec)
+    assert finding.field == "spec.selector.matchLabels.version"

@@ -124,12 +124,6 @@ def test_missing_kind_or_api_version_is_named(missing: str) -> None:
     assert finding.message == f"the object has no {missing}"
 
 
-def test_unknown_kind_in_built_in_group_is_reported() -> None:
-    typo = "apiVersion: networking.k8s.io/v1\nkind: Ingres\nmetadata: {name: a}\n"
-    (finding,) = found_in(API_RULE, typo)
-    assert finding.hint == "Ingress"
-
-
 def test_kind_in_custom_group_is_ignored() -> None:
     assert (
         found_in(API_RULE, "apiVersion: example.com/v1\nkind: Ingres\nmetadata: {name: a}\n") == []

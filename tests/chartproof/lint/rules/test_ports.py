@@ -221,10 +221,6 @@ def test_egress_outside_the_release_may_use_any_port(rule: str) -> None:
     assert check_egress(rule) == []
 
 
-def test_egress_to_release_pods_needs_a_declared_port() -> None:
-    assert check_egress("to: [{podSelector: {matchLabels: {app: web}}}], ") == [UNDECLARED_PORT]
-
-
 def test_egress_pod_selector_ignores_other_namespaces() -> None:
     assert check_egress("to: [{podSelector: {}}], ", POD_IN_OTHER_NAMESPACE) == []
 

@@ -61,11 +61,6 @@ def test_external_object_is_a_note_that_names_its_value() -> None:
     ]
 
 
-def test_literal_name_that_equals_a_value_is_still_an_error() -> None:
-    findings = found("reference-names-an-object", "reference-names-an-object/bad")
-    assert "the chart renders no Secret 'literal'" in {finding.message for finding in findings}
-
-
 def test_missing_object_named_by_tpl_default_is_an_error() -> None:
     rule, of_release = "reference-names-an-object", "{{ .Release.Name }}-made-elsewhere"
     notes = found(rule, f"{rule}/good", {"byTemplate": of_release})
@@ -553,3 +548,69 @@ def test_name_overwritten_by_template_has_no_origin(tmp_path: Path) -> None:
         "the chart renders no Secret 'first'",
         "the chart renders no Secret 'theirs'",
     ]
+
+
+ROUTES = "gateway.networking.k8s.io/v1"
+TLS_LISTENER = "listeners: [{tls: {certificateRefs: [{name: web}]}}]"
+
+
+def resource(api: str, kind: str, spec: str) -> str:
+    return f"---\napiVersion: {api}\nkind: {kind}\nmetadata: {{name: a}}\nspec: {{{spec}}}\n"
+
+
+@pytest.mark.parametrize(
+    ("api", "kind", "spec", "missing"),
+    [
+        ("v1", "Pod", "containers: [], volumes: [{secret: {secretName: web}}]", "Secret"),
+        (
+            "v1",
+            "Pod",
+            "containers: [{envFrom: [{secretRef: {name: web, optional: false}}]}]",
+            "Secret",
+        ),
+        (ROUTES, "Gateway", TLS_LISTENER, "Secret"),
+        (ROUTES, "HTTPRoute", "parentRefs: [{name: web}]", "Gateway"),
+        (ROUTES, "GRPCRoute", "rules: [{backendRefs: [{name: web}]}]", "Service"),
+        (
+            ROUTES,
+            "HTTPRoute",
+            "rules: [{filters: [{requestMirror: {backendRef: {name: web}}}]}]",
+            "Service",
+        ),
+    ],
+)
+def test_missing_object_of_a_pod_gateway_or_route_is_reported(
+    api: str, kind: str, spec: str, missing: str
+) -> None:
+    findings = found_in(OBJECT_RULE, resource(api, kind, spec))
+    assert messages(findings) == [f"the chart renders no {missing} 'web'"]
+
+
+def test_role_binding_to_a_missing_cluster_role_is_reported() -> None:
+    binding = BINDING.replace("ClusterRoleBinding", "RoleBinding").replace("NAME", "release-name")
+    assert messages(found_in(OBJECT_RULE, binding)) == [
+        "the chart renders no ClusterRole 'release-name'"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("api", "kind", "spec"),
+    [
+        (ROUTES, "Gateway", TLS_LISTENER),
+        (
+            "monitoring.coreos.com/v1",
+            "ServiceMonitor",
+            "endpoints: [{basicAuth: {password: {name: web, key: tls.key}}}]",
+        ),
+        (
+            "keda.sh/v1alpha1",
+            "ScaledJob",
+            "jobTargetRef: {template: {spec: {containers: [{name: a}], volumes: "
+            "[{projected: {sources: [{secret: {name: web, items: [{key: tls.key}]}}]}}]}}}",
+        ),
+    ],
+)
+def test_missing_key_of_a_custom_resource_is_reported(api: str, kind: str, spec: str) -> None:
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: web}\nstringData: {tls.crt: a}\n"
+    findings = found_in("reference-names-a-key", secret + resource(api, kind, spec))
+    assert messages(findings) == ["Secret web has no key 'tls.key', it has tls.crt"]

@@ -105,3 +105,8 @@ def test_base64_under_string_data_is_a_warning(pipe: str, fields: list[str]) -> 
     secret = "kind: Secret\nstringData:\n  password: {{ `longpassword` | " + pipe + " }}"
     findings = found_in("secret-data-is-base64", secret)
     assert [finding.field for finding in findings if finding.severity == "warning"] == fields
+
+
+def test_secret_in_an_argument_is_reported() -> None:
+    (finding,) = found_in(PLAINTEXT_RULE, RELEASE_POD + "      args: [--session-token=f00ba7]")
+    assert finding.message.startswith("session-token holds a plaintext secret")

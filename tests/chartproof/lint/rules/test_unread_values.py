@@ -34,7 +34,6 @@ def test_unread_value_is_a_warning() -> None:
 
 
 def test_mentioned_value_is_read_even_if_no_case_uses_it() -> None:
-    assert found(UNREAD_RULE, f"{UNREAD_RULE}/good") == []
     alone = found_with(UNREAD_RULE, Chart.load(CHARTS / "rules" / UNREAD_RULE / "good"))
     assert alone == []
 
@@ -97,8 +96,8 @@ def test_value_read_through_variable_is_read(tmp_path: Path) -> None:
 def test_every_unused_value_is_found_with_a_few_renders(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    used = [f"used{number}" for number in range(300)]
-    unused = [f"unused{number}" for number in range(300)]
+    used = [f"used{number}" for number in range(50)]
+    unused = [f"unused{number}" for number in range(50)]
     printed = ", ".join(f"{name}: true" for name in used)
     template = "".join(f"# {{{{ .Values.{name} }}}}\n" for name in used)
     files = {

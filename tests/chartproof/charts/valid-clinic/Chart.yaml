@@ -1,6 +1,6 @@
 apiVersion: v2
 name: clinic
-description: A sound chart of shapes that shop does not have, for faults to be planted into.
+description: A valid chart, with shapes that valid-shop lacks.
 version: 4.2.0
 appVersion: "11"
 dependencies:

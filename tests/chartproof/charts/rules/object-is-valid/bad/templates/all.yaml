@@ -1,7 +1,0 @@
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ .Release.Name }}-web
-spec:
-  type: ClusterIP
-  ports: [{port: 80, nodePort: 30080}]

@@ -1,1 +1,0 @@
-replcias: 3
