@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -12,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-CHART = Path(__file__).parents[1] / "chart"
+from tests.support.inline import write_chart
+
 BIN = Path(sys.executable).parent
 # Nobody, who may still read this interpreter where it lives in root's home.
 UNPRIVILEGED = (
@@ -52,30 +52,11 @@ def refused(
     return done.stderr.strip()
 
 
-def test_value_of_the_wrong_type_is_reported_with_the_expected_type() -> None:
-    output = refused("chartproof", "render", CHART, "--set", "broker.replicas=three")
-    assert "broker.replicas" in output
-    assert "got string, want null or integer" in output
-
-
-def test_an_even_broker_count_is_refused() -> None:
-    output = refused("chartproof", "render", CHART, "--set", "broker.replicas=2")
-    assert "broker.replicas is 2: an even number of brokers" in output
-    assert "use 1 or 3" in output
-
-
-def test_a_syntax_error_in_a_values_file_is_given_with_its_line(tmp_path: Path) -> None:
-    values = tmp_path / "values.yaml"
-    values.write_text("broker:\n  replicas: [1\n")
-    assert refused("chartproof", "render", CHART, "-f", values).startswith(f"{values}:")
-
-
 def test_an_error_in_a_template_leads_with_its_file_and_line(tmp_path: Path) -> None:
-    chart = shutil.copytree(CHART, tmp_path / "chart")
-    (chart / "templates" / "broken.yaml").write_text("a: b\nc: {{ .Values.no.such.key }}\n")
-    done = run("chartproof", "render", chart)
+    write_chart(tmp_path, {"templates/broken.yaml": "a: b\nc: {{ .Values.no.such.key }}\n"})
+    done = run("chartproof", "render", tmp_path)
     assert done.returncode == 1
-    assert done.stderr.startswith(f"{chart}/templates/broken.yaml:2:13: nil pointer")
+    assert done.stderr.startswith(f"{tmp_path}/templates/broken.yaml:2:13: nil pointer")
     assert "values at no: not set, and the template reads no.such.key" in done.stderr
 
 

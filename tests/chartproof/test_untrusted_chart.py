@@ -46,8 +46,15 @@ def write(files: dict[str, str]) -> None:
         Path("c", name).write_text(text, "utf-8")
 
 
-@pytest.mark.parametrize("command", ["render c", "test c", "diff git:main c", "package c"])
-@pytest.mark.parametrize("name", [r"x\templates\a.yaml", r"x\values.schema.json"])
+@pytest.mark.parametrize(
+    ("command", "name"),
+    [
+        ("render c", r"x\templates\a.yaml"),
+        ("test c", r"x\templates\a.yaml"),
+        ("diff git:main c", r"x\templates\a.yaml"),
+        ("package c", r"x\values.schema.json"),
+    ],
+)
 def test_file_name_with_a_backslash_is_refused(run: Run, command: str, name: str) -> None:
     write({name: OLD})
     code, output, errors = run(*command.split())

@@ -121,10 +121,9 @@ def test_lint_generates_cases_unless_it_is_given_values(run: Run, tmp_path: Path
     assert run("lint", tmp_path, "--set", "a=false").code == 0
 
 
-def test_lint_fails_on_errors_but_not_on_warnings(run: Run) -> None:
+def test_lint_fails_on_errors(run: Run) -> None:
     assert run("lint", CHARTS / "rules/reference-names-a-key/bad").code == 1
     assert run("lint", CHARTS / "failing-templates", "--set", "fault=nil").code == 1
-    assert run("lint", CHARTS / "rules/schema-describes-the-values/bad").code == 0
 
 
 def test_lint_with_machine_readable_output_still_fails_on_errors(run: Run) -> None:

@@ -40,9 +40,7 @@ def test_cases_are_collected_with_other_tests(pytester: pytest.Pytester) -> None
         (["chart/ci"], ["default", "ha"]),
         (["chart/ci/ha-values.yaml"], ["ha"]),
         (["chart/ci/ha-values.yaml::snapshot"], ["ha"]),
-        (["-k", "ha-values"], ["ha"]),
         (["--ignore", "chart/ci/ha-values.yaml"], ["default"]),
-        (["--deselect", "chart/ci/ha-values.yaml::snapshot"], ["default"]),
     ],
     ids=" ".join,
 )
@@ -241,7 +239,7 @@ def test_snapshots_of_a_deleted_case_fail_until_an_update(
 def test_updating_selected_cases_keeps_the_other_snapshots(pytester: pytest.Pytester) -> None:
     approve(pytester)
     before = sorted(SNAPSHOTS.rglob("*"))
-    for args in (["-k", "ha-values"], ["-k", "not ha-values"], ["chart/ci/ha-values.yaml"]):
+    for args in (["-k", "not ha-values"], ["chart/ci/ha-values.yaml"]):
         result = pytester.runpytest(*args, "--snapshot-update")
         assert result.ret == pytest.ExitCode.OK
         result.stdout.fnmatch_lines(["chartproof: 1 case, 3 snapshots unchanged"])

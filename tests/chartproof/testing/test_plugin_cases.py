@@ -151,22 +151,20 @@ def test_case_that_does_not_fail_as_expected_fails(pytester: pytest.Pytester) ->
     )
 
 
-def run(*words: str) -> subprocess.CompletedProcess[str]:
-    """Run `chartproof test` as a user does."""
-    return subprocess.run([CHARTPROOF, "test", *words], capture_output=True, text=True, check=False)
-
-
-def test_command_works_without_pytest_settings() -> None:
+def test_command_works_without_pytest_settings(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    run = runner(monkeypatch, capsys, "test")
     Path("tox.ini").unlink()
     Path("chart").rename("my chart")
     write("my chart/chartproof.yaml", MATRIX)
     written = run("my chart", "--case", "given-upgrade", "--update", "--snapshots", "approved")
-    assert (written.returncode, written.stderr) == (0, "")
+    assert (written.code, written.err) == (0, "")
     assert [folder.name for folder in Path("approved").iterdir()] == ["given-upgrade"]
     checked = run("my chart", "--snapshots", "approved")
-    assert checked.returncode == 1
-    assert "chartproof: 3 cases, 2 failed, 1 snapshot unchanged" in checked.stdout
-    assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.stdout
+    assert checked.code == 1
+    assert "chartproof: 3 cases, 2 failed, 1 snapshot unchanged" in checked.out
+    assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.out
 
 
 def test_command_runs_no_code_of_a_chart_outside_the_current_folder(
@@ -177,7 +175,7 @@ def test_command_runs_no_code_of_a_chart_outside_the_current_folder(
             write(f"{folder}/{module}.py", "open('harmed', 'w').close()")
     write("chart/pytest.ini", "[pytest]\naddopts = --junitxml=harmed\n")
     monkeypatch.chdir("tests")
-    assert run("../chart", "--update").returncode == 0
+    subprocess.run([CHARTPROOF, "test", "../chart", "--update"], check=True, timeout=60)
     assert not Path("harmed").exists()
 
 
