@@ -12,8 +12,7 @@ from typing import IO
 
 import pytest
 
-from chartproof.cache import locked
-from devcluster.cache import cache_dir
+from devcluster.cache import cache_dir, locked
 from devcluster.debian import install_missing
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.engine import NodeEngine

@@ -7,8 +7,8 @@ import tempfile
 
 from kr8s.objects import Pod, Service
 
-from chartproof.cache import locked
 from chartproof.shell import run
+from devcluster.cache import locked
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.images import PYTHON_VERSION

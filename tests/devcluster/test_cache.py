@@ -1,12 +1,15 @@
 """What is made once, and shared between processes."""
 
+import multiprocessing
+import os
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
-from devcluster.cache import once, private
+from devcluster.cache import locked, once, private
 
 
 def test_private_folder_is_readable_only_by_its_owner(tmp_path: Path) -> None:
@@ -45,3 +48,29 @@ def test_once_leaves_nothing_after_a_failure_and_can_be_retried(tmp_path: Path) 
 
     assert once(target, Path.mkdir) == target
     assert list(target.iterdir()) == []
+
+
+def hold(lock: Path, held: Path) -> None:
+    """Take a lock and keep it."""
+    with locked(lock):
+        held.touch()
+        time.sleep(60)
+
+
+def test_lock_is_released_when_its_holder_is_killed(tmp_path: Path) -> None:
+    lock, held = tmp_path / "lock", tmp_path / "held"
+    process = multiprocessing.get_context("spawn").Process(target=hold, args=(lock, held))
+    process.start()
+    while not held.exists():
+        assert process.is_alive()
+        time.sleep(0.02)
+    waited: list[bool] = []
+
+    def end_the_holder() -> None:
+        waited.append(True)
+        assert process.pid
+        os.kill(process.pid, signal.SIGKILL)
+
+    with locked(lock, waiting=end_the_holder):
+        assert waited == [True]
+    process.join()

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.cache import locked
 from chartproof.errors import ChartproofError
+from devcluster.cache import locked
 from devcluster.engine import Problem
 from devcluster.node.check import namespaces_problem, node_error
 from devcluster.node.engine import NodeEngine

@@ -11,9 +11,8 @@ from pathlib import Path
 
 import kubernetes_validate
 
-from chartproof.cache import locked
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.cache import cache_dir, locked, once
 from devcluster.programs import HELM, Program, kubectl
 from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 

@@ -1,11 +1,11 @@
 """The folder of downloads, images and clusters, which processes share."""
 
+import fcntl
 import os
 import shutil
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
-
-from chartproof.cache import locked
 
 
 def cache_dir() -> Path:
@@ -21,6 +21,22 @@ def private(folder: Path) -> Path:
     folder.mkdir(parents=True, exist_ok=True)
     folder.chmod(0o700)
     return folder
+
+
+@contextmanager
+def locked(path: Path, waiting: Callable[[], None] = lambda: None) -> Iterator[None]:
+    """Lock `path` exclusively. The kernel releases the lock even if the process is killed.
+
+    If another process has the lock, call `waiting` and then block.
+    """
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("a") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            waiting()
+            fcntl.flock(file, fcntl.LOCK_EX)
+        yield
 
 
 def once(target: Path, make: Callable[[Path], object]) -> Path:

@@ -9,10 +9,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.cache import locked
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once, remove
+from devcluster.cache import cache_dir, locked, once, remove
 from devcluster.engine import Problem
 from devcluster.errors import DownloadError
 

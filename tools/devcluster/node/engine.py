@@ -8,10 +8,9 @@ from pathlib import Path
 
 import yaml
 
-from chartproof.cache import locked
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import pluralize
-from devcluster.cache import once, private, remove
+from devcluster.cache import locked, once, private, remove
 from devcluster.debian import Root, install_missing
 from devcluster.engine import Image, requested_version
 from devcluster.forward import LOOPBACK, listen
