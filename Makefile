@@ -7,10 +7,12 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format coverage docs vendor screenshot site faults bench-tools bench-recall bench-render bench-move bench-bad-deploy bench-delays bench-reconciler bench-workers soak-workers chaos drills bench-sizing
+.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format docs vendor site
+.PHONY: coverage screenshot faults drills chaos soak-workers bench-workers bench-bad-deploy bench-sizing bench-tools bench-recall
 
-help: ## list the commands
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
+# Prints the headings (##@) and the described targets (##), in this file's order.
+help:
+	@awk -F ':.*## ' '/^##@/ {print substr($$0, 5)} /^[a-z-]+:.*## / {printf "  make %-17s %s\n", $$1, $$2}' Makefile
 
 # pip's retries and tracebacks go to a log, and its last line to the screen.
 PIP_INSTALL = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1 || { \
@@ -37,6 +39,8 @@ PIP_INSTALL = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1 || { \
 .venv/plots: .venv/ready
 	@$(call PIP_INSTALL,--group plots)
 	@touch $@
+
+##@ Every day:
 
 DEVCLUSTER := $(BIN)/python -m devcluster
 
@@ -100,7 +104,7 @@ test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
 	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
 
-lint: .venv/ready ## run ruff, codespell and mypy, and check the chart
+lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the chart
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
@@ -112,15 +116,6 @@ format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
 	$(BIN)/ruff format .
 
-# Skips the leak tests, because coverage data looks like a leak, and files that shadow an import,
-# because they would shadow coverage's too.
-coverage: .venv/ready ## measure worker coverage; select tests with ONLY; needs a broker
-	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -k "not shadows_an_import" --ignore=tests/rabbitmq_workers/amqp/test_leaks.py \
-	  $(or $(ONLY),tests/rabbitmq_workers tests/docs/test_workers_page.py)
-	$(BIN)/coverage combine --quiet
-	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
-
 docs: .venv/ready ## regenerate the values tables and the rule reference
 	$(BIN)/python -m scripts.values_docs
 	$(BIN)/python -m scripts.rules_page
@@ -128,35 +123,48 @@ docs: .venv/ready ## regenerate the values tables and the rule reference
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages
 	$(BIN)/python -m scripts.vendor $(ARGS)
 
-screenshot: .venv/ready ## run the README's service and draw its output
-	$(BIN)/python -m scripts.screenshot
-
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
+
+##@ Now and then:
+
+# Skips the leak tests, because coverage data looks like a leak, and files that shadow an import,
+# because they would shadow coverage's too.
+coverage: .venv/ready ## measure worker coverage; select tests with ONLY
+	$(BIN)/coverage erase
+	$(BIN)/coverage run -m pytest -k "not shadows_an_import" --ignore=tests/rabbitmq_workers/amqp/test_leaks.py \
+	  $(or $(ONLY),tests/rabbitmq_workers tests/docs/test_workers_page.py)
+	$(BIN)/coverage combine --quiet
+	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
+
+screenshot: .venv/ready ## run the README's service and draw its output
+	$(BIN)/python -m scripts.screenshot
 
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
-bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template; ends with JSON
-	$(BIN)/python -m tests.benchmarks.tools
-
-bench-recall: .venv/ready ## lint public charts and their fixed bugs, cloned in CLONES; ends with JSON
-	$(BIN)/python -m tests.benchmarks.recall $(CLONES) $(ARGS)
-
-bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones; ends with JSON
-	$(BIN)/python -m tests.benchmarks.bad_deploy
-
-soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none); ends with JSON
-	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)
-
-chaos: .venv/plots ## inject random faults into three Kubernetes nodes for SECONDS; ends with JSON
-	$(BIN)/python -m tests.benchmarks.chaos $(or $(SECONDS),600) $(or $(SEED),1) $(FAULTS)
-
 drills: .venv/ready ## follow the runbooks and repair mistakes on a cluster (2 hours); select with ONLY=name
 	$(PYTEST) tests/cluster/*drills.py $(if $(ONLY),-k "$(ONLY)")
 
-bench-sizing: .venv/ready ## measure how throughput grows with consumers, queues and brokers; ends with JSON
+##@ Benchmarks, which end with a line of JSON:
+
+chaos: .venv/plots ## inject random faults into three Kubernetes nodes for SECONDS
+	$(BIN)/python -m tests.benchmarks.chaos $(or $(SECONDS),600) $(or $(SEED),1) $(FAULTS)
+
+soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none)
+	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)
+
+bench-workers: .venv/ready ## compare with Celery, Dramatiq, FastStream, Taskiq and pika
+	$(BIN)/python -m tests.benchmarks.workers
+
+bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones
+	$(BIN)/python -m tests.benchmarks.bad_deploy
+
+bench-sizing: .venv/ready ## measure how throughput grows with consumers, queues and brokers
 	$(BIN)/python -m tests.benchmarks.sizing
 
-bench-workers: .venv/ready ## compare with Celery, Dramatiq, FastStream, Taskiq and pika; ends with JSON
-	$(BIN)/python -m tests.benchmarks.workers
+bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template
+	$(BIN)/python -m tests.benchmarks.tools
+
+bench-recall: .venv/ready ## lint public charts and their fixed bugs, cloned in CLONES
+	$(BIN)/python -m tests.benchmarks.recall $(CLONES) $(ARGS)

@@ -21,6 +21,15 @@ def make(*words: str, folder: Path = REPOSITORY) -> str:
     return done.stdout
 
 
+def test_make_help_starts_with_the_everyday_targets() -> None:
+    everyday, _, rest = make("help").partition("Now and then:")
+    targets = re.findall(r"^  make (\S+)", everyday, re.M)
+
+    assert {"up", "test", "lint", "format", "docs"} <= set(targets)
+    assert len(targets) <= 12
+    assert "make bench-workers" in rest
+
+
 def test_make_up_passes_args_to_devcluster() -> None:
     assert "--context" in make("up", "ARGS=--help")
 
