@@ -43,9 +43,8 @@ queueDefaults:
 vhosts: []
 # -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
 # `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
-# owner, false to use it as it is), the limits `maxLength`,
-# `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit` and
-# `consumerTimeoutSeconds`, and for the workers
+# owner, false to use it as it is), the limits `maxLength`, `maxLengthBytes`, `messageTtlSeconds`,
+# `maxAgeSeconds`, `overflow`, `deliveryLimit` and `consumerTimeoutSeconds`, and for the workers
 # `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
 # `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
 queues: {}

@@ -33,8 +33,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -129,8 +127,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -185,8 +181,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT

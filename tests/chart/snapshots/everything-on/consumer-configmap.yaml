@@ -21,7 +21,6 @@ data:
   MQ_BATCH_WAIT: '0.5'
   MQ_CONCURRENCY: '4'
   MQ_CONNECT_TIMEOUT: '7.5'
-  MQ_DEDUP: rabbitmq_workers.dedup:Recent
   MQ_HANDLER: orders:handle
   MQ_HANDLER_TIMEOUT: '300'
   MQ_HEALTH_PORT: '8080'

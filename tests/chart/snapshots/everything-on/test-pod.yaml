@@ -37,8 +37,6 @@ spec:
           value: '7.5'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -138,8 +136,6 @@ spec:
           value: '7.5'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -201,8 +197,6 @@ spec:
           value: '7.5'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT

@@ -33,8 +33,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -135,8 +133,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -194,8 +190,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT

@@ -33,8 +33,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -93,8 +91,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -151,8 +147,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT

@@ -33,8 +33,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -87,8 +85,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
@@ -139,8 +135,6 @@ spec:
           value: '10'
         - name: MQ_COUNT
           value: '1'
-        - name: MQ_DEDUP
-          value: ''
         - name: MQ_HANDLER
           value: ''
         - name: MQ_HEARTBEAT
