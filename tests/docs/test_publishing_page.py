@@ -51,6 +51,7 @@ def test_gh_pages_keeps_the_first_version_when_a_fresh_shallow_clone_adds_anothe
 
     git(tmp_path, "clone", "--depth=1", origin, "fresh")
     type_commands(section(PAGE, "Later versions"), tmp_path / "fresh")
+    type_commands(section(PAGE, "Later versions"), tmp_path / "fresh")  # CI reruns the job.
 
     git(tmp_path, "clone", "--branch=gh-pages", origin, "served")
     files = git(tmp_path / "served", "ls-files").split()

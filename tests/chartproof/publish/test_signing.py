@@ -50,3 +50,14 @@ def test_incomplete_signing_options_are_refused(chartproof: Run, options: str) -
 
     assert refused.code == 2
     assert "pass all of --sign, --key NAME and --keyring FILE" in refused.err
+
+
+def test_publish_given_an_archive_and_its_signature_as_by_a_glob_publishes_both(
+    chartproof: Run, key: Key
+) -> None:
+    chartproof(*SIGN, "--keyring", key.secret, "--destination", "dist")
+
+    done = chartproof("publish", *Path("dist").iterdir(), "--to", "site", "--apply")
+
+    assert done.code == 0, done.err
+    assert helm_python.verify("site" / ARCHIVE, key.public)["signed_by"] == [OWNER]

@@ -92,7 +92,8 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
     """
     archives: dict[str, Archive] = {}
     for path in paths:
-        archive = _read(path)
+        # `dist/*` also names the provenance files.
+        archive = _read(path.with_suffix("") if path.suffix == ".prov" else path)
         other = archives.setdefault(archive.file, archive)
         if other.digest != archive.digest:
             raise InputError(f"{path}: {archive} was already given as {other.path}")

@@ -37,7 +37,8 @@ def publish(
     except helm_sdk.SdkError as error:
         login = f"helm registry login {address['host']}{' --plain-http' if plain_http else ''}"
         raise ChartproofError(
-            f"{to}: {error}\n  check the address; if the registry needs a login, run: {login}"
+            f"{to}: {error}\n  check the address, and use --plain-http only if it has no TLS."
+            f" If the registry needs a login, run: {login}"
         ) from error
 
 
