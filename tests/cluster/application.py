@@ -20,7 +20,7 @@ from tests.chart.credentials_guard import parse_advice
 from tests.cluster.argo_cd import argo_cd
 from tests.cluster.operators import Operator
 from tests.cluster.reader import reader
-from tests.cluster.releases import PREVIOUS, TIMEOUT_SECONDS, end, wait_for
+from tests.cluster.releases import TIMEOUT_SECONDS, end, wait_for
 from tests.docs.guide import File, section, steps
 from tests.support.clones import commit, git
 
@@ -44,7 +44,7 @@ class State:
 
 
 class Application:
-    """The release `demo`. The chart's repository has the tags `previous` and `current`."""
+    """The release `demo`. The chart's repository has the tags `unguarded` and `current`."""
 
     def __init__(self, argo: Operator, namespace: str, folder: Path) -> None:
         assert isinstance(argo.target.cluster, NodeCluster)
@@ -174,13 +174,13 @@ def application(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[
 
 
 def _chart_repository(folder: Path) -> Path:
-    shutil.unpack_archive(PREVIOUS, folder)
-    (folder / "rabbitmq-workers").rename(folder / "chart")
-    commit(folder)
-    git(folder, "tag", "previous")
-
-    shutil.rmtree(folder / "chart")
     shutil.copytree(CHART, folder / "chart", ignore=shutil.ignore_patterns("__pycache__"))
     commit(folder)
     git(folder, "tag", "current")
+
+    # Without this hook, Argo CD installs generated credentials, as in a sync without hooks.
+    guard = folder / "chart/templates/broker/credentials-guard.yaml"
+    guard.write_text(guard.read_text().replace(".Release.IsInstall", "false"))
+    commit(folder)
+    git(folder, "tag", "unguarded")
     return folder

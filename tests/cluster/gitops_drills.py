@@ -118,14 +118,13 @@ def scale(app: Application, size: int) -> None:
     assert [len(broker["members"]) for broker in app.operator.doctor()["brokers"]] == [size] * size
 
 
-def test_upgrade_from_the_previous_chart_under_argo_cd_keeps_its_generated_credentials(
+def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credentials(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with application(cluster, "argo-upgrade", tmp_path) as app:
-        # The previous chart has no worker image here.
         app.commit({"producer": {"enabled": False}, "consumer": {"enabled": False}})
         app.commit({"broker": {"tls": {"enabled": True}}, "users": {"app": {"tags": []}}})
-        app.apply("previous")
+        app.apply("unguarded")
         app.wait_until_healthy()
         live = {name: data for name, data in app.secrets().items() if name.startswith(BROKER)}
         assert len(live) == 4

@@ -33,7 +33,6 @@ GENTLE_RATE = 2
 # kr8s ignores 0, and the pod would get its whole grace period.
 SHORTEST_GRACE_SECONDS = 1
 BROKERS = "app.kubernetes.io/component=broker"
-(PREVIOUS,) = (Path(__file__).parent / "previous").glob("*.tgz")
 # What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
 UNREACHABLE_CODES = {69, 75}
 

@@ -1,6 +1,6 @@
 """The case everything-on for real: every value that can differ from its default does, at once.
 
-The release starts on the previous chart, with the case's broker and default workers.
+The release starts with the case's broker and default workers.
 """
 
 from __future__ import annotations
@@ -20,7 +20,6 @@ from tests.cluster.everything import CHART, SIZES
 from tests.cluster.package_index import package_index
 from tests.cluster.releases import (
     GENTLE_RATE,
-    PREVIOUS,
     end,
     helm,
     loses_nothing,
@@ -54,16 +53,14 @@ def wanted(cluster: NodeCluster) -> dict[str, Any]:
 def upgraded(
     cluster: NodeCluster, wanted: dict[str, Any], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Target]:
-    """Install the chart before this one with Helm 3, and upgrade it while messages flow."""
+    """Install the chart with Helm 3, and upgrade it while messages flow."""
     folder = tmp_path_factory.mktemp("everything")
     before, after = folder / "before.yaml", folder / "after.yaml"
-    before.write_text(yaml.safe_dump(previous_values(wanted, package_index(cluster))))
+    before.write_text(yaml.safe_dump(first_values(wanted, package_index(cluster))))
     after.write_text(yaml.safe_dump(wanted))
     target = Target(cluster, EVERYTHING, EVERYTHING)
     try:
-        helm(
-            HELM3, cluster, EVERYTHING, "install", EVERYTHING, PREVIOUS, "-f", before, *WAIT_OPTIONS
-        )
+        helm(HELM3, cluster, EVERYTHING, "install", EVERYTHING, CHART, "-f", before, *WAIT_OPTIONS)
         with loses_nothing(target):
             helm(
                 HELM3, cluster, EVERYTHING, "upgrade", EVERYTHING, CHART, "-f", after, *WAIT_OPTIONS
@@ -74,14 +71,14 @@ def upgraded(
         end(target)
 
 
-def previous_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:
-    """Return values for the previous chart, whose pods install its own workers."""
+def first_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:
+    """Return the values of the install, whose workers have no image."""
     names = ("nameOverride", "fullnameOverride", "commonLabels", "commonAnnotations")
     kept = {key: wanted[key] for key in (*names, "audit", "extraObjects", "broker")}
     changes = {
         # With global.imageRegistry, the workers would need an image.
         "broker": {"image": {"registry": wanted["global"]["imageRegistry"]}},
-        "worker": {"packageIndex": {"url": index_url}},
+        "workerDefaults": {"packageIndex": {"url": index_url}},
         "producer": {"rate": GENTLE_RATE},
     }
     return merge(kept, changes)

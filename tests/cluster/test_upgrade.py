@@ -1,30 +1,26 @@
-"""One release's upgrades: from the previous chart, to one broker, and some that are refused.
-
-test_everything.py upgrades a single broker from that chart.
-"""
+"""Upgrades and rollbacks: between two versions of the chart, to one broker, and refused ones."""
 
 from __future__ import annotations
 
 import json
 import re
 import shlex
+import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, name
-from rabbitmq_workers.delays import delay_queues
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.package_index import package_index
 from tests.cluster.releases import (
     BROKERS,
     GENTLE_RATE,
-    PREVIOUS,
     certificate,
     create_target,
     end,
@@ -44,57 +40,42 @@ CHART = REPOSITORY / "chart"
 TRAFFIC = ("--set", f"audit=true,producer.rate={GENTLE_RATE}")
 WAIT = ("--wait", "--timeout", "15m")
 
-# The same release before and after the steps of docs/chart/upgrading.md.
-UNCHANGED_VALUES: dict[str, Any] = {
+VALUES: dict[str, Any] = {
     "broker": {"replicas": 3},
     "users": {
         "app": {"password": "kept"},
         "remote": {"password": "remote", "permissions": {"/": {"read": ".*", "write": ".*"}}},
     },
-}
-QUEUES_FOR_EXTERNAL_WORKERS = {"remote": {"deadLetter": {"enabled": True}}, "remote.helm-test": {}}
-OLD_VALUES = UNCHANGED_VALUES | {
-    "queue": {"name": "orders", "deliveryLimit": 5},
-    "queues": {"events": {"messageTtl": 600_000}, **QUEUES_FOR_EXTERNAL_WORKERS},
-    "bindings": [{"source": "amq.topic", "destination": "events", "routingKey": "order.*"}],
-    "consumer": {"replicas": 2},
-}
-CONVERTED_VALUES = UNCHANGED_VALUES | {
-    "workerDefaults": {"retries": 5},
     "queues": {
         "events": {"messageTtlSeconds": 600, "bindings": {"amq.topic": ["order.*"]}},
-        **QUEUES_FOR_EXTERNAL_WORKERS,
+        "remote": {},
+        "remote.helm-test": {},
     },
     "producer": {"queue": "orders"},
     "consumer": {"replicas": 2, "queues": ["orders"]},
-    "tests": {"queue": "orders.helm-test"},
 }
-ADDED_QUEUES = {"events.dead", "remote.helm-test.dead", *delay_queues("orders")}
 
 # As docs/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
 ONLY_TLS = "broker.tls.plainListeners=false"
 
 
-def install_previous(target: Target, *options: str) -> None:
-    """Install the previous chart. It has no image here, so its pods install its own workers."""
-    assert isinstance(target.cluster, NodeCluster)
-    index = f"--set=worker.packageIndex.url={package_index(target.cluster)}"
-    arguments: Words = ["install", target.release, PREVIOUS, index, *TRAFFIC, *options, *WAIT]
-    helm(HELM4, target.cluster, target.namespace, *arguments)
-
-
-def upgrade_from_previous(target: Target, *options: str) -> None:
-    """Upgrade to this chart and its worker image. The old values can't be reused."""
+def install(target: Target, chart: Path, *options: str) -> None:
+    """Install a chart with the worker image and audited traffic."""
     image = worker_image(target.cluster)
-    arguments: Words = ["upgrade", target.release, CHART, "-f", image, *TRAFFIC, *options, *WAIT]
+    arguments: Words = ["install", target.release, chart, "-f", image, *TRAFFIC, *options, *WAIT]
     helm(HELM4, target.cluster, target.namespace, *arguments)
 
 
 def upgrade(target: Target, *options: str | Path) -> None:
-    """Change some values of a release of this chart."""
-    arguments: Words = ["upgrade", target.release, CHART, "--reuse-values", *options, *WAIT]
-    helm(HELM4, target.cluster, target.namespace, *arguments)
+    """Upgrade to this chart, and keep the values that `options` don't change."""
+    arguments: Words = ["upgrade", target.release, CHART, "--reset-then-reuse-values", *options]
+    helm(HELM4, target.cluster, target.namespace, *arguments, *WAIT)
+
+
+def roll_back(target: Target) -> None:
+    """Go back to the first revision."""
+    helm(HELM4, target.cluster, target.namespace, "rollback", target.release, "1", *WAIT)
 
 
 def refused(target: Target, *sets: str) -> str:
@@ -134,20 +115,32 @@ def read_topology(target: Target) -> list[set[str]]:
     return [set(rabbitmqctl(watch, *command).splitlines()) for command in commands]
 
 
-def routes(rows: set[str]) -> set[str]:
-    """Cut the arguments, with their marks, off the rows of bindings."""
-    return {row.rpartition("\t")[0] for row in rows}
+def earlier_components(target: Target) -> set[str]:
+    """Return the components that run a pod of the earlier chart."""
+    pods = Watch(target).pods("chart=earlier")
+    running = (pod for pod in pods if pod["status"]["phase"] == "Running")
+    return {pod["metadata"]["labels"]["app.kubernetes.io/component"] for pod in running}
 
 
-def policy_names(rows: set[str]) -> set[str]:
-    return {row.split("\t")[1] for row in rows if row.startswith("/\t")}
+def edit_yaml(path: Path, **changes: object) -> None:
+    path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text("utf-8")) | changes))
 
 
 @pytest.fixture(scope="module")
-def production(cluster: NodeCluster) -> Iterator[Target]:
-    """Install the previous chart with three brokers."""
+def earlier_chart(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Copy the chart with a lower version, and a label that makes an upgrade replace every pod."""
+    chart = tmp_path_factory.mktemp("earlier") / "chart"
+    shutil.copytree(CHART, chart)
+    edit_yaml(chart / "Chart.yaml", version="0.0.1")
+    edit_yaml(chart / "values.yaml", commonLabels={"chart": "earlier"})
+    return chart
+
+
+@pytest.fixture(scope="module")
+def production(cluster: NodeCluster, earlier_chart: Path) -> Iterator[Target]:
+    """Install the earlier chart with three brokers."""
     target = create_target(cluster, "production")
-    install_previous(target, "--set-json", json.dumps(OLD_VALUES))
+    install(target, earlier_chart, "--set-json", json.dumps(VALUES))
     yield target
     end(target)
 
@@ -155,19 +148,20 @@ def production(cluster: NodeCluster) -> Iterator[Target]:
 @pytest.fixture(scope="module")
 def upgraded(production: Target) -> Target:
     """Upgrade that release to this chart and to TLS, and check that no message is lost."""
-    old_queues, old_bindings, old_policies = read_topology(production)
+    before = read_topology(production)
     with loses_nothing(production):
-        values = json.dumps(CONVERTED_VALUES)
-        upgrade_from_previous(production, "--set-json", values, "--set", ADD_TLS)
+        upgrade(production, "--set", ADD_TLS)
 
-    queues, bindings, policies = read_topology(production)
-    assert queues == old_queues | {f"{queue}\tquorum" for queue in ADDED_QUEUES}
-    assert routes(bindings) >= routes(old_bindings)
-    assert policy_names(policies) >= {f"chart:{name}" for name in policy_names(old_policies)}
-    assert policy_names(policies).isdisjoint(policy_names(old_policies))
-    assert any("^events$" in row and '"message-ttl":600000' in row for row in policies)
-    assert not any("delayed-retry" in row for row in policies)
+    assert read_topology(production) == before
     return production
+
+
+@pytest.fixture
+def single(cluster: NodeCluster) -> Iterator[Target]:
+    """Provide a namespace for a release with one broker."""
+    target = create_target(cluster, "rolled-back")
+    yield target
+    end(target)
 
 
 @pytest.fixture
@@ -176,6 +170,19 @@ def external(cluster: NodeCluster) -> Iterator[Target]:
     target = create_target(cluster, "external")
     yield target
     end(target)
+
+
+def test_upgrade_and_rollback_that_replace_every_pod_lose_nothing(
+    single: Target, earlier_chart: Path
+) -> None:
+    install(single, earlier_chart)
+
+    with loses_nothing(single):
+        upgrade(single)
+        wait_for(lambda: not earlier_components(single))
+
+        roll_back(single)
+        assert earlier_components(single) >= {"broker", "reconciler", "producer", "consumer"}
 
 
 def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None:
@@ -189,17 +196,17 @@ def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None
 
 
 def test_workers_of_an_external_broker_upgrade_and_roll_back_without_loss(
-    upgraded: Target, external: Target
+    upgraded: Target, external: Target, earlier_chart: Path
 ) -> None:
     host = f"production-rabbitmq-workers-broker.{upgraded.namespace}.svc.cluster.local"
     broker = f"--set=broker.enabled=false,externalBroker.url=amqp://remote:remote@{host}:5672/"
-    converted = "--set=producer.queue=remote,consumer.queues={remote},tests.queue=remote.helm-test"
-    install_previous(external, broker, "--set=queue.name=remote")
+    queues = "--set=producer.queue=remote,consumer.queues={remote},tests.queue=remote.helm-test"
+    install(external, earlier_chart, broker, queues)
 
     with loses_nothing(external):
-        upgrade_from_previous(external, broker, converted)
+        upgrade(external)
         assert ".helm-test" in helm_test(external)
-        helm(HELM4, external.cluster, external.namespace, "rollback", external.release, "1", *WAIT)
+        roll_back(external)
 
 
 def test_upgrade_to_one_broker_and_only_tls_loses_nothing(
