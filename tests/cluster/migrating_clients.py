@@ -6,9 +6,7 @@ The arguments are a function's name and its arguments in JSON. The result is pri
 from __future__ import annotations
 
 import json
-import os
 import socket
-import subprocess
 import sys
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -22,75 +20,75 @@ import pika
 from pika.exceptions import AMQPError
 
 OLD, HEADLESS, NEW = "old-rabbitmq", "old-rabbitmq-headless", "new-rabbitmq-workers-broker"
-LIVE, *IDLE = QUEUES = ("orders", "invoices", "mails")
-PASSWORD = "s3cret"
+LIVE, IDLE, RETRY = "orders", "invoices", "orders.retry"
+# Long enough that the retries still wait when the producers have switched.
+RETRY_SECONDS = 120
+ARGUMENTS: dict[str, dict[str, Any]] = {
+    LIVE: {"x-dead-letter-exchange": "retry"},
+    IDLE: {},
+    RETRY: {"x-dead-letter-exchange": "shop", "x-message-ttl": RETRY_SECONDS * 1000},
+}
+# Each queue's exchange and routing key. A retry finds its way back only by that key.
+ROUTES = {
+    LIVE: ("shop", "order.placed"),
+    IDLE: ("shop", "invoice.sent"),
+    RETRY: ("retry", "order.placed"),
+}
+PASSWORD = "s3/c#r?e@t%"
 SIGNALS = Path("/dev/shm")  # noqa: S108 - the pod's own
-Arrival = tuple[int, str, bool]
-"""A message's number, its producer's connection, and whether it is marked as a repeat."""
+Arrival = tuple[int, str]
+"""A message's number, and its origin: a queue's backlog, or a connection of the producer."""
 
 
 @contextmanager
 def connected(host: str, queue: str) -> Iterator[Any]:
     """Give a channel, and declare the queue as most clients do: without a type."""
-    with pika.BlockingConnection(pika.URLParameters(f"amqp://user:{PASSWORD}@{host}")) as opened:
+    parameters = pika.ConnectionParameters(
+        host, credentials=pika.PlainCredentials("user", PASSWORD)
+    )
+    with pika.BlockingConnection(parameters) as opened:
         channel = opened.channel()
-        channel.queue_declare(queue, durable=True)
+        channel.queue_declare(queue, durable=True, arguments=ARGUMENTS[queue])
         yield channel
 
 
-def publish(
-    channel: Any, queue: str, number: int, connection: str = "0", again: bool = False
-) -> None:
-    properties = pika.BasicProperties(
-        message_id=str(number),
-        app_id=connection,
-        delivery_mode=2,
-        headers={"x-republished": True} if again else None,
-    )
-    channel.basic_publish("", queue, bytes(200), properties)
+def declare_routes() -> None:
+    for queue, (exchange, key) in ROUTES.items():
+        with connected(OLD, queue) as channel:
+            channel.exchange_declare(exchange, durable=True)
+            channel.queue_bind(queue, exchange, key)
 
 
-def arrival(method: Any, properties: Any) -> Arrival:
-    is_marked = method.redelivered or "x-republished" in (properties.headers or {})
-    return int(properties.message_id), properties.app_id, is_marked
+def publish(channel: Any, queue: str, number: int, origin: str) -> None:
+    properties = pika.BasicProperties(message_id=str(number), app_id=origin, delivery_mode=2)
+    channel.basic_publish(*ROUTES[queue], bytes(200), properties)
+
+
+def arrival(properties: Any) -> Arrival:
+    return int(properties.message_id), properties.app_id
 
 
 def depth(channel: Any, queue: str) -> int:
     return int(channel.queue_declare(queue, passive=True).method.message_count)
 
 
-def fill(host: str, queues: list[str], count: int) -> None:
-    for queue in queues:
-        with connected(host, queue) as channel:
-            for number in range(count):
-                publish(channel, queue, number)
-            while depth(channel, queue) < count:
-                sleep(0.05)
+def fill(host: str, queue: str, count: int) -> None:
+    with connected(host, queue) as channel:
+        channel.confirm_delivery()
+        for number in range(count):
+            publish(channel, queue, number, origin=queue)
 
 
-def waiting(host: str) -> int:
+def waiting(host: str, *queues: str) -> int:
     with connected(host, LIVE) as channel:
-        return sum(depth(channel, queue) for queue in QUEUES)
+        return sum(depth(channel, queue) for queue in queues)
 
 
 def take(host: str, queue: str) -> list[Arrival]:
     with connected(host, queue) as channel:
         count = depth(channel, queue)
         deliveries = islice(channel.consume(queue, auto_ack=True), count)
-        return [arrival(method, properties) for method, properties, _ in deliveries]
-
-
-def kill_moves(times: int) -> None:
-    """Start a move so many times, and kill it a little later each time."""
-    command = ["workers", "move", f"--from=amqp://user@{HEADLESS}", f"--to=amqp://user@{NEW}"]
-    with connected(NEW, LIVE) as channel:
-        for point in range(times):
-            queue = IDLE[point % 2]
-            goal = depth(channel, queue) + 1 + 170 * point
-            with subprocess.Popen(command, env={**os.environ, "MQ_PASSWORD": PASSWORD}) as move:
-                while depth(channel, queue) < goal:
-                    assert move.poll() is None
-                move.kill()
+        return [arrival(properties) for _, properties, _ in deliveries]
 
 
 def traffic(first: int) -> tuple[int, list[Arrival]]:
@@ -108,7 +106,7 @@ def produce(number: int) -> int:
         with suppress(AMQPError), connected(OLD, LIVE) as channel:
             channel.confirm_delivery()
             while again or not (SIGNALS / "stop").exists():
-                publish(channel, LIVE, number, str(connection), again)
+                publish(channel, LIVE, number, origin=str(connection))
                 number, again = number + 1, False
                 sleep(0.05)
             return number
@@ -122,7 +120,7 @@ def consume(producer: Future[int]) -> Iterator[Arrival]:
             channel.basic_qos(prefetch_count=100)
             for method, properties, _ in channel.consume(LIVE, inactivity_timeout=1):
                 if method:
-                    yield arrival(method, properties)
+                    yield arrival(properties)
                     channel.basic_ack(method.delivery_tag)
                 elif producer.done() and not depth(channel, LIVE):
                     return

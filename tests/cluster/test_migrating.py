@@ -1,14 +1,14 @@
 """docs/chart/from-bitnami.md, from a broker that runs as that chart sets one up.
 
-For a large run with ten kills, set MIGRATION_MESSAGES=100000. pytest's -s shows each step's time.
+pytest's -s shows each step's output, and the counts of messages.
 """
 
 from __future__ import annotations
 
 import json
-import math
 import os
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Iterator
 from functools import partial
 from multiprocessing.pool import ThreadPool
 from pathlib import Path
@@ -25,27 +25,29 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.standin import is_broker
 from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, QUEUES, Arrival
+from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETRY, Arrival
 from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for, worker_image_name
+from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for
 from tests.cluster.visitors import reached, visitor
 from tests.docs.guide import section
 from tests.support.inline import write_chart
-from tests.support.tools import HELM4
+from tests.support.tools import HELM4, JQ
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-PAGE = REPOSITORY / "docs/chart/from-bitnami.md"
+PAGE = (REPOSITORY / "docs/chart/from-bitnami.md").read_text("utf-8")
+RECIPE = section(PAGE, "Move messages with a shovel")
 NAMESPACE = "moving"
-MESSAGES = int(os.environ.get("MIGRATION_MESSAGES", "4500"))
-MESSAGES_PER_QUEUE = math.ceil(MESSAGES / len(QUEUES))
-KILLS = math.ceil(MESSAGES / 10_000)
+BACKLOG = 1500
+RETRIES = 100
+OLD_CTL = f"kubectl exec {OLD}-0 -- rabbitmqctl --quiet"
+NEW_CTL = f"kubectl exec {NEW}-0 -- rabbitmqctl --quiet"
 # Names, labels, ports, keys and the user are those of a release `old` of bitnami/rabbitmq.
 MANIFESTS = """
 apiVersion: v1
 kind: Secret
 metadata: {name: old-rabbitmq}
-stringData: {rabbitmq-password: s3cret}
+stringData: {rabbitmq-password: {{ quote .Values.password }}}
 ---
 {{- $labels := "{app.kubernetes.io/instance: old, app.kubernetes.io/name: rabbitmq}" }}
 {{- range $name, $address := dict "old-rabbitmq" "" "old-rabbitmq-headless" "None" }}
@@ -81,92 +83,117 @@ spec:
           readinessProbe: {tcpSocket: {port: 5672}, periodSeconds: 1}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 """
-VALUES = "auth.username=user,replicaCount=1,resources.requests.cpu=100m,clustering.forceBoot=false"
 
 
-def test_migration_keeps_queues_users_and_the_order_of_messages(
-    cluster: NodeCluster, tmp_path: Path
-) -> None:
+@pytest.fixture
+def one(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Reader]:
+    """Provide a reader who has jq and the release `old`."""
+    monkeypatch.setenv("PATH", str(JQ.path().parent), prepend=os.pathsep)
     one = reader(cluster, NAMESPACE, tmp_path)
     (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
     old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
-    helm(HELM4, cluster, NAMESPACE, "install", "old", old.path, "--set", VALUES, "--wait")
+    password = f"--set=password={clients.PASSWORD}"
+    try:
+        helm(HELM4, cluster, NAMESPACE, "install", "old", old.path, password, "--wait")
+        yield one
+    finally:
+        end(one.target)  # also ends the traffic
+
+
+def test_migration_under_traffic_with_waiting_retries_loses_nothing(
+    cluster: NodeCluster, one: Reader
+) -> None:
     client = visitor(cluster, NAMESPACE, "client")
     run = partial(run_in, client)
-    page = PAGE.read_text("utf-8")
-    page = page.replace("REGISTRY/rabbitmq-workers:TAG", worker_image_name(cluster))
-    step = partial(follow_step, one, page)
-    run(clients.fill, OLD, QUEUES, MESSAGES_PER_QUEUE)
+    one.runs(f"{OLD_CTL} add_user admin kept")  # the chart's default name
+    run(clients.declare_routes)
+    run(clients.fill, OLD, LIVE, BACKLOG)
+    run(clients.fill, OLD, IDLE, BACKLOG)
 
     with ThreadPool(1) as pool:  # Unlike an executor, it doesn't wait for the traffic on failure.
-        try:
-            traffic = pool.apply_async(run, (clients.traffic, MESSAGES_PER_QUEUE))
-            step("1. Convert the values and definitions")
-            step("2. Install the new broker")
-            run(clients.signal, "switch")
-            run(clients.kill_moves, KILLS)
-            step(
-                "4. Move the messages",
-                lambda: run(clients.waiting, HEADLESS) < 100,
-                lambda: "progress" in one.runs("kubectl logs job/move"),
-            )
-            step(
-                "5. Switch the producers",
-                lambda: run(clients.waiting, HEADLESS) == 0,
-                lambda: has_resumed(one),
-            )
-            assert reached(client, f"{OLD}:15672")
-            step("6. Wait for the last messages")
-            run(clients.signal, "stop")
-            total, arrived = traffic.get(TIMEOUT_SECONDS)
-            assert len({connection for _, connection, _ in arrived}) == 2
-            check(LIVE, arrived, total)
-            for queue in IDLE:
-                check(queue, run(clients.take, NEW, queue), MESSAGES_PER_QUEUE)
+        traffic = pool.apply_async(run, (clients.traffic, BACKLOG))
+        migrate(one, run)
+        run(clients.signal, "stop")
+        total, arrived = traffic.get(TIMEOUT_SECONDS)
 
-            run(clients.fill, NEW, [LIVE], 10)
-            step("Go back", lambda: run(clients.waiting, HEADLESS) == 10)
-            check("back", run(clients.take, OLD, LIVE), 10)
+    check(LIVE, [(number, origin) for number, origin in arrived if origin != RETRY], total)
+    check(RETRY, [(number, origin) for number, origin in arrived if origin == RETRY], RETRIES)
+    check(IDLE, run(clients.take, NEW, IDLE), BACKLOG)
+    assert reached(client, f"{OLD}:15672")
+    one.runs(f"{NEW_CTL} authenticate_user admin kept")
 
-            step("7. Remove the old release")
-            wait_for(lambda: run(clients.address, OLD) == run(clients.address, NEW))
-            run(clients.fill, OLD, [LIVE], 10)
-            check("alias", run(clients.take, NEW, LIVE), 10)
-        finally:
-            end(one.target)  # also ends the traffic
+    go_back(one, run)
+    remove_the_old_release(one, run)
+    move_within_the_new_broker(one, run)
 
 
-def follow_step(one: Reader, page: str, heading: str, *conditions: Callable[[], bool]) -> None:
-    """Type a section's commands, wait for the conditions, and then type its check."""
+def migrate(one: Reader, run: Callable[..., Any]) -> None:
+    follow_step(one, "1. Install the new broker")
+    follow_step(one, "2. Import the definitions")
+    run(clients.signal, "switch")
+
+    run(clients.fill, OLD, RETRY, RETRIES)
+    one.types(RECIPE)
+    follow_step(one, "4. Start the shovels", lambda: run(clients.waiting, HEADLESS, IDLE) == 0)
+    follow_step(one, "5. Switch the producers", lambda: old_logins(one) == {"shovel"})
+    assert run(clients.waiting, HEADLESS, RETRY) == RETRIES
+
+    wait_for(lambda: run(clients.waiting, HEADLESS, RETRY, LIVE) == 0)
+    follow_step(one, "6. Wait for the last messages")
+
+
+def go_back(one: Reader, run: Callable[..., Any]) -> None:
+    run(clients.fill, NEW, LIVE, 10)
+    follow_step(one, "Go back", lambda: run(clients.waiting, HEADLESS, LIVE) >= 10)
+    check("back", run(clients.take, OLD, LIVE), 10)
+
+
+def remove_the_old_release(one: Reader, run: Callable[..., Any]) -> None:
+    password = (one.folder / "password").read_text().strip()
+    assert password in one.runs(f"{NEW_CTL} export_definitions -")
+
+    follow_step(one, "7. Remove the old release")
+    assert password not in one.runs(f"{NEW_CTL} export_definitions -")
+
+    wait_for(lambda: run(clients.address, OLD) == run(clients.address, NEW))
+    run(clients.fill, OLD, LIVE, 10)
+    check("alias", run(clients.take, NEW, LIVE), 10)
+
+
+def move_within_the_new_broker(one: Reader, run: Callable[..., Any]) -> None:
+    (command,) = re.findall(r"`(sh shovel\.sh .*?)`", RECIPE)
+    run(clients.fill, NEW, IDLE, 10)
+    one.runs(command)
+    wait_for(lambda: run(clients.waiting, NEW, LIVE) == 10)
+    check("within one broker", run(clients.take, NEW, LIVE), 10)
+
+
+def follow_step(one: Reader, heading: str, is_done: Callable[[], bool] = lambda: True) -> None:
+    """Type a section's commands, wait until they have had their effect, and type its check."""
     began = monotonic()
-    commands, _, checks = section(page, heading).partition("**Check")
+    commands, _, checks = section(PAGE, heading).partition("**Check")
     outcomes = [*one.types(commands)]
-    for condition in conditions:
-        wait_for(condition)
+    wait_for(is_done)
     outcomes += one.types(checks)
     print(f"{heading}: {monotonic() - began:.0f} s", *(it.printed for it in outcomes), sep="\n")
 
 
-def has_resumed(one: Reader) -> bool:
-    """Return whether the Job's container was restarted and is at work again."""
-    count = "{.items[0].status.containerStatuses[0].restartCount}"
-    restarts = one.runs(f"kubectl get pods -l job-name=move -o jsonpath='{count}'")
-    return restarts != "0" and "connected  source=" in one.runs("kubectl logs job/move")
+def old_logins(one: Reader) -> set[str]:
+    """Return the users that are connected to the old broker."""
+    return set(one.runs(f"{OLD_CTL} list_connections user --no-table-headers").split())
 
 
 def check(name: str, arrived: list[Arrival], total: int) -> None:
-    """Check that nothing is lost, each connection's order is kept, and repeats are marked."""
+    """Check that nothing is lost, and that the messages of each origin keep their order."""
     seen: set[int] = set()
     last: dict[str, int] = {}
-    for number, connection, _ in arrived:
+    for number, origin in arrived:
         if number not in seen:
-            assert number > last.get(connection, -1)
-            last[connection] = number
+            assert number > last.get(origin, -1)
+            last[origin] = number
             seen.add(number)
     assert seen == set(range(total))
-    unmarked = [number for number, _, is_marked in arrived if not is_marked]
-    assert len(unmarked) == len(set(unmarked))
-    print(f"{name}: all {total} in order, {len(arrived) - total} marked duplicates")
+    print(f"{name}: sent {total}, lost 0, repeated {len(arrived) - total}")
 
 
 def run_in(pod: Pod, function: Callable[..., object], *arguments: object) -> Any:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import check_page, follow, section
+from tests.docs.guide import follow, section
 from tests.support.helm import homes
 from tests.support.tools import HELM4
 
@@ -26,11 +26,3 @@ def test_parent_chart_renders_the_names_on_the_page(
     for name in ("broker", "broker-user-shop", "reconciler"):
         assert f'name: "demo-mq-{name}"' in template.printed
     assert "connection_string" in template.printed
-
-
-@pytest.mark.slow
-def test_converter_converts_the_example_values_and_definitions(tmp_path: Path) -> None:
-    (tmp_path / "chart").symlink_to(REPOSITORY / "chart")
-    page = (REPOSITORY / "docs/chart/converter.md").read_text("utf-8")
-
-    assert check_page(page, tmp_path) == [0, 1, 0]

@@ -16,7 +16,6 @@ import yaml
 
 from chartproof import Chart, render
 from chartproof.cli.main import main as chartproof
-from rabbitmq_migrate.cli import main as rabbitmq_migrate
 from rabbitmq_workers.cli.main import main as workers
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
@@ -28,13 +27,12 @@ PAGES = sorted(
         path
         for pattern in PATTERNS
         for path in REPOSITORY.glob(pattern)
-        # The upgrade notes name what is gone, and hidden folders are caches.
-        if path.name != "upgrading.md" and not path.parent.name.startswith(".")
+        # Hidden folders are caches.
+        if not path.parent.name.startswith(".")
     }
 )
 PROGRAMS: dict[str, Callable[[], object]] = {
     "chartproof": chartproof,
-    "rabbitmq-migrate": rabbitmq_migrate,
     "workers": workers,
 }
 # For example: workers dead redrive orders --cause ValueError

@@ -66,6 +66,7 @@ HELM3 = Program("helm", "kubernetes-helm", "3.18.5")  # the oldest that the READ
 HELM4 = HELM
 KUBECTL = kubectl()
 GIT = Program("git", "git", "2.56.0")
+JQ = Program("jq", "jq", "1.8.1")
 ARGO_CD = Program("argocd", "argocd-cli", "3.4.3")
 REDIS = Program("redis-server", "redis-server", "8.8.0")
 COSIGN = Program("cosign", "cosign", "3.0.4")

@@ -134,7 +134,8 @@ def refusals(
         if not queue.is_replicated and set(queue.nodes) & set(leaving):
             yield (
                 f"the classic {queue.key} lives only on {queue.nodes[0]}. Take its messages out "
-                "with `workers move`, and delete it or declare it on a broker that stays"
+                "with a shovel, and delete it or declare it on a broker that stays. "
+                "See docs/chart/from-bitnami.md#move-messages-with-a-shovel"
             )
 
 

@@ -1,1 +1,0 @@
-"""Converts the values and definitions of another RabbitMQ installation for this chart."""
