@@ -24,7 +24,7 @@ LIVE, IDLE, RETRY = "orders", "invoices", "orders.retry"
 # Long enough that the retries still wait when the producers have switched.
 RETRY_SECONDS = 120
 ARGUMENTS: dict[str, dict[str, Any]] = {
-    LIVE: {"x-dead-letter-exchange": "retry"},
+    LIVE: {"x-dead-letter-exchange": "retry", "x-dead-letter-routing-key": "order.placed"},
     IDLE: {},
     RETRY: {"x-dead-letter-exchange": "shop", "x-message-ttl": RETRY_SECONDS * 1000},
 }
