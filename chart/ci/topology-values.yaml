@@ -8,6 +8,9 @@ queues:
     deliveryLimit: 3
     arguments:
       x-quorum-initial-group-size: 3
+      x-delayed-retry-type: failed
+      x-delayed-retry-min: 200
+      x-delayed-retry-max: 10000
     bindings:
       events: [order.*]
   mails:

@@ -25,7 +25,7 @@ stringData:
         {"described":true,"maxAgeSeconds":604800,"maxLengthBytes":20000000000,"name":"clicks","type":"stream","vhost":"/"},
         {"deadLetter":{"enabled":false},"deliveryLimit":-1,"described":true,"name":"letters","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true,"exchange":"returns","routingKey":"mails"},"described":true,"messageTtlSeconds":3600,"name":"mails","overflow":"reject-publish-dlx","type":"classic","vhost":"/"},
-        {"arguments":{"x-quorum-initial-group-size":3},"deadLetter":{"enabled":true},"deliveryLimit":3,"described":true,"maxLength":1000000,"maxLengthBytes":1610612736,"name":"orders","type":"quorum","vhost":"/"},
+        {"arguments":{"x-delayed-retry-max":10000,"x-delayed-retry-min":200,"x-delayed-retry-type":"failed","x-quorum-initial-group-size":3},"deadLetter":{"enabled":true},"deliveryLimit":3,"described":true,"maxLength":1000000,"maxLengthBytes":1610612736,"name":"orders","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true,"queue":"test"},"described":true,"messageTtlSeconds":1,"name":"pause","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"},
