@@ -21,8 +21,8 @@ from pika.exceptions import AMQPError
 
 OLD, HEADLESS, NEW = "old-rabbitmq", "old-rabbitmq-headless", "new-rabbitmq-workers-broker"
 LIVE, IDLE, RETRY = "orders", "invoices", "orders.retry"
-# Long enough that the retries still wait when the producers have switched.
-RETRY_SECONDS = 120
+# Long enough that the retries still wait when the producers have switched, also on a busy machine.
+RETRY_SECONDS = 270
 ARGUMENTS: dict[str, dict[str, Any]] = {
     LIVE: {"x-dead-letter-exchange": "retry", "x-dead-letter-routing-key": "order.placed"},
     IDLE: {},
