@@ -127,7 +127,9 @@ def test_workers_user_may_redrive_dead_letters(broker: ChartBroker) -> None:
     assert body == b"mended"
 
 
-def test_delayed_retry_arguments_make_a_message_wait_longer_after_each_failure(broker: ChartBroker) -> None:
+def test_delayed_retry_arguments_make_a_message_wait_longer_after_each_failure(
+    broker: ChartBroker,
+) -> None:
     publish(broker, "orders", b"fails three times")
     fail(broker, "orders", 2)
     with broker.connection("admin", "admin-password") as connection:

@@ -46,7 +46,8 @@ def _log() -> Iterator[None]:
     logging.setLogRecordFactory(factory)
     root.handlers[:], root.level = before
     logging.disable(logging.NOTSET)
-    logging.getLogger(logs.NAME).disabled = False
+    for name in list(root.manager.loggerDict):  # dictConfig() disables them all.
+        logging.getLogger(name).disabled = False
 
 
 @pytest.mark.usefixtures("_log")
