@@ -58,6 +58,13 @@ def test_only_the_latest_of_three_waiting_ticks_runs(shop: AppHarness) -> None:
 
 
 @pytest.mark.needs("broker")
+def test_job_created_by_hand_runs_whatever_the_schedule(shop: AppHarness) -> None:
+    tick(shop, "by-hand", "0 0 29 2 *")
+
+    shop.run(APP).wait_for("ran", id="by-hand")
+
+
+@pytest.mark.needs("broker")
 def test_tick_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
     source = f"""{APP}
 @app.consumer(FIRST, type="long")

@@ -39,6 +39,21 @@ def assert_no_overlap(workers: list[WorkerProcess]) -> None:
         assert first["event"] == "finished" or first["body"] == second["body"]
 
 
+def test_two_workers_keep_the_order_while_handlers_vary_in_speed(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    workers = [
+        harness.start("run", handler="scripted:handle", single_active_consumer=True)
+        for _ in range(2)
+    ]
+    bodies = [b"slow %g %d" % (0.05 if n // 10 % 2 else 0.001, n) for n in range(COUNT)]
+    harness.publish(*bodies)
+    wait_until(lambda: len(handled(workers)) == COUNT)
+    assert handled(workers) == bodies
+    assert_no_overlap(workers)
+
+
 def test_sigterm_ends_an_idle_worker_cleanly(harness: WorkerHarness, kind: str) -> None:
     declare(harness, kind)
     worker = harness.start("run", single_active_consumer=True)
