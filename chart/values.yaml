@@ -45,7 +45,7 @@ vhosts: []
 # `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
 # owner, false to use it as it is), the limits `maxLength`, `maxLengthBytes`, `messageTtlSeconds`,
 # `maxAgeSeconds`, `overflow`, `deliveryLimit` and `consumerTimeoutSeconds`, and for the workers
-# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `handlerTimeoutSeconds`, `retries`,
+# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `timeoutSeconds`, `retries`,
 # `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
 queues: {}
 # -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
@@ -533,7 +533,7 @@ workerDefaults:
   # -- Where handlers run: threads, or processes for CPU-bound work
   pool: threads
   # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
-  handlerTimeoutSeconds: 0
+  timeoutSeconds: 0
   # -- Maximum batch size for a batch handler; 0 for 50, or half of prefetch if that is less
   batch: 0
   # -- Seconds to wait for a batch to fill

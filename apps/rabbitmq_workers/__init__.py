@@ -24,6 +24,7 @@ from rabbitmq_workers.errors import (
 )
 from rabbitmq_workers.message import Body, Message, Payload, Publishing
 from rabbitmq_workers.message_types import message_type
+from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.produce.source import PositionedSource, Source
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
@@ -34,6 +35,8 @@ __all__ = [
     "BadMessageError",
     "Body",
     "ConfigError",
+    "ConsumerOptions",
+    "HandlerOptions",
     "HandlerTimeout",
     "InvalidPayloadError",
     "LifespanError",

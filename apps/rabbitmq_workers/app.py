@@ -8,19 +8,32 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, get_args
+from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, Unpack, get_args
 
 from rabbitmq_workers import handlers, message_types, payloads
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.cron import DEFAULT_TIME_ZONE, Schedule
-from rabbitmq_workers.delays import Duration
 from rabbitmq_workers.dispatch import HandlerTable
 from rabbitmq_workers.errors import BadMessageError, ConfigError
 from rabbitmq_workers.handlers import HandlerSpec
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.options import (
+    ASYNC_CONCURRENCY,
+    PERIODIC_TIMEOUT,
+    ConsumerOptions,
+    QueueOptions,
+    check_conflicts,
+    consumer_timeout,
+    default_batch,
+    default_prefetch,
+    parse_arguments,
+    resolve,
+)
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
-from rabbitmq_workers.settings import FOR_EACH_HANDLER, invalid_fields, parse_backoff
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+)
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
@@ -30,8 +43,6 @@ BUILT_IN_EXCHANGES: dict[str, ExchangeType] = {
     "amq.fanout": "fanout",
     "amq.topic": "topic",
 }
-OPTION_NAMES = {"handler_timeout": "timeout"}
-"""The options of `App.consumer` whose settings have another name."""
 
 
 class Binding(NamedTuple):
@@ -56,8 +67,8 @@ class ConsumerSpec:
 
     queue: str
     handlers: tuple[HandlerSpec, ...]
-    options: Mapping[str, Any] = field(default_factory=dict)
-    """The settings that it overrides for the whole queue, by field."""
+    options: QueueOptions = field(default_factory=QueueOptions)
+    """Those that its decorators set for the whole queue; after `resolve`, all."""
     routes: tuple[tuple[str, str | None], ...] = ()
     """The exchange and routing key of each binding; None for the exchange's default key."""
 
@@ -75,6 +86,57 @@ class ConsumerSpec:
     def is_async(self) -> bool:
         """True if its valid handlers are async. They all are, or none is."""
         return handlers.is_async(self.handlers[0].function)
+
+    @property
+    def longest_timeout(self) -> float | None:
+        """The longest timeout of its resolved handlers in seconds, or None if none has one."""
+        timeouts = [handler.options["timeout"] for handler in self.handlers]
+        return max(filter(None, timeouts), default=None)
+
+    @property
+    def consumer_timeout(self) -> int | None:
+        """The seconds that its resolved options need, or None if RabbitMQ's default is enough."""
+        return consumer_timeout(self.options, self.longest_timeout)
+
+    def resolve(self, settings: ConsumerSettings | None = None) -> ConsumerSpec:
+        """Return a copy with every option of the queue and of each handler filled in.
+
+        Without settings, only the decorators and the defaults count. Raises ConfigError.
+        """
+        worker = settings.options if settings else {}
+        entry = settings.queues.get(self.queue, {}) if settings else {}
+        if "batch" in entry and not self.takes_batches:
+            raise ConfigError(
+                f"queue {self.queue!r}: MQ_BATCH={entry['batch']} is set, but its handler takes one"
+                " message; remove it, or annotate the handler's first parameter list[...]"
+            )
+
+        resolved = []
+        for handler in self.handlers:
+            own = resolve(worker, handler.options, entry)
+            if handler.is_periodic:
+                own["timeout"] = own["timeout"] or PERIODIC_TIMEOUT
+            resolved.append(replace(handler, options=own))
+        spec = replace(self, handlers=tuple(resolved))
+
+        options = resolve(worker, self.options, entry)
+        if not self.takes_batches:
+            options["batch"] = 1  # MQ_BATCH is for the worker's other queues.
+        options.setdefault("batch", default_batch(options))
+        options.setdefault("concurrency", self._default_concurrency(options))
+        options.setdefault("prefetch", default_prefetch(options, spec.longest_timeout))
+
+        check_conflicts(self.queue, options)
+        return replace(spec, options=options)
+
+    def _default_concurrency(self, options: QueueOptions) -> int:
+        if options["single_active_consumer"] or self.takes_batches:
+            return 1
+        if self.handlers[0].is_periodic:
+            return len(self.handlers)  # A long run must not make the others miss theirs.
+        if self.is_async and options["pool"] == "threads":
+            return ASYNC_CONCURRENCY
+        return 1
 
 
 class App:
@@ -129,17 +191,8 @@ class App:
         type: str | Sequence[str] = (),  # noqa: A002 (AMQP's word)
         exchange: str | None = None,
         routing_key: str | Sequence[str] = (),
-        concurrency: int | None = None,
-        prefetch: int | None = None,
-        timeout: float | None = None,
-        retries: int | None = None,
-        backoff: Duration | Sequence[Duration] | None = None,
-        batch: int | None = None,
-        batch_wait: float | None = None,
-        pool: Literal["threads", "processes"] | None = None,
-        max_messages_per_process: int | None = None,
-        single_active_consumer: bool | None = None,
         message_context: MessageContext | None = None,
+        **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
         """Return a decorator that makes a function a handler of a queue, and leaves it as it is.
 
@@ -160,19 +213,8 @@ class App:
             exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
-            concurrency: Calls that run at the same time. Default: 1, or 100 if it is async.
-            prefetch: Maximum unacknowledged messages. Default: 4 x concurrency; less for long jobs.
-            timeout: Interrupt a call and fail its message after this long. Default: no limit.
-            retries: Retries before a message is dead-lettered; -1: no limit. Default: 10.
-            backoff: The delay before each retry, as seconds or timedeltas; the last repeats.
-                Default: [5, 5, 60, 60, 60, 600].
-            batch: Maximum batch size. Default: 50.
-            batch_wait: How long to wait for a full batch. Default: 0.1.
-            pool: `processes` runs CPU-bound handlers in processes of their own.
-            max_messages_per_process: With `pool="processes"`, replace a process after this many
-                messages, to free leaked memory. Default: never.
-            single_active_consumer: Handle messages one at a time and in order, across all pods.
             message_context: Replaces the app's for this handler.
+            **options: Such as `concurrency=8`. See `ConsumerOptions` and `HandlerOptions`.
 
         Raises:
             ConfigError: An option is invalid, or contradicts another handler of the queue.
@@ -195,27 +237,15 @@ class App:
         routing_keys = (routing_key,) if isinstance(routing_key, str) else tuple(routing_key)
         _check_binding(exchange, routing_keys)
 
-        options = _validate_options(
-            concurrency=concurrency,
-            prefetch=prefetch,
-            handler_timeout=timeout,
-            retries=retries,
-            backoff=backoff,
-            batch=batch,
-            batch_wait=batch_wait,
-            pool=pool,
-            max_messages_per_process=max_messages_per_process,
-            single_active_consumer=single_active_consumer,
-        )
+        own_options, queue_options = parse_arguments(options)
         context = self._message_context if message_context is None else message_context
 
         types = message_types.parse_names(type)
-        own_options = {name: options.pop(name) for name in FOR_EACH_HANDLER if name in options}
         routes = tuple((exchange, key) for key in routing_keys or [None]) if exchange else ()
 
         def register(function: Function) -> Function:
             handler = HandlerSpec(function, own_options, context, types)
-            spec = ConsumerSpec(queue, (handler,), options, routes)
+            spec = ConsumerSpec(queue, (handler,), queue_options, routes)
             if earlier := self.consumers.get(queue):
                 spec = _merge(earlier, spec)
 
@@ -231,24 +261,21 @@ class App:
         queue: str,
         time_zone: str = DEFAULT_TIME_ZONE,
         name: str | None = None,
-        timeout: float | None = None,
-        retries: int | None = None,
-        backoff: Duration | Sequence[Duration] | None = None,
-        single_active_consumer: bool | None = None,
         message_context: MessageContext | None = None,
+        **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
         """Return a decorator that runs a function on a schedule, and leaves it as it is.
 
         `workers values` turns it into a CronJob, which publishes a message for each run. A run
         that hasn't succeeded when the next is due is skipped, unless it is under way. The function
-        gets the Message if it asks, and no other argument. For more options, see `consumer`.
+        gets the Message if it asks, and no other argument.
 
         Args:
             schedule: Five cron fields, or a macro such as `@daily`.
             queue: The queue of its messages, which other handlers may share.
             time_zone: The schedule's time zone, such as `Europe/Berlin`.
             name: Names its messages and its CronJob. Default: the function's name.
-            timeout: Interrupt a run after this many seconds. Default: the worker's, or 25 minutes.
+            **options: See `ConsumerOptions` and `HandlerOptions`.
 
         Raises:
             ConfigError: The schedule or an option is invalid, or the name is taken.
@@ -273,11 +300,8 @@ class App:
             add_handler = self.consumer(
                 queue,
                 type=own_name,
-                timeout=timeout,
-                retries=retries,
-                backoff=backoff,
-                single_active_consumer=single_active_consumer,
                 message_context=message_context,
+                **options,
             )
             add_handler(function)
 
@@ -402,29 +426,20 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
     return [app.consumers[queue] for queue in dict.fromkeys(queues or app.consumers)]
 
 
-def with_options(spec: ConsumerSpec, **options: Any) -> ConsumerSpec:
-    """Return a copy in which these settings replace those of the queue and of its handlers."""
-    kept = [
-        replace(handler, options={k: v for k, v in handler.options.items() if k not in options})
-        for handler in spec.handlers
-    ]
-    return replace(spec, handlers=tuple(kept), options={**spec.options, **options})
-
-
 def _merge(earlier: ConsumerSpec, added: ConsumerSpec) -> ConsumerSpec:
     """Add a handler to a queue. Raises ConfigError if it contradicts the queue's options."""
     for name, option in added.options.items():
         if earlier.options.get(name, option) != option:
             raise ConfigError(
                 f"{added.handlers[0].name} sets {name}={option!r}, but the queue {added.queue!r}"
-                f" already has {name}={earlier.options[name]!r}; its handlers share that option,"
-                " so set it once, or use another queue"
+                f" already has {name}={earlier.options.get(name)!r}; its handlers share that"
+                " option, so set it once, or use another queue"
             )
 
     return ConsumerSpec(
         earlier.queue,
         earlier.handlers + added.handlers,
-        {**earlier.options, **added.options},
+        earlier.options | added.options,
         earlier.routes + added.routes,
     )
 
@@ -513,25 +528,6 @@ def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
 
     place = loader.defined_at(handler)
     return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
-
-
-def _validate_options(**given: Any) -> dict[str, Any]:
-    options = {name: value for name, value in given.items() if value is not None}
-
-    problems = [
-        f"{OPTION_NAMES.get(name, name)}={options[name]!r}: {reason}"
-        for name, reason in invalid_fields(options).items()
-    ]
-    if problems:
-        raise ConfigError("; ".join(problems))
-
-    batch, prefetch = options.get("batch"), options.get("prefetch")
-    if batch and prefetch and batch > prefetch:
-        raise ConfigError(f"batch={batch}: it could never fill with prefetch={prefetch}; lower it")
-
-    if "backoff" in options:
-        options["backoff"] = parse_backoff(options["backoff"])
-    return options
 
 
 def _check_queue(name: str) -> None:

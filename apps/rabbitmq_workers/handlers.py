@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from inspect import Parameter
@@ -14,6 +14,7 @@ from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 from rabbitmq_workers import payloads
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
 from rabbitmq_workers.runtime import contexts, loader
 from rabbitmq_workers.runtime.contexts import MessageContext
@@ -80,8 +81,8 @@ class HandlerSpec:
     """What an app says about one handler."""
 
     function: Callable[..., Any]
-    options: Mapping[str, Any] = field(default_factory=dict)
-    """The settings of FOR_EACH_HANDLER that it overrides, by field."""
+    options: QueueOptions = field(default_factory=QueueOptions)
+    """The HandlerOptions that its decorator sets; after `ConsumerSpec.resolve`, all."""
     context: MessageContext | None = None
     types: tuple[str, ...] = ()
     """The only message types that it takes. Without them, its annotation decides."""

@@ -20,7 +20,7 @@ from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode
 from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Body, Payload, Properties, Publishing
-from rabbitmq_workers.settings import publisher_app_id, publisher_settings
+from rabbitmq_workers.settings import load_connection, publisher_app_id
 
 TIMEOUT = 10.0
 """Seconds; less than a web server's usual 30."""
@@ -48,7 +48,7 @@ class Publisher:
     """
 
     def __init__(self, url: str | None = None) -> None:
-        self._settings = partial(publisher_settings, url)
+        self._settings = partial(load_connection, url)
         self._by_process: dict[object, BackgroundPublisher] = {}
 
     def __enter__(self) -> Self:

@@ -307,7 +307,7 @@ consumer:
   prefetch: 300
   concurrency: 4
   pool: processes
-  handlerTimeoutSeconds: 300
+  timeoutSeconds: 300
   batch: 50
   batchWaitSeconds: 0.5
   handler: orders:handle

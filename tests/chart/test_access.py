@@ -16,7 +16,7 @@ from chartproof import Chart, Release
 from chartproof import render as render_chart
 from rabbitmq_workers import Publisher, RefusedError
 from rabbitmq_workers.address import Address
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import load_connection
 from tests.chart.pods import helm_test_pod
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
@@ -236,7 +236,7 @@ def address(
         for item in source["items"]:
             if item["key"] in data or not source.get("optional"):
                 (folder / item["path"]).write_text(data[item["key"]])
-    return load_settings({"MQ_SECRETS_DIR": str(folder), "MQ_QUEUE": "any"}).broker
+    return load_connection(environ={"MQ_SECRETS_DIR": str(folder)}).broker
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,10 @@ from chartproof import Chart, render
 from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
-from rabbitmq_workers.settings import for_handler, for_queue, load_settings
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+    load_settings,
+)
 from tests.rabbitmq_workers import program
 
 
@@ -45,15 +48,12 @@ def test_decorator_options_survive_the_way_through_the_chart(
     app = shop(**options)
     given = variables(chart, chart_values(app, "shop:app"))
     given |= {"MQ_URL": "amqp://u:p@h", "MQ_SECRETS_DIR": ""}
-    settings = load_settings(given, needs_queue=False)
+    _, settings = load_settings(ConsumerSettings, given)
 
-    orders, mails = (
-        for_handler(for_queue(settings, spec.queue, spec.options), spec.handlers[0].options)
-        for spec in app.consumers.values()
-    )
+    orders, mails = (spec.resolve(settings) for spec in app.consumers.values())
 
-    assert {name: getattr(orders, name) for name in options} == options
-    assert (mails.retries, mails.handler) == (10, "shop:app")
+    assert options.items() <= {*orders.options.items(), *orders.handlers[0].options.items()}
+    assert (mails.handlers[0].options["retries"], settings.handler) == (10, "shop:app")
 
 
 @pytest.mark.parametrize(

@@ -172,7 +172,7 @@ def test_consumer_settings_of_a_queue_reach_only_its_entry_in_mq_queues(
         "pool": "processes",
         "batch": 10,
         "batchWaitSeconds": 0.5,
-        "handlerTimeoutSeconds": 60,
+        "timeoutSeconds": 60,
     }
     consumer = {"queues": ["a", "b"], "concurrency": 8}
     variables = settings(render({**broker, "consumer": consumer, "queues": {"a": own}}), "consumer")
@@ -184,7 +184,7 @@ def test_consumer_settings_of_a_queue_reach_only_its_entry_in_mq_queues(
         "MQ_POOL": "processes",
         "MQ_BATCH": 10,
         "MQ_BATCH_WAIT": 0.5,
-        "MQ_HANDLER_TIMEOUT": 60,
+        "MQ_TIMEOUT": 60,
     }
     assert variables["MQ_CONCURRENCY"] == "8"
 

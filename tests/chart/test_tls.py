@@ -197,7 +197,7 @@ def test_workers_show_a_certificate_where_one_is_asked_for(render: Render) -> No
     assert conf(release)["ssl_options.fail_if_no_peer_cert"] == "true"
     pod = release.get("Deployment", "consumer").body["spec"]["template"]["spec"]
     env = {each["name"]: each.get("value") for each in container(pod, "consumer")["env"]}
-    assert {name for name in env if "TLS" in name} <= variables().keys()
+    assert {name for name in env if "TLS" in name} <= set(variables())
     assert env["MQ_TLS_KEY"] == "/run/secrets/broker-tls/tls.key"
     (volume,) = (each for each in pod["volumes"] if each["name"] == "broker-tls")
     items = {

@@ -10,7 +10,12 @@ from typing import Any
 import pytest
 
 from chartproof import Release
-from rabbitmq_workers.settings import for_queue, load_settings, variables
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+    ProducerSettings,
+    load_settings,
+    variables,
+)
 from tests.admin.pod import desired
 from tests.chart.pods import container, helm_test_pod
 from tests.chart.refusals import faults
@@ -67,14 +72,12 @@ def test_every_setting_has_a_value_or_a_reason_to_lack_one(
         for _, environment in worker_environments(render(values)):
             found.update(environment, *json.loads(environment.get("MQ_QUEUES", "{}")).values())
 
-    assert variables().keys() - found == LEFT_OUT.keys()
+    assert set(variables()) - found == LEFT_OUT.keys()
     assert all(LEFT_OUT.values())
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
-def test_workers_accept_the_settings_of_every_case(
-    case: Any, render: Render, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_workers_accept_the_settings_of_every_case(case: Any, render: Render) -> None:
     # The files of a pod are not there.
     in_files = ("MQ_SECRETS_DIR", "MQ_TLS_")
     for _, given in worker_environments(render(case.values)):
@@ -84,12 +87,7 @@ def test_workers_accept_the_settings_of_every_case(
             if name.startswith("MQ_") and not name.startswith(in_files) and text is not None
         }
         environ["MQ_URL"] = "amqp://user:password@host/"
-        with monkeypatch.context() as patch:
-            for name, text in environ.items():
-                patch.setenv(name, text)
-            settings = load_settings(environ, needs_queue="MQ_QUEUES" not in environ)
-            for queue in settings.queues:
-                for_queue(settings, queue, {})
+        load_settings(ConsumerSettings if "MQ_QUEUES" in environ else ProducerSettings, environ)
 
 
 @pytest.mark.parametrize(
@@ -107,7 +105,7 @@ def test_workers_accept_the_settings_of_every_case(
         ("consumer", {"pool": "processes"}, {"MQ_POOL": "processes"}),
         ("consumer", {"batch": 10}, {"MQ_BATCH": "10"}),
         ("consumer", {"batchWaitSeconds": 2}, {"MQ_BATCH_WAIT": "2"}),
-        ("consumer", {"handlerTimeoutSeconds": 0.5}, {"MQ_HANDLER_TIMEOUT": "0.5"}),
+        ("consumer", {"timeoutSeconds": 0.5}, {"MQ_TIMEOUT": "0.5"}),
     ],
     ids=str,
 )
@@ -134,7 +132,7 @@ def test_shared_log_and_connection_values_reach_both_roles(render: Render) -> No
 
 
 def test_unset_limits_set_no_variable(release: Release) -> None:
-    unset = {"MQ_BATCH", "MQ_HANDLER_TIMEOUT", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
+    unset = {"MQ_BATCH", "MQ_TIMEOUT", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
     unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
     assert not unset & {name for _, given in worker_environments(release) for name in given}
 
@@ -146,7 +144,7 @@ def test_chart_sets_no_unknown_variable(release: Release, worker: str) -> None:
         *release.get("Secret", worker).body["stringData"],
         *(variable["name"] for variable in container(pod(release, worker), worker)["env"]),
     }
-    assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= variables().keys()
+    assert set_by_chart - {"PATH", "PYTHONPATH", "PYTHONPYCACHEPREFIX"} <= set(variables())
 
 
 def test_audit_applies_to_producer_and_consumer(render: Render) -> None:

@@ -403,7 +403,7 @@ def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
     mail = Mail()
     mail.add("failing_once", Welcome, retries=0)
     mail.add("failing_forever", DeleteAccount, retries=-1)
-    mail.app.consumers["mail"] = _with_quick_retries(mail.app.consumers["mail"])
+    mail.app.consumers["mail"] = _with_quick_retries(mail.app.consumers["mail"].resolve())
 
     letters = mail.deliver(Welcome(1), DeleteAccount(1), Remind(text=""))
     attempts = {letter["x-failed-handler"]: letter["x-attempts"] for letter in letters}

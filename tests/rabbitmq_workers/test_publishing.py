@@ -26,7 +26,7 @@ from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.message import Body
 from rabbitmq_workers.publishing import TIMEOUT
-from rabbitmq_workers.settings import publisher_settings
+from rabbitmq_workers.settings import load_connection
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker
 
@@ -125,7 +125,7 @@ def test_failed_publish_raises_immediately_without_affecting_others(
 def test_refused_message_in_batch_fails_alone(
     harness: WorkerHarness,
 ) -> None:
-    background = BackgroundPublisher(partial(publisher_settings, harness.broker.url()))
+    background = BackgroundPublisher(partial(load_connection, harness.broker.url()))
     bodies: list[Body] = [f"{n}" for n in range(20)]
     bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
     messages = [encode_message(body, f"{number}") for number, body in enumerate(bodies)]

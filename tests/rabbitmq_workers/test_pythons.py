@@ -100,7 +100,7 @@ def test_worker_handles_one_message_and_interrupts_another(
         *("run", f"jobs:{handler}", harness.queue),
         MQ_URL=harness.broker.url(),
         MQ_POOL=pool,
-        MQ_HANDLER_TIMEOUT="0.5",
+        MQ_TIMEOUT="0.5",
         MQ_RETRIES="0",
         MQ_COUNT="1",
         MQ_HEALTH_PORT="0",

@@ -12,6 +12,9 @@ from rabbitmq_workers.address import Host
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import (
     PREFIX,
+    ConnectionSettings,
+    ConsumerSettings,
+    ProducerSettings,
     load_settings,
     reload_secrets,
 )
@@ -31,6 +34,13 @@ def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_QUEUE", "test")
 
 
+def load() -> ConnectionSettings:
+    """Read the variables as a producer does, and as a consumer does."""
+    load_settings(ProducerSettings)
+    connection, _ = load_settings(ConsumerSettings)
+    return connection
+
+
 INVALID_VALUES = [
     ("MQ_RATE", "fast", "it should be a valid number, unable to parse string as a number"),
     ("MQ_RATE", "-1", "it should be greater than or equal to 0"),
@@ -40,14 +50,9 @@ INVALID_VALUES = [
     ("MQ_AUDIT", "maybe", "it should be a valid boolean, unable to interpret input"),
     ("MQ_POOL", "fork", "it should be 'threads' or 'processes'"),
     ("MQ_BATCH", "0", "it should be greater than or equal to 1"),
-    (
-        "MQ_DEAD_LETTER_ROUTING_KEY",
-        "test",
-        "it is the same queue as MQ_QUEUE; expected the dead-letter queue",
-    ),
     ("MQ_CH", "other", "it contradicts MQ_QUEUE=test; set only MQ_QUEUE"),
     ("MQ_BATCH_WAIT", "0", "it should be greater than 0"),
-    ("MQ_HANDLER_TIMEOUT", "0", "it should be greater than 0"),
+    ("MQ_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_CONNECT_TIMEOUT", "0", "it should be greater than 0"),
     ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
     ("MQ_RETRIES", "-2", "it should be greater than or equal to -1"),
@@ -103,7 +108,7 @@ def test_invalid_variable_gives_exact_error_message(
 ) -> None:
     monkeypatch.setenv(name, value)
     with pytest.raises(ConfigError) as caught:
-        load_settings()
+        load()
     assert str(caught.value) == line
     assert PASSWORD not in line
 
@@ -113,7 +118,7 @@ def test_all_config_errors_are_reported_together(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setenv("MQ_SHUTDOWN_TIMEOUT", "soon")
     monkeypatch.setenv("MQ_TREADS", "4")
     with pytest.raises(ConfigError) as caught:
-        load_settings()
+        load()
     names = [line.split("=")[0].split(":")[0] for line in str(caught.value).splitlines()]
     assert sorted(names) == ["MQ_MAX_UNCONFIRMED", "MQ_SHUTDOWN_TIMEOUT", "MQ_TREADS"]
 
@@ -123,7 +128,7 @@ def test_unknown_variable_without_close_match_lists_valid_names(
 ) -> None:
     monkeypatch.setenv("MQ_ZZZ", "1")
     with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*choose from MQ_URL, .*MQ_AUDIT"):
-        load_settings()
+        load()
 
 
 def test_kubernetes_service_link_variables_are_ignored(
@@ -132,26 +137,21 @@ def test_kubernetes_service_link_variables_are_ignored(
     monkeypatch.setenv("MQ_BROKER_SERVICE_HOST", "10.96.0.7")
     monkeypatch.setenv("MQ_BROKER_PORT", "tcp://10.96.0.7:5672")
     monkeypatch.setenv("MQ_BROKER_PORT_5672_TCP_ADDR", "10.96.0.7")
-    assert load_settings().queue == "test"
+    assert load_settings(ProducerSettings)[1].queue == "test"
 
 
 def test_mq_ch_still_names_the_queue() -> None:
-    assert load_settings({"MQ_URL": URL, "MQ_CH": "orders"}).queue == "orders"
-
-
-def test_batch_larger_than_prefetch_is_refused() -> None:
-    with pytest.raises(ConfigError, match="MQ_BATCH=11: larger than MQ_PREFETCH=10, so a batch"):
-        load_settings({**os.environ, "MQ_BATCH": "11", "MQ_PREFETCH": "10"})
+    assert load_settings(ProducerSettings, {"MQ_URL": URL, "MQ_CH": "orders"})[1].queue == "orders"
 
 
 def test_settings_repr_hides_password() -> None:
-    settings = load_settings()
+    settings = load()
     assert PASSWORD not in repr(settings)
     assert PASSWORD not in repr(settings.broker)
 
 
 def test_url_sets_host_vhost_and_credentials() -> None:
-    broker = load_settings().broker
+    broker = load().broker
     assert (broker.hosts, broker.vhost) == ((Host("broker", 5672),), "shop")
     assert (broker.username, broker.password, broker.tls) == ("anna", PASSWORD, False)
 
@@ -172,7 +172,7 @@ def test_percent_encoding_and_defaults_of_the_url(
     monkeypatch: pytest.MonkeyPatch, url: str, vhost: str, port: int, password: str
 ) -> None:
     monkeypatch.setenv("MQ_URL", url)
-    broker = load_settings().broker
+    broker = load().broker
     assert (broker.vhost, broker.password) == (vhost, password)
     assert broker.hosts == (Host("h", port),)
 
@@ -181,7 +181,7 @@ def test_multi_host_url_shares_credentials_with_per_host_ports(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", f"amqps://anna:{PASSWORD}@A,b:1,[::1]:2,[FE80::2]/shop")
-    broker = load_settings().broker
+    broker = load().broker
     assert [(host.name, host.port) for host in broker.hosts] == [
         ("a", 5671),
         ("b", 1),
@@ -196,7 +196,7 @@ def test_trailing_newline_in_url_is_stripped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_URL", f"{URL}\n")
-    assert load_settings().broker.vhost == "shop"
+    assert load().broker.vhost == "shop"
 
 
 def test_username_and_password_variables_need_no_url_encoding(
@@ -205,7 +205,7 @@ def test_username_and_password_variables_need_no_url_encoding(
     monkeypatch.setenv("MQ_URL", "amqp://broker")
     monkeypatch.setenv("MQ_USERNAME", "an/na")
     monkeypatch.setenv("MQ_PASSWORD", "a#b/c")
-    broker = load_settings().broker
+    broker = load().broker
     assert (broker.username, broker.password) == ("an/na", "a#b/c")
 
 
@@ -217,7 +217,7 @@ def test_secrets_dir_files_override_environment_variables(
     (tmp_path / "MQ_URL").write_text("amqps://broker:5672/shop")
     (tmp_path / "MQ_PASSWORD").write_text("with a line break\n")
     (tmp_path / "MQ_USERNAME").write_text("")
-    broker = load_settings().broker
+    broker = load().broker
     assert (broker.tls, broker.username, broker.password) == (
         True,
         "kept",
@@ -234,11 +234,11 @@ def test_url_variable_and_file_with_different_brokers_is_config_error(
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     (tmp_path / "MQ_URL").write_text(url)
     with pytest.raises(ConfigError, match=r"MQ_URL: .*broker:5672/shop.*existingSecret") as caught:
-        load_settings()
+        load()
     assert PASSWORD not in str(caught.value)
 
     monkeypatch.setenv("MQ_URL", "")
-    assert load_settings().url.get_secret_value() == url
+    assert load().url.get_secret_value() == url
 
 
 def test_invalid_url_variable_beside_a_file_is_config_error(
@@ -248,18 +248,18 @@ def test_invalid_url_variable_beside_a_file_is_config_error(
     monkeypatch.setenv("MQ_URL", f"{URL}?heartbeat=5")
     (tmp_path / "MQ_URL").write_text("amqp://u:p@other")
     with pytest.raises(ConfigError, match=r"names an invalid address.*existingSecret"):
-        load_settings()
+        load()
 
 
 def test_settings_reload_rereads_only_secret_files(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    plain = load_settings()
+    plain = load()
     assert reload_secrets(plain) is plain
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     file = tmp_path / "MQ_PASSWORD"
     file.write_text("first")
-    settings = load_settings()
+    settings = load()
     file.write_text("second")
     monkeypatch.delenv("MQ_URL")  # as a handler's module may
     assert settings.broker.password == "first"
@@ -279,7 +279,7 @@ def test_invalid_secret_file_is_config_error_without_its_content(
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     (tmp_path / "MQ_URL").write_bytes(content)
     with pytest.raises(ConfigError) as caught:
-        load_settings()
+        load()
     assert problem in str(caught.value)
     assert PASSWORD not in str(caught.value)
 
@@ -287,7 +287,7 @@ def test_invalid_secret_file_is_config_error_without_its_content(
 def test_an_unreadable_secrets_folder_is_a_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", "/" + "x" * 300)  # Permissions wouldn't stop root.
     with pytest.raises(ConfigError, match="File name too long"):
-        load_settings()
+        load()
 
 
 def test_missing_secrets_dir_is_config_error(
@@ -295,7 +295,7 @@ def test_missing_secrets_dir_is_config_error(
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path / "none"))
     with pytest.raises(ConfigError, match=r"MQ_SECRETS_DIR=.*/none: there is no such folder"):
-        load_settings()
+        load()
 
 
 @pytest.fixture
@@ -310,7 +310,7 @@ def tls_errors(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
     for name, path in files.items():
         monkeypatch.setenv(f"MQ_TLS_{name.upper()}", str(path))
     with pytest.raises(ConfigError) as caught:
-        load_settings()
+        load()
     return str(caught.value).splitlines()
 
 
@@ -321,7 +321,7 @@ def test_matching_tls_files_are_accepted(
     monkeypatch.setenv("MQ_TLS_CA", str(authority.ca))
     monkeypatch.setenv("MQ_TLS_CERT", str(certificate))
     monkeypatch.setenv("MQ_TLS_KEY", str(key))
-    assert load_settings().tls_files.context().get_ca_certs()
+    assert load().tls_files.context().get_ca_certs()
 
 
 def test_invalid_tls_files_are_named_in_config_error(

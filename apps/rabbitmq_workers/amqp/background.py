@@ -19,7 +19,7 @@ from rabbitmq_workers.amqp.forks import Forked
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
 
 MAX_BACKOFF = 2.0
@@ -38,7 +38,7 @@ class BackgroundPublisher(Role):
     publish, and would miss their acks.
     """
 
-    def __init__(self, load_settings: Callable[[], Settings]) -> None:
+    def __init__(self, load_settings: Callable[[], ConnectionSettings]) -> None:
         self.stall_reason = SILENT
         """Why confirms may be late."""
         self._load_settings = load_settings

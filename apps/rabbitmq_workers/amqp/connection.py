@@ -11,7 +11,7 @@ from rabbitmq_workers.amqp.backoff import Backoff, HostSelector
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 
 
 class Disconnect(NamedTuple):
@@ -29,7 +29,7 @@ class Disconnect(NamedTuple):
 
 def reconnect(
     role: Role,
-    load_settings: Callable[[], Settings],
+    load_settings: Callable[[], ConnectionSettings],
     on_tick: Callable[[Session], None],
     max_backoff: float,
 ) -> Iterator[Disconnect]:

@@ -21,7 +21,7 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, TICK, Role, Session
 from rabbitmq_workers.errors import WorkersError
-from rabbitmq_workers.settings import NO_QUEUE, Settings
+from rabbitmq_workers.settings import ConnectionSettings
 
 IDLE_SECONDS = 2.0
 """Seconds without a delivery that end a batch: messages can expire after they were counted."""
@@ -44,7 +44,7 @@ class Received(NamedTuple):
 
 
 @contextmanager
-def open_link(settings: Settings) -> Iterator[Link]:
+def open_link(settings: ConnectionSettings) -> Iterator[Link]:
     """Yield a link, and close it afterwards. Raises LinkError."""
     with closing(IOLoop()) as loop:
         loop.activate_poller()
@@ -55,8 +55,8 @@ def open_link(settings: Settings) -> Iterator[Link]:
 class Link:
     """A session with the first host that answers. Everything but `close` raises LinkError."""
 
-    def __init__(self, settings: Settings, loop: IOLoop) -> None:
-        self._settings = settings.model_copy(update={"queue": NO_QUEUE})
+    def __init__(self, settings: ConnectionSettings, loop: IOLoop) -> None:
+        self._settings = settings
         self.timeout = settings.confirm_timeout
         """Seconds that the broker has to answer."""
         self._loop = loop

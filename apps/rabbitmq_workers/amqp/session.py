@@ -19,7 +19,7 @@ from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.loop import SessionLoop
 from rabbitmq_workers.amqp.pika_internals import abort_connection
-from rabbitmq_workers.settings import NO_QUEUE, Settings
+from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
 
 TICK = 0.1
@@ -34,6 +34,9 @@ ADDRESSES_TO_TRY = 3
 
 class Role:
     """What a worker does in each session. All methods run on the I/O thread."""
+
+    queue = ""
+    """The queue that must exist before it begins, if it needs one."""
 
     @property
     def in_flight(self) -> int:
@@ -61,7 +64,7 @@ class Session:
     """
 
     def __init__(
-        self, settings: Settings, host: Host, role: Role, loop: IOLoop | None = None
+        self, settings: ConnectionSettings, host: Host, role: Role, loop: IOLoop | None = None
     ) -> None:
         self.begun = False
         """True once the role has started."""
@@ -74,8 +77,7 @@ class Session:
         """Set by a role whose subscription must not be cancelled, as pika does before a close."""
 
         self._role = role
-        self.queue = settings.queue
-        """The queue's name, or NO_QUEUE. The role starts only if the queue exists."""
+        self.queue = role.queue
         self._address = settings.broker
         self.broker = self._address.at(host)
         """Its address as host:port/vhost."""
@@ -157,7 +159,7 @@ class Session:
     def _on_channel(self, channel: Channel) -> None:
         self.channel = channel
         channel.add_on_close_callback(self._on_channel_closed)
-        if self.queue == NO_QUEUE:
+        if not self.queue:
             self._begin()
             return
 
@@ -169,7 +171,7 @@ class Session:
             return
 
         self.begun = True
-        if self.queue != NO_QUEUE:
+        if self.queue:
             logs.event("connected", broker=self.broker, queue=self.queue)
         self._role.begin(self)
 
@@ -212,7 +214,7 @@ class Session:
         self._loop.call_later(TICK, partial(self._tick, on_tick))
 
 
-def connection_parameters(settings: Settings, host: Host) -> pika.ConnectionParameters:
+def connection_parameters(settings: ConnectionSettings, host: Host) -> pika.ConnectionParameters:
     """Return pika's parameters for one host. Raises OSError for unreadable TLS files."""
     broker = settings.broker
     ssl_options = None

@@ -10,7 +10,6 @@ from typing import Any
 from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.errors import ConfigError
@@ -90,7 +89,7 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
     if spec := app.consumers.get(queue):
         # This limit catches messages that crash the worker. Before 4.3, a nack counts too.
         policy["delivery-limit"] = 5 if version >= (4, 3) else 10
-        if seconds := consumer_timeout(spec):
+        if seconds := spec.resolve().consumer_timeout:
             policy["consumer-timeout"] = seconds * 1000
         if spec.options.get("single_active_consumer"):
             arguments["x-single-active-consumer"] = True

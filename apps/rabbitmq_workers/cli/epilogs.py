@@ -4,34 +4,22 @@ from __future__ import annotations
 
 import textwrap
 
+from pydantic import BaseModel, TypeAdapter
+
+from rabbitmq_workers.options import ConsumerOptions, HandlerOptions, QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import variable_groups, variables
+from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, as_text, variable
 
 WIDTH = 100
-NAME_WIDTH = 26
+NAME_WIDTH = 27
 INTRODUCTION = "Settings are environment variables. Times are in seconds."
-QUEUE_OF_RUN = "the queue to consume; a function needs one, and an app defaults to all of its own"
-CLIENT_SETTINGS = (
-    "MQ_URL",
-    "MQ_USERNAME",
-    "MQ_PASSWORD",
-    "MQ_SECRETS_DIR",
-    "MQ_TLS_",
-    "MQ_CONNECT_TIMEOUT",
-    "MQ_CONFIRM_TIMEOUT",
-)
-"""Prefixes of the variables that matter to a command that connects once."""
 
 
-def for_worker(command: str) -> str:
-    """Return the settings and exit codes of `run`, `produce` or `wait`."""
-    sections = [INTRODUCTION]
-    for title, group in variable_groups().items():
-        is_shared = not title.startswith("workers ")
-        if command == "run" and "MQ_QUEUE" in group:
-            group["MQ_QUEUE"] = QUEUE_OF_RUN
-        if is_shared or title.startswith(f"workers {command}"):
-            sections.append(f"{title}:\n{_format_settings(group)}")
+def for_worker(model: type[BaseModel]) -> str:
+    """Return the variables and exit codes of the command that reads these settings."""
+    sections = [for_client(), f"the worker:\n{_format_settings(_describe_settings(model))}"]
+    if model is ConsumerSettings:
+        sections.append(f"options of each queue:\n{_format_settings(_describe_options())}")
 
     codes = [f"  {code.value}  {code.name.lower()}: {code.meaning}" for code in Exit]
     sections.append("\n".join(["exit codes:", *codes]))
@@ -39,11 +27,35 @@ def for_worker(command: str) -> str:
 
 
 def for_client() -> str:
-    """Return the settings of a command that people run by hand, such as `dead`."""
-    settings = {
-        name: meaning for name, meaning in variables().items() if name.startswith(CLIENT_SETTINGS)
-    }
-    return f"{INTRODUCTION}\n\n{_format_settings(settings)}"
+    """Return the variables of a command that only connects, such as `dead`."""
+    settings = _format_settings(_describe_settings(ConnectionSettings))
+    return f"{INTRODUCTION}\n\nthe broker:\n{settings}"
+
+
+def _describe_settings(model: type[BaseModel]) -> dict[str, str]:
+    described = {}
+    for name, field in model.model_fields.items():
+        if field.is_required():
+            described[variable(name)] = f"{field.description} (required)"
+        elif field.description:
+            described[variable(name)] = _with_default(field.description, field.default)
+    return described
+
+
+def _describe_options() -> dict[str, str]:
+    described: dict[str, str] = {}
+    # pydantic reads a class's own docstrings, but not inherited ones.
+    for options in (HandlerOptions, ConsumerOptions, QueueOptions):
+        for name, schema in TypeAdapter(options).json_schema()["properties"].items():
+            text = schema.get("description", "").removesuffix(".")
+            described.setdefault(variable(name), _with_default(text, schema.get("default")))
+    return described
+
+
+def _with_default(text: str, default: object) -> str:
+    if default in (None, "", {}):
+        return text
+    return f"{text} (default {as_text(default)})"
 
 
 def _format_settings(settings: dict[str, str]) -> str:

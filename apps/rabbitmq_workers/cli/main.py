@@ -13,6 +13,11 @@ from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.runtime.shutdown import Exit
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+    ProcessSettings,
+    ProducerSettings,
+)
 
 
 def main() -> None:
@@ -51,7 +56,7 @@ def _create_parser() -> argparse.ArgumentParser:
 
     client_settings = epilogs.for_client()
     dev.add_arguments(add(dev.dev, "The app runs with the settings of `workers run --help`."))
-    run.add_arguments(add(run.run, epilogs.for_worker("run")))
+    run.add_arguments(add(run.run, epilogs.for_worker(ConsumerSettings)))
     publish.add_arguments(add(publish.publish, client_settings))
     trigger.add_arguments(add(trigger.trigger, client_settings))
     # The chart's copy lacks this command, which would only fill Helm's release Secret.
@@ -60,8 +65,8 @@ def _create_parser() -> argparse.ArgumentParser:
 
         values.add_arguments(add(values.values))
     definitions.add_arguments(add(definitions.definitions))
-    add(produce.produce, epilogs.for_worker("produce"))
-    add(wait.wait, epilogs.for_worker("wait"))
+    add(produce.produce, epilogs.for_worker(ProducerSettings))
+    add(wait.wait, epilogs.for_worker(ProcessSettings))
     tick.add_arguments(add(tick.tick, client_settings))
     dead.add_arguments(add(dead.dead, client_settings))
     return parser

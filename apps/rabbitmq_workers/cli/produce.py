@@ -8,7 +8,10 @@ from rabbitmq_workers.produce.producer import create_producer
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import (
+    ProducerSettings,
+    load_settings,
+)
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ProcessMetrics, ProducerMetrics
 
@@ -20,7 +23,7 @@ def produce(_arguments: argparse.Namespace) -> Exit:
     connection leaves unconfirmed, is published again with the same id. On SIGTERM it stops reading
     the source and waits for confirms.
     """
-    settings = load_settings(needs_queue=True)
+    connection, settings = load_settings(ProducerSettings)
     logs.set_up(settings.log_level, settings.log_format)
 
     metrics = ProducerMetrics()
@@ -32,7 +35,8 @@ def produce(_arguments: argparse.Namespace) -> Exit:
         drain = Drain(settings.shutdown_timeout)
         drain.listen()
 
-        code = Worker(settings, producer, drain, metrics, settings.refusal_grace).run()
+        producer.confirm_timeout = connection.confirm_timeout
+        code = Worker(connection, producer, drain, metrics, connection.refusal_grace).run()
         if code is Exit.DRAINED and producer.failure:
             code = Exit.FAILED
 

@@ -15,7 +15,7 @@ from rabbitmq_workers.errors import BadMessageError, ConfigError, PublishError, 
 from rabbitmq_workers.message import Publishing
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import SECRETS_DIR, publisher_settings
+from rabbitmq_workers.settings import SECRETS_DIR, load_connection
 from rabbitmq_workers.telemetry import logs
 
 
@@ -43,7 +43,7 @@ def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout:
     """Publish a message that has an id, and print the result. Raises ConfigError."""
     is_configured = os.environ.get("MQ_URL") or os.environ.get(SECRETS_DIR)
     url = None if is_configured else DEFAULT_URL
-    broker = publisher_settings(url).broker
+    broker = load_connection(url).broker
 
     try:
         with Publisher(url) as publisher:

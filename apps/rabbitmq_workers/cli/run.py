@@ -3,14 +3,23 @@
 from __future__ import annotations
 
 import argparse
+import logging
+from typing import Any
 
 from rabbitmq_workers import handlers
 from rabbitmq_workers.app import App, ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.consume.service import Service
 from rabbitmq_workers.errors import ConfigError, LifespanError
+from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import Settings, load_settings
+from rabbitmq_workers.settings import (
+    ConnectionSettings,
+    ConsumerSettings,
+    as_text,
+    load_settings,
+    variable,
+)
 from rabbitmq_workers.telemetry import logs
 
 
@@ -22,23 +31,26 @@ def run(arguments: argparse.Namespace) -> Exit:
 
     Example: workers run shop:app
     """
-    settings = load_settings(needs_queue=False)
+    connection, settings = load_settings(ConsumerSettings)
     logs.set_up(settings.log_level, settings.log_format)
 
-    variable = handlers.VARIABLE  # Errors name the variable that the handler came from.
+    origin = handlers.VARIABLE  # Errors name the variable that the handler came from.
     if arguments.app:
-        variable = ""
+        origin = ""
         settings = settings.model_copy(update={"handler": arguments.app})
 
     queues = arguments.queues or _configured_queues(settings)
-    app = load_app(variable, settings.handler, queues)
-    return serve(settings, app, select_consumers(app, queues))
+    app = load_app(origin, settings.handler, queues)
+    specs = resolve_consumers(settings, select_consumers(app, queues))
+    return serve(connection, settings, app, specs)
 
 
-def serve(settings: Settings, app: App, specs: list[ConsumerSpec]) -> Exit:
-    """Run these consumers of an app until they have ended. Raises ConfigError."""
+def serve(
+    connection: ConnectionSettings, settings: ConsumerSettings, app: App, specs: list[ConsumerSpec]
+) -> Exit:
+    """Run these resolved consumers of an app until they have ended. Raises ConfigError."""
     try:
-        code = Service(settings, app, specs).run()
+        code = Service(connection, settings, app, specs).run()
     except LifespanError as error:
         logs.lifespan_failed(error)
         return Exit.FAILED
@@ -47,7 +59,39 @@ def serve(settings: Settings, app: App, specs: list[ConsumerSpec]) -> Exit:
     return code
 
 
-def _configured_queues(settings: Settings) -> list[str]:
+def resolve_consumers(settings: ConsumerSettings, specs: list[ConsumerSpec]) -> list[ConsumerSpec]:
+    """Fill in the consumers' options, and log those that have no effect. Raises ConfigError."""
+    if "batch" in settings.options and not any(spec.takes_batches for spec in specs):
+        raise ConfigError(
+            f"MQ_BATCH={settings.options['batch']}: unused, since {settings.handler} takes one"
+            " message; expected a handler whose first parameter is annotated list[...]"
+        )
+
+    for spec in specs:
+        _log_overridden(settings, spec.options, queue=spec.queue)
+        for handler in spec.handlers:
+            fields = logs.handler_fields(spec.queue, handler.name)
+            _log_overridden(settings, handler.options, **fields)
+
+    resolved = [spec.resolve(settings) for spec in specs]
+    for spec in resolved:
+        if spec.options["max_messages_per_process"] and spec.options["pool"] != "processes":
+            detail = 'max_messages_per_process has no effect without pool="processes"'
+            logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)
+    return resolved
+
+
+def _log_overridden(settings: ConsumerSettings, decorator: QueueOptions, **fields: Any) -> None:
+    entry = settings.queues.get(fields["queue"], {})
+    for name, option in decorator.items():
+        worker_wide = settings.options.get(name, option)
+        if worker_wide != option and name not in entry:
+            unused = f"{variable(name)}={as_text(worker_wide)}"
+            detail = f"{unused} doesn't apply, since the decorator sets {as_text(option)}"
+            logs.event("setting_overridden", **fields, detail=detail)
+
+
+def _configured_queues(settings: ConsumerSettings) -> list[str]:
     # The chart sets MQ_QUEUES, and a user's Secret may name the same queue again.
     if settings.queue and settings.queues and list(settings.queues) != [settings.queue]:
         raise ConfigError(f"MQ_QUEUE={settings.queue}: MQ_QUEUES is set too; remove one of them")

@@ -17,7 +17,7 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ProcessSettings
 from rabbitmq_workers.telemetry import logs
 
 STOP_SIGNALS = [
@@ -76,7 +76,7 @@ def ignore_signals() -> None:
         signal.signal(number, signal.SIG_IGN)
 
 
-def set_up(settings: Settings) -> Drain:
+def set_up(settings: ProcessSettings) -> Drain:
     """Log to standard error, and return the drain that Ctrl-C or SIGTERM requests.
 
     The log has the human format, unless MQ_LOG_FORMAT is set.

@@ -7,7 +7,10 @@ import argparse
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import (
+    ProcessSettings,
+    load_settings,
+)
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
@@ -19,7 +22,9 @@ MAX_BACKOFF_SECONDS = 3.0
 class Waiter(Role):
     """A role that is done as soon as a login works and the queue exists."""
 
-    found = False
+    def __init__(self, queue: str) -> None:
+        self.queue = queue
+        self.found = False
 
     def begin(self, session: Session) -> None:
         """Finish: the login works and the queue exists."""
@@ -33,18 +38,18 @@ def wait(_arguments: argparse.Namespace) -> Exit:
     If MQ_QUEUE is set, it also waits for that queue. It exits with 1 after two minutes.
     Use it in an init container.
     """
-    settings = load_settings(needs_queue=False)
+    connection, settings = load_settings(ProcessSettings)
     logs.set_up(settings.log_level, settings.log_format)
-    backoff = min(settings.reconnect_wait, MAX_BACKOFF_SECONDS)
-    settings = settings.model_copy(update={"reconnect_wait": backoff})
+    backoff = min(connection.reconnect_wait, MAX_BACKOFF_SECONDS)
+    connection = connection.model_copy(update={"reconnect_wait": backoff})
 
     drain = Drain(settings.shutdown_timeout, after=TIMEOUT_SECONDS)
     drain.listen()
-    waiter = Waiter()
-    Worker(settings, waiter, drain, Metrics(), TIMEOUT_SECONDS).run()
+    waiter = Waiter(settings.queue or "")
+    Worker(connection, waiter, drain, Metrics(), TIMEOUT_SECONDS).run()
 
     if not waiter.found:
-        logs.event("gave_up", queue=settings.queue)
+        logs.event("gave_up", queue=waiter.queue)
         return Exit.FAILED
-    logs.event("found", queue=settings.queue)
+    logs.event("found", queue=waiter.queue)
     return Exit.DRAINED

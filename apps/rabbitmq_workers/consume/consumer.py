@@ -21,7 +21,7 @@ from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription
 from rabbitmq_workers.message import Message, Result
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 CANCELLED = (
@@ -35,26 +35,29 @@ class Consumer(Role):
 
     def __init__(
         self,
-        settings: Settings,
+        settings: ConsumerSettings,
         runner: Runner,
         metrics: ConsumerMetrics,
         sender: Sender,
         quota: Quota | None = None,
     ) -> None:
-        limits = runner.limits
+        self.queue = runner.spec.queue
+        self._options = options = runner.spec.options
         self._settings = settings
         self._runner = runner
         self._metrics = metrics
         self._quota = quota or Quota(settings)
 
-        self._acks = Acks(limits.prefetch, settings.audit)
-        self._failures = FailurePath(settings, runner.dispatcher, self._acks, sender, metrics)
+        self._acks = Acks(options["prefetch"], settings.audit)
+        self._failures = FailurePath(
+            settings, runner.spec, runner.dispatcher, self._acks, sender, metrics
+        )
         self.parking = self._failures.parking
-        self._throttle = Throttle(settings.throttle_rate, settings.queue)
-        self._backlog = Backlog(limits.batch, settings.batch_wait, self._throttle)
+        self._throttle = Throttle(options["throttle_rate"], self.queue)
+        self._backlog = Backlog(options["batch"], options["batch_wait"], self._throttle)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._prefetch = Prefetch(
-            self._subscription, self._acks, limits.prefetch, settings.prefetch_bytes
+            self._subscription, self._acks, options["prefetch"], settings.prefetch_bytes
         )
         self._isolation = Isolation()
         self._splits: dict[int, Split] = {}
@@ -66,9 +69,11 @@ class Consumer(Role):
         self._is_inspected = False
 
         metrics.add_handlers(runner.dispatcher.reporters)
-        runner.start(self._wake, max(1, self._acks.ack_every // limits.batch))
+        runner.start(self._wake, max(1, self._acks.ack_every // options["batch"]))
         metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
-        metrics.gauge("concurrency", "Handlers that can run at once", lambda: limits.concurrency)
+        metrics.gauge(
+            "concurrency", "Handlers that can run at once", lambda: options["concurrency"]
+        )
         metrics.gauge("throttled", "1 while failures slow it down", lambda: self._throttle.is_on)
 
     def _on_delivery(self, _channel: object, method: Any, properties: Any, body: bytes) -> None:
@@ -99,7 +104,7 @@ class Consumer(Role):
             self._accept(delivery)
 
     def _accept(self, delivery: Delivery) -> None:
-        if not self._settings.single_active_consumer:
+        if not self._options["single_active_consumer"]:
             self._prefetch.adjust(delivery.session)
 
         # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
@@ -116,7 +121,7 @@ class Consumer(Role):
     @property
     def _needs_backlog(self) -> bool:
         """False if nothing can make a message wait. That is usual, and the backlog costs time."""
-        if self._runner.limits.batch > 1 or self._settings.count or self._splits:
+        if self._options["batch"] > 1 or self._settings.count or self._splits:
             return True
         return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)
 
@@ -124,7 +129,7 @@ class Consumer(Role):
         """Run a suspect if nothing else can run. Otherwise stop the deliveries, and let it wait."""
         if self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
             self._run_alone(suspect)
-        elif self._settings.single_active_consumer:
+        elif self._options["single_active_consumer"]:
             self._accept(suspect)  # A cancel would hand the queue over.
         else:
             self._subscription.cancel(suspect.session)
@@ -139,11 +144,11 @@ class Consumer(Role):
         """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
         if self._subscription.is_replacing:
             return  # An ack would make the broker deliver to the subscription that is ending.
-        if self._splits and self._settings.single_active_consumer:
+        if self._splits and self._options["single_active_consumer"]:
             return  # Later messages would overtake the rest of the failed batch.
 
         while self._backlog:
-            limit = self._claim(self._runner.limits.batch)
+            limit = self._claim(self._options["batch"])
             job = self._backlog.take(limit, allow_partial=self._runner.has_room)
             if not job:
                 self._set_timer()
@@ -178,7 +183,7 @@ class Consumer(Role):
     def begin(self, session: Session) -> None:
         """Subscribe, unless draining."""
         self._acks.begin(session)
-        session.closes_abruptly = self._settings.single_active_consumer  # See `drain`.
+        session.closes_abruptly = self._options["single_active_consumer"]  # See `drain`.
         if self._draining:
             session.ready = True
             return
@@ -189,8 +194,8 @@ class Consumer(Role):
             self._is_inspected = True
             inspect_queue(session)
 
-        if self._settings.single_active_consumer:  # A new subscription would hand the queue over.
-            self._subscription.start(session, self._runner.limits.prefetch)
+        if self._options["single_active_consumer"]:  # A new subscription would hand the queue over.
+            self._subscription.start(session, self._options["prefetch"])
         else:
             self._prefetch.start(session)
 
@@ -224,7 +229,7 @@ class Consumer(Role):
 
         # A cancel activates the next single consumer, which would overtake what is held here.
         session = self._acks.session
-        if session and not self._settings.single_active_consumer:
+        if session and not self._options["single_active_consumer"]:
             self._subscription.cancel(session)
         self._requeue(waiting)
 
@@ -241,7 +246,7 @@ class Consumer(Role):
         running = self._runner.in_flight
         for split in self._splits.values():
             running += len(split.waiting)
-        return self._quota.claim(self._settings.queue, self._handled, running, wanted)
+        return self._quota.claim(self.queue, self._handled, running, wanted)
 
     @property
     def _is_settled(self) -> bool:
@@ -265,14 +270,14 @@ class Consumer(Role):
 
     def _postpone(self, delivery: Delivery, turn: Turn) -> None:
         """Make an early message wait again. A retry on a single-active queue keeps its place."""
-        if self._settings.single_active_consumer and turn.attempt > 1:
+        if self._options["single_active_consumer"] and turn.attempt > 1:
             self.parking.hold(delivery, turn)
         else:
             self.parking.park(delivery, turn)
 
     def _make_room(self, session: Session) -> None:
         """Subscribe again if stalled copies fill the prefetch: only consuming ends an alarm."""
-        if self._settings.single_active_consumer or not self._subscription.is_active:
+        if self._options["single_active_consumer"] or not self._subscription.is_active:
             return
 
         is_starved = self._runner.has_room and not self._backlog
@@ -322,7 +327,7 @@ class Consumer(Role):
         """Look for the bad messages of a failed batch, unless no handler may start any more."""
         policy = self._failures.policy(batch[0].handler)
         if not self._draining:
-            self._advance(Split(batch, policy, self._settings.single_active_consumer))
+            self._advance(Split(batch, policy, self._options["single_active_consumer"]))
             return
 
         for outcome in batch:

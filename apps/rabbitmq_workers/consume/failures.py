@@ -12,6 +12,7 @@ from time import time
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.acks import Acks, audit_dead_letter
 from rabbitmq_workers.consume.copies import Copies, room_in_frame
 from rabbitmq_workers.consume.parking import REMEMBERED, Parking, Turn
@@ -20,7 +21,7 @@ from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -38,14 +39,16 @@ class FailurePath:
 
     def __init__(
         self,
-        settings: Settings,
+        settings: ConsumerSettings,
+        spec: ConsumerSpec,
         dispatcher: Dispatcher,
         acks: Acks,
         sender: Sender,
         metrics: ConsumerMetrics,
     ) -> None:
-        self.parking = Parking(settings, acks, sender)
-        self._settings = settings
+        self.parking = Parking(spec.queue, acks, sender)
+        self._audit = settings.audit
+        self._spec = spec
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
@@ -90,7 +93,7 @@ class FailurePath:
         self._metrics.retried.labels(failure.handler).inc()
         delay = policy.delay(delivery.attempt, failure.retry_after)
         turn = Turn(delivery.attempt + 1, time() + delay if delay else 0.0)
-        if self._settings.single_active_consumer:
+        if self._spec.options["single_active_consumer"]:
             self.parking.hold(delivery, turn)
         else:
             self.parking.park(delivery, turn)
@@ -124,25 +127,25 @@ class FailurePath:
             then(self._sender.stall_reason)
             return
 
-        exchange = self._settings.dead_letter_exchange or ""
+        exchange = self._spec.options["dead_letter_exchange"]
         default_key = delivery.as_received().original_routing_key
         if not exchange:
-            default_key = f"{self._settings.queue}.dead"
-        key = self._settings.dead_letter_routing_key or default_key
+            default_key = f"{self._spec.queue}.dead"
+        key = self._spec.options["dead_letter_routing_key"] or default_key
 
-        copy = annotate(delivery, failure, self._settings.queue)
+        copy = annotate(delivery, failure, self._spec.queue)
         self._dead_letters.publish(delivery, copy, exchange, key, then)
 
     def _finish_dead_letter(
         self, delivery: Delivery, failure: Failure, copy_error: str | None
     ) -> None:
         message = delivery.as_received()
-        fields = logs.handler_fields(self._settings.queue, failure.handler)
+        fields = logs.handler_fields(self._spec.queue, failure.handler)
         fields |= logs.message_fields(message)
         fields |= {"attempts": delivery.attempt, "detail": failure.detail}
 
         if copy_error is None:
-            if self._settings.audit:
+            if self._audit:
                 audit_dead_letter(message)
             self._acks.ack(delivery)
             self._metrics.dead_lettered.labels(failure.handler).inc()

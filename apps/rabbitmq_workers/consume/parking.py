@@ -16,7 +16,6 @@ from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.copies import Copies
 from rabbitmq_workers.consume.results import Delivery, identity
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.settings import Settings
 from rabbitmq_workers.telemetry import logs
 
 REMEMBERED = 10_000
@@ -47,8 +46,8 @@ class Parking:
     The copy returns at the tail of the queue, so it holds up no other message.
     """
 
-    def __init__(self, settings: Settings, acks: Acks, sender: Sender) -> None:
-        self._queue = settings.queue
+    def __init__(self, queue: str, acks: Acks, sender: Sender) -> None:
+        self._queue = queue
         self._acks = acks
         self._copies = Copies(sender, acks)
         self._waiting: dict[int, Delivery] = {}

@@ -5,13 +5,13 @@ from __future__ import annotations
 from threading import Lock
 from time import monotonic
 
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 
 
 class Quota:
     """How much a process may still do. All of its consumers share one, each from its own thread."""
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: ConsumerSettings) -> None:
         self.is_used_up = False
         self._count = settings.count
         self._idle_exit = settings.idle_exit

@@ -22,9 +22,10 @@ from rabbitmq_workers.errors import (
     Retry,
 )
 from rabbitmq_workers.message import Message, Result
+from rabbitmq_workers.options import HandlerOptions
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.masking import mask_secrets
 
@@ -40,14 +41,21 @@ class Reporter:
     unless their cause is new to this worker. Retry and a shutdown are no errors.
     """
 
-    def __init__(self, settings: Settings, in_batches: bool, handler: str = NO_HANDLER) -> None:
+    def __init__(
+        self,
+        settings: ConsumerSettings,
+        queue: str,
+        options: HandlerOptions,
+        in_batches: bool,
+        handler: str = NO_HANDLER,
+    ) -> None:
         self.causes: set[tuple[str, str]] = set()
         """The type and location of each error that was logged with its traceback."""
         self.is_muted = False
         """True once the worker has given up on its handlers and cancels them."""
-        self.policy = RetryPolicy(settings)
+        self.policy = RetryPolicy(options)
         self._handler = handler
-        self._origin = logs.handler_fields(settings.queue, handler)
+        self._origin = logs.handler_fields(queue, handler)
         self._in_batches = in_batches
         self._package = re.split(r"[.:]", settings.handler)[0]
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.options import HandlerOptions, parse_backoff
 
 UNLIMITED = -1
 
@@ -10,9 +10,9 @@ UNLIMITED = -1
 class RetryPolicy:
     """A handler's `retries` and `backoff`. Times are in seconds, and attempts count from 1."""
 
-    def __init__(self, settings: Settings) -> None:
-        self._retries = settings.retries
-        self._backoff = settings.backoff
+    def __init__(self, options: HandlerOptions) -> None:
+        self._retries = options["retries"]
+        self._backoff = parse_backoff(options["backoff"])
 
     @property
     def has_no_limit(self) -> bool:

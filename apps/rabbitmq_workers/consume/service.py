@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import closing
 from threading import Thread
@@ -25,7 +25,11 @@ from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.restart import Handover, restart
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import NO_QUEUE, Settings, find_overridden, for_queue, reload_secrets
+from rabbitmq_workers.settings import (
+    ConnectionSettings,
+    ConsumerSettings,
+    reload_secrets,
+)
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics
 from rabbitmq_workers.telemetry.user_metrics import UserMetrics
@@ -40,23 +44,27 @@ class Service:
     Creating it starts the runners, and raises ConfigError or LifespanError.
     """
 
-    def __init__(self, settings: Settings, app: App, specs: Sequence[ConsumerSpec]) -> None:
+    def __init__(
+        self,
+        connection: ConnectionSettings,
+        settings: ConsumerSettings,
+        app: App,
+        specs: Sequence[ConsumerSpec],
+    ) -> None:
+        self._connection = connection
         self._settings = settings
         self._app = app
         share = 0.0 if app.lifespan is None else LIFESPAN_SHARE
         self._lifespan_seconds = share * settings.shutdown_timeout
         self._drain = Drain(settings.shutdown_timeout - self._lifespan_seconds)
         self._loop = EventLoop()
-        self._queue_settings = dict(_resolve_settings(settings, specs))
 
         self._runners: dict[str, Runner] = {}
         self._restart_plan = RestartPlan(self._runners, self._drain)
         self._lifespan: RunningLifespan | None = None
         try:
             for spec in specs:
-                self._runners[spec.queue] = create_runner(
-                    self._queue_settings[spec.queue], spec, self._loop
-                )
+                self._runners[spec.queue] = create_runner(settings, spec, self._loop)
         except BaseException:
             self._close()
             raise
@@ -72,7 +80,7 @@ class Service:
 
     def _open(self) -> bool:
         """Start the lifespan. Returns False if a signal came first. Raises LifespanError."""
-        if all(settings.pool == "processes" for settings in self._queue_settings.values()):
+        if all(runner.spec.options["pool"] == "processes" for runner in self._runners.values()):
             return True  # Each process has opened its own.
 
         self._lifespan = RunningLifespan(self._app, self._loop)
@@ -84,21 +92,25 @@ class Service:
     def _consume(self) -> Exit:
         metrics = {queue: ConsumerMetrics() for queue in self._runners}
         process = ProcessMetrics(metrics, restart.inherited.counts if restart.inherited else None)
-        publisher_settings = self._settings.model_copy(update={"queue": NO_QUEUE})
-        sender = BackgroundPublisher(lambda: reload_secrets(publisher_settings))
+        sender = BackgroundPublisher(lambda: reload_secrets(self._connection))
+
+        share = max(1, self._settings.prefetch_bytes // len(self._runners))
+        settings = self._settings.model_copy(update={"prefetch_bytes": share})
 
         with keep_raw_properties(), closing(sender):
             quota = Quota(self._settings)
             workers = []
             parkings = {}
-            for queue, settings in self._queue_settings.items():
-                consumer = Consumer(settings, self._runners[queue], metrics[queue], sender, quota)
+            for queue, runner in self._runners.items():
+                consumer = Consumer(settings, runner, metrics[queue], sender, quota)
                 parkings[queue] = consumer.parking
                 if restart.inherited:
                     consumer.parking.import_turns(restart.inherited.turns.get(queue, {}))
 
-                timeout = settings.refusal_grace
-                workers.append(Worker(settings, consumer, self._drain, metrics[queue], timeout))
+                timeout = self._connection.refusal_grace
+                workers.append(
+                    Worker(self._connection, consumer, self._drain, metrics[queue], timeout)
+                )
 
             host, port = self._settings.health_host, self._settings.health_port
             server = health.serve(
@@ -186,29 +198,3 @@ def _start(worker: Worker) -> Future[Exit]:
 
     Thread(target=run, name="consumer", daemon=True).start()
     return exit_code
-
-
-def _resolve_settings(
-    settings: Settings, specs: Sequence[ConsumerSpec]
-) -> Iterator[tuple[str, Settings]]:
-    """Yield each queue with its settings. Raises ConfigError."""
-    has_batches = any(spec.takes_batches for spec in specs)
-    for spec in specs:
-        options = dict(spec.options)
-        if has_batches and not spec.takes_batches:
-            options["batch"] = None  # MQ_BATCH is for the others.
-
-        queue_settings = for_queue(settings, spec.queue, options)
-        for detail in find_overridden(settings, spec.queue, spec.options):
-            logs.event("setting_overridden", queue=spec.queue, detail=detail)
-        for handler in spec.handlers:
-            for detail in find_overridden(settings, spec.queue, handler.options):
-                fields = logs.handler_fields(spec.queue, handler.name)
-                logs.event("setting_overridden", **fields, detail=detail)
-
-        if queue_settings.max_messages_per_process and queue_settings.pool != "processes":
-            detail = 'max_messages_per_process has no effect without pool="processes"'
-            logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)
-
-        share = max(1, settings.prefetch_bytes // len(specs))
-        yield spec.queue, queue_settings.model_copy(update={"prefetch_bytes": share})

@@ -27,7 +27,7 @@ from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.produce import checkpoint, source
 from rabbitmq_workers.produce.checkpoint import Checkpoint, CheckpointWriter
 from rabbitmq_workers.produce.source import LoadedSource, SourceReader
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
 from rabbitmq_workers.telemetry.status import Status
@@ -112,13 +112,15 @@ class Producer(Role):
 
     def __init__(
         self,
-        settings: Settings,
+        settings: ProducerSettings,
         reader: SourceReader,
         metrics: ProducerMetrics,
         instance: str,
     ) -> None:
         self.checkpoints: CheckpointWriter | None = None
         """Writes the checkpoint for MQ_CHECKPOINT_FILE."""
+        self.queue = settings.queue
+        self.confirm_timeout = 30.0
         self._settings = settings
         self._reader = reader
         self._metrics = metrics
@@ -204,7 +206,7 @@ class Producer(Role):
             return
 
         waited = now - max(oldest.sent_at, session.unblocked_at)
-        if waited > self._settings.confirm_timeout:
+        if waited > self.confirm_timeout:
             text = f"nothing was confirmed for {waited:.0f} s"
             session.close(ConnectionFailure("confirm_timeout", text))
 
@@ -331,7 +333,7 @@ READ_AHEAD = 0.1
 
 @contextmanager
 def create_producer(
-    settings: Settings, metrics: ProducerMetrics, loaded: LoadedSource | None = None
+    settings: ProducerSettings, metrics: ProducerMetrics, loaded: LoadedSource | None = None
 ) -> Iterator[Producer]:
     """Open a producer on a `loaded` source, by default MQ_SOURCE.
 
@@ -370,14 +372,16 @@ def create_producer(
         yield producer
 
 
-def _read_ahead(settings: Settings) -> int:
+def _read_ahead(settings: ProducerSettings) -> int:
     """Return how many messages to buffer."""
     if not settings.rate:
         return settings.max_unconfirmed
     return max(1, min(int(settings.rate * READ_AHEAD), settings.max_unconfirmed))
 
 
-def _message_factory(settings: Settings, progress: Checkpoint) -> Callable[[object, int], Outgoing]:
+def _message_factory(
+    settings: ProducerSettings, progress: Checkpoint
+) -> Callable[[object, int], Outgoing]:
     """Return a function that builds a message from a source's item and its number."""
     spans = Spans(settings.queue) if settings.trace else None
 

@@ -12,7 +12,7 @@ from rabbitmq_workers.amqp.connection import reconnect
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import TICK, Role, Session
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.settings import Settings, reload_secrets
+from rabbitmq_workers.settings import ConnectionSettings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
@@ -23,7 +23,12 @@ class Worker:
     """Runs a role in one session after another. Retries refusals for `timeout` seconds."""
 
     def __init__(
-        self, settings: Settings, role: Role, drain: Drain, metrics: Metrics, timeout: float
+        self,
+        settings: ConnectionSettings,
+        role: Role,
+        drain: Drain,
+        metrics: Metrics,
+        timeout: float,
     ) -> None:
         self._settings = settings
         self._role = role
@@ -58,7 +63,7 @@ class Worker:
                 "reason": failure.reason,
                 "detail": failure.text + hint,
                 "broker": broker,
-                "queue": self._settings.queue,
+                "queue": self._role.queue,
             }
             if self._is_final(failure, lasted or 0.0):
                 logs.event("refused", logging.ERROR, **fields)
@@ -123,6 +128,6 @@ class Worker:
 
     def _exit_code(self) -> Exit:
         if in_flight := self._role.in_flight:
-            logs.event("undrained", logging.ERROR, in_flight=in_flight, queue=self._settings.queue)
+            logs.event("undrained", logging.ERROR, in_flight=in_flight, queue=self._role.queue)
             return Exit.UNDRAINED
         return Exit.DRAINED

@@ -11,7 +11,7 @@ from pika import spec
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.session import Role, Session
-from rabbitmq_workers.settings import Settings, validate_settings
+from rabbitmq_workers.settings import ProducerSettings
 
 TICK = 0.01
 """Seconds between ticks: shorter than a worker's, to keep tests fast."""
@@ -126,8 +126,7 @@ def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
             role.end()
 
 
-def make_settings(**fields: Any) -> Settings:
+def make_settings(**fields: Any) -> ProducerSettings:
     """Return test settings. None keeps a field's default. Raises ConfigError."""
     given = {name: value for name, value in fields.items() if value is not None}
-    url = "amqp://test:test@in-memory"
-    return validate_settings({"url": url, "queue": QUEUE, **given})
+    return ProducerSettings.model_validate({"queue": QUEUE, **given})

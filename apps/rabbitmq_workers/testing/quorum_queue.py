@@ -8,7 +8,7 @@ from __future__ import annotations
 from asyncio import CancelledError
 from collections import deque
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from time import time
 from typing import Any
@@ -19,7 +19,7 @@ from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
-from rabbitmq_workers.app import ConsumerSpec, with_options
+from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.results import Failures, Outcome
 from rabbitmq_workers.consume.runners import create_runner
@@ -30,7 +30,8 @@ from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, with_headers
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.options import QueueOptions
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 from rabbitmq_workers.testing import fakes
 from rabbitmq_workers.testing.callers import Caller
@@ -205,7 +206,7 @@ class Queue(FakeChannel):
 class WatchedConsumer(Consumer):
     """A consumer that reports its outcomes to the fake queue."""
 
-    queue: Queue
+    fake: Queue
     caller: Caller
 
     def raise_if_stopped(self) -> None:
@@ -214,12 +215,12 @@ class WatchedConsumer(Consumer):
 
     def tick(self) -> None:
         self.raise_if_stopped()
-        if not (self.queue.has_ready or self.in_flight):
+        if not (self.fake.has_ready or self.in_flight):
             self._backlog.end_wait()  # No more can come, and the test may have frozen the clock.
         super().tick()
 
     def settle(self, outcome: Outcome) -> None:
-        self.queue.record(outcome)
+        self.fake.record(outcome)
 
         has_no_limit = self._failures.policy(outcome.handler).has_no_limit
         if has_no_limit and outcome.failure and outcome.delivery.attempt >= MAX_ATTEMPTS:
@@ -234,9 +235,10 @@ class WatchedConsumer(Consumer):
 class CallerRunner(ThreadRunner):
     """Runs a plain handler where the caller wants it, one call at a time."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, caller: Caller) -> None:
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, caller: Caller) -> None:
         self._caller = caller
-        super().__init__(settings.model_copy(update={"concurrency": 1}), spec, caller.loop)
+        spec = replace(spec, options=spec.options | {"concurrency": 1})
+        super().__init__(settings, spec, caller.loop)
 
     def _run_job(self, call: Handle, job: Job) -> None:
         self._caller.run_job(partial(super()._run_job, call, job))
@@ -252,24 +254,23 @@ class MemoryConsumer:
     """Handles one list of a queue's messages after another. Raises ConfigError."""
 
     def __init__(self, spec: ConsumerSpec) -> None:
-        overrides = {
-            "queue": spec.queue,
+        overrides: QueueOptions = {
             "pool": "threads",
             "backoff": 0,
             "throttle_rate": 0,
             "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
         }
-        self._spec = with_options(spec, **overrides)
-        self._settings = fakes.make_settings(**self._spec.options)
+        self._settings = ConsumerSettings.model_construct(queues={spec.queue: overrides})
+        self._spec = spec.resolve(self._settings)
 
     def consume(
         self, messages: Iterable[Message], caller: Caller, lose_after: int | None, timeout: float
     ) -> list[MessageResult]:
         """Run until each message is settled. Raises TimeoutError."""
-        queue = Queue(self._settings.queue, messages, lose_after)
+        queue = Queue(self._spec.queue, messages, lose_after)
         runner = self._create_runner(caller)
         consumer = WatchedConsumer(self._settings, runner, ConsumerMetrics(), queue)
-        consumer.queue, consumer.caller = queue, caller
+        consumer.fake, consumer.caller = queue, caller
 
         try:
             fakes.serve(consumer, queue, timeout)

@@ -1,18 +1,3 @@
-{{/* Prints the values of a queue that are for its consumers and not for the broker, each with its variable, as JSON. */}}
-{{- define "rabbitmq-workers.queue.consumerVariables" -}}
-{
-  "concurrency": "MQ_CONCURRENCY",
-  "prefetch": "MQ_PREFETCH",
-  "pool": "MQ_POOL",
-  "batch": "MQ_BATCH",
-  "batchWaitSeconds": "MQ_BATCH_WAIT",
-  "handlerTimeoutSeconds": "MQ_HANDLER_TIMEOUT",
-  "retries": "MQ_RETRIES",
-  "backoffSeconds": "MQ_BACKOFF",
-  "maxMessagesPerProcess": "MQ_MAX_MESSAGES_PER_PROCESS"
-}
-{{- end -}}
-
 {{/* Prints the values of a queue that only some types support, each with those types, as JSON. */}}
 {{- define "rabbitmq-workers.queue.supportedTypes" -}}
 {
@@ -28,9 +13,9 @@
 
 {{/* Prints the keys of an entry of `queues` that are not for its consumers, as JSON. Usage: the entry */}}
 {{- define "rabbitmq-workers.queue.brokerKeys" -}}
-{{- $variables := include "rabbitmq-workers.queue.consumerVariables" . | fromJson -}}
+{{- $options := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
 {{- $keys := keys . | sortAlpha -}}
-{{- range $key, $_ := $variables }}{{ $keys = without $keys $key }}{{ end -}}
+{{- range $key, $_ := $options }}{{ $keys = without $keys $key }}{{ end -}}
 {{- toJson $keys -}}
 {{- end -}}
 

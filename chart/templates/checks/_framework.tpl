@@ -3,15 +3,7 @@
 code: {files: {}}
 packageIndex: {url: "", existingSecret: ""}
 handler: rabbitmq_workers.handlers:log_message
-concurrency: 0
-prefetch: 0
-pool: threads
-handlerTimeoutSeconds: 0
-batch: 0
-batchWaitSeconds: 0.1
-retries: null
-backoffSeconds: []
-maxMessagesPerProcess: 0
+{{ include "rabbitmq-workers.worker.queueOptions" . }}
 source: counter
 rate: 1
 resume: {type: none, size: 16Mi, storageClass: "", existingClaim: ""}

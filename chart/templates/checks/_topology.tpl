@@ -67,7 +67,7 @@ broker: the reconciler reports what it refuses.
 {{- range $key, $_ := pick .Values.queueDefaults "vhost" "bindings" "adopt" }}
 - queueDefaults.{{ $key }} is set, but it has no default: move it to the entries of queues
 {{- end }}
-{{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" . | fromJson }}
+{{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml }}
 {{- if hasKey $.Values.queueDefaults $key }}
 - queueDefaults.{{ $key }} is set, but its default belongs to the workers: move it to workerDefaults.{{ $key }}, or to the entries of queues
 {{- end }}

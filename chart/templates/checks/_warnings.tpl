@@ -201,7 +201,7 @@ WARNING: queueDefaults.deadLetter.enabled is false: a message that uses up its r
 {{- end }}
 {{- end }}
 {{- range $name, $queue := .Values.queues }}
-{{- range $key, $_ := include "rabbitmq-workers.queue.consumerVariables" $ | fromJson }}
+{{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" $ | fromYaml }}
 {{- if and (hasKey $queue $key) (not (hasKey $.facts.consumers $name)) }}
 WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{ $name }} in its queues. Correct the name, or remove the value.
 {{- end }}

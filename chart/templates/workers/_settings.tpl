@@ -1,3 +1,21 @@
+{{/* The options that a consumer and an entry of `queues` take, each with the value that means "not set". */}}
+{{- define "rabbitmq-workers.worker.queueOptions" -}}
+concurrency: 0
+prefetch: 0
+pool: threads
+timeoutSeconds: 0
+batch: 0
+batchWaitSeconds: 0.1
+retries: null
+backoffSeconds: []
+maxMessagesPerProcess: 0
+{{- end -}}
+
+{{/* Prints an option's variable: batchWaitSeconds is MQ_BATCH_WAIT. Usage: KEY */}}
+{{- define "rabbitmq-workers.worker.variable" -}}
+MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
+{{- end -}}
+
 {{/* The data of a worker's ConfigMap. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
 {{- if .hasFramework -}}
@@ -46,28 +64,11 @@ MQ_CHECKPOINT_FILE: /var/lib/workers/{{ .component }}.json
 {{- end }}
 MQ_QUEUES: {{ toJson $queues | quote }}
 MQ_HANDLER: {{ quote $values.handler }}
-MQ_POOL: {{ quote $values.pool }}
-MQ_BATCH_WAIT: {{ toJson $values.batchWaitSeconds | quote }}
-{{- with $values.concurrency }}
-MQ_CONCURRENCY: {{ toJson . | quote }}
+{{- range $key, $default := include "rabbitmq-workers.worker.queueOptions" . | fromYaml }}
+{{- $value := dig $key $default $values | toJson }}
+{{- if ne $value (toJson $default) }}
+{{ include "rabbitmq-workers.worker.variable" $key }}: {{ trimAll `"[]` $value | quote }}
 {{- end }}
-{{- with $values.prefetch }}
-MQ_PREFETCH: {{ toJson . | quote }}
-{{- end }}
-{{- with $values.batch }}
-MQ_BATCH: {{ toJson . | quote }}
-{{- end }}
-{{- with $values.handlerTimeoutSeconds }}
-MQ_HANDLER_TIMEOUT: {{ toJson . | quote }}
-{{- end }}
-{{- if hasKey $values "retries" }}
-MQ_RETRIES: {{ toJson $values.retries | quote }}
-{{- end }}
-{{- with $values.backoffSeconds }}
-MQ_BACKOFF: {{ toJson . | trimAll "[]" | quote }}
-{{- end }}
-{{- with $values.maxMessagesPerProcess }}
-MQ_MAX_MESSAGES_PER_PROCESS: {{ toJson . | quote }}
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -90,10 +91,9 @@ MQ_MAX_MESSAGES_PER_PROCESS: {{ toJson . | quote }}
 {{- range $variable, $_ := .worker.values.env }}{{ $_ := unset $entry $variable }}{{ end -}}
 
 {{- $queue := get .worker.root.Values.queues .name | default dict -}}
-{{- range $key, $variable := include "rabbitmq-workers.queue.consumerVariables" . | fromJson -}}
-{{- if hasKey $queue $key }}{{ $_ := set $entry $variable (get $queue $key) }}{{ end -}}
+{{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
+{{- if hasKey $queue $key }}{{ $_ := set $entry (include "rabbitmq-workers.worker.variable" $key) (get $queue $key) }}{{ end -}}
 {{- end -}}
-{{- with $queue.backoffSeconds }}{{ $_ := set $entry "MQ_BACKOFF" (toJson . | trimAll "[]") }}{{ end -}}
 {{- toJson $entry -}}
 {{- end -}}
 

@@ -1,7 +1,7 @@
 {{/* The keys of a worker that only one role has, separated by spaces. Usage: ROLE */}}
 {{- define "rabbitmq-workers.worker.roleKeys" -}}
 {{- if eq . "consumer" -}}
-handler queues concurrency prefetch pool handlerTimeoutSeconds batch batchWaitSeconds retries backoffSeconds maxMessagesPerProcess
+handler queues {{ include "rabbitmq-workers.worker.queueOptions" . | fromYaml | keys | sortAlpha | join " " }}
 {{- else -}}
 queue source rate kind resume maxUnconfirmed maxBody
 {{- end -}}

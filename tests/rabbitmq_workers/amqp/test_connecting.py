@@ -16,7 +16,7 @@ from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
 from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
@@ -75,14 +75,16 @@ def refuser() -> Iterator[str]:
         server.shutdown(socket.SHUT_RDWR)
 
 
-def settings(url: str, **given: object) -> Settings:
-    return Settings.model_validate({"url": url, "queue": "queue", **given})
+def settings(url: str, **given: object) -> ConnectionSettings:
+    return ConnectionSettings.model_validate({"url": url, **given})
 
 
 def session(url: str, timeout: float) -> ConnectionFailure | None:
     """Run a session, and return its failure."""
     configured = settings(url, connect_timeout=timeout)
-    return Session(configured, configured.broker.hosts[0], Waiter()).run(lambda _session: None)
+    return Session(configured, configured.broker.hosts[0], Waiter("queue")).run(
+        lambda _session: None
+    )
 
 
 @pytest.mark.parametrize(
@@ -130,7 +132,7 @@ def test_connect_timeout_does_not_close_established_session() -> None:
 
     with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
         configured = settings(fake_broker.url, connect_timeout=TIMEOUT)
-        failure = Session(configured, configured.broker.hosts[0], Lingering()).run(
+        failure = Session(configured, configured.broker.hosts[0], Lingering("queue")).run(
             lambda _session: None
         )
     assert failure is None
@@ -140,7 +142,7 @@ def test_connect_timeout_does_not_close_established_session() -> None:
 def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)
-        worker = Worker(settings(fake_broker.url), Waiter(), drain, Metrics(), 60.0)
+        worker = Worker(settings(fake_broker.url), Waiter("queue"), drain, Metrics(), 60.0)
         assert worker.run() is Exit.DRAINED
         assert max(timers) <= CLOSE_WITHIN
 
@@ -155,7 +157,7 @@ def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setattr("rabbitmq_workers.amqp.connection.Backoff", backoff)
     configured = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
     with pytest.raises(ZeroDivisionError):
-        Worker(configured, Waiter(), Drain(1.0), Metrics(), 60.0).run()
+        Worker(configured, Waiter("queue"), Drain(1.0), Metrics(), 60.0).run()
     assert caps == [7.0]
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
 from rabbitmq_workers.cli.wait import Waiter
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker
 from tests.rabbitmq_workers.faults import invalid_frames
 
@@ -21,10 +21,10 @@ def test_invalid_handshake_frame_ends_session_with_one_line_error(
             peer.stay()
 
     with FakeBroker(then_hang_up) as fake_broker:
-        settings = Settings.model_validate(
-            {"url": fake_broker.url, "queue": "queue", "connect_timeout": 1}
+        settings = ConnectionSettings.model_validate({"url": fake_broker.url, "connect_timeout": 1})
+        failure = Session(settings, settings.broker.hosts[0], Waiter("queue")).run(
+            lambda _session: None
         )
-        failure = Session(settings, settings.broker.hosts[0], Waiter()).run(lambda _session: None)
     assert failure is not None
     assert failure.text
     assert "\n" not in failure.text

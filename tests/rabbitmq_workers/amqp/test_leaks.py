@@ -28,7 +28,11 @@ from rabbitmq_workers.produce.producer import Producer
 from rabbitmq_workers.produce.source import SourceReader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import (
+    ConnectionSettings,
+    ConsumerSettings,
+    ProducerSettings,
+)
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
@@ -53,6 +57,7 @@ class Unlucky(Role):
         self._last = sessions
         self._after = after
         self.sessions = 0
+        self.queue = role.queue
 
     def begin(self, session: Session) -> None:
         self.sessions += 1
@@ -82,20 +87,23 @@ def nothing(_message: Message) -> None:
     """Handle at once."""
 
 
-def consumer(settings: Settings) -> tuple[Role, ConsumerMetrics]:
+def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, ConsumerMetrics]:
     metrics = ConsumerMetrics()
+    settings = ConsumerSettings()
     runner = create_runner(
-        settings, ConsumerSpec.from_function(settings.queue, nothing), EventLoop()
+        settings, ConsumerSpec.from_function(queue, nothing).resolve(), EventLoop()
     )
-    return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: settings)), metrics
+    return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: connection)), metrics
 
 
-def producer(settings: Settings) -> tuple[Role, ProducerMetrics]:
+def producer(_connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:
     metrics = ProducerMetrics()
     reader = SourceReader(
         repeat(b"x"), lambda body, number: encode_message(body, f"trial-{number}"), ahead=5
     )
-    return Producer(settings, reader, metrics, "trial"), metrics
+    return Producer(
+        ProducerSettings(queue=queue, max_unconfirmed=5, rate=10), reader, metrics, "trial"
+    ), metrics
 
 
 class Footprint:
@@ -127,18 +135,16 @@ def silence() -> Iterator[None]:
 def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     harness: WorkerHarness,
     monkeypatch: pytest.MonkeyPatch,
-    role_of: Callable[[Settings], tuple[Role, ConsumerMetrics | ProducerMetrics]],
+    role_of: Callable[[ConnectionSettings, str], tuple[Role, ConsumerMetrics | ProducerMetrics]],
 ) -> None:
     monkeypatch.setattr(
         "rabbitmq_workers.amqp.connection.Backoff", lambda *_, **__: Backoff(base=0.0)
     )
     nobody = free_ports(1)[0]
     url = harness.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
-    settings = Settings.model_validate(
-        {"url": url, "queue": harness.queue, "max_unconfirmed": 5, "rate": 10}
-    )
+    settings = ConnectionSettings.model_validate({"url": url})
     footprint = Footprint(SESSIONS)
-    role, metrics = role_of(settings)
+    role, metrics = role_of(settings, harness.queue)
     unlucky = Unlucky(role, SESSIONS, footprint.take)
     tracemalloc.start()
     try:

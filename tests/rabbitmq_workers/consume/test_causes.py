@@ -11,7 +11,10 @@ from rabbitmq_workers import Message, Retry
 from rabbitmq_workers.consume.reports import Reporter, describe
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.errors import HandlerTimeout
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.options import resolve
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+)
 
 INSTALLED = "/venv/lib/python3.11/site-packages"
 
@@ -33,9 +36,8 @@ def location(*stack: tuple[str, str]) -> str:
         function()
     error = caught.value.with_traceback(caught.tb.tb_next)  # without this test's frame
 
-    variables = {"url": "amqp://localhost", "queue": "orders", "handler": "shop.worker:app"}
-    settings = Settings.model_validate(variables)
-    reporter = Reporter(settings, in_batches=False)
+    settings = ConsumerSettings(handler="shop.worker:app")
+    reporter = Reporter(settings, "orders", resolve({}, {}, {}), in_batches=False)
     [failure] = reporter.report([Message(b"")], error).values()
     return failure.location
 

@@ -62,7 +62,7 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     harness: WorkerHarness, pool: str, handler: str
 ) -> None:
     harness.produce(5)
-    consumer = harness.start("run", handler=handler, pool=pool, handler_timeout=0.3, retries=0)
+    consumer = harness.start("run", handler=handler, pool=pool, timeout=0.3, retries=0)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
     assert consumer.ask("/livez") == (200, "ok\n")
     consumer.until(lambda: len(consumer.handled) == 4, "the others")

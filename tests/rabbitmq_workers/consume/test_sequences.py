@@ -71,7 +71,7 @@ class ConsumerMachine(RuleBasedStateMachine):
         backoff=st.sampled_from([0, 0.2]),
     )
     def configure(self, handler: str, **variables: Any) -> None:
-        self.variables = {"handler": f"scripted:{handler}", "handler_timeout": 1, **variables}
+        self.variables = {"handler": f"scripted:{handler}", "timeout": 1, **variables}
         if handler == "handle_batch":
             self.variables["batch"] = 4
         self.start()

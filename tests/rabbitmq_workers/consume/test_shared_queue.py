@@ -92,12 +92,12 @@ def test_queue_entry_overrides_each_handler_which_overrides_worker_wide_variable
 ) -> None:
     publish(shop, "Slow")
     queues = json.dumps({shop.first.queue: {"MQ_RETRIES": 3}})
-    worker = shop.run(JOBS, queues=queues, handler_timeout=9)
+    worker = shop.run(JOBS, queues=queues, timeout=9)
 
     worker.wait_for("dead_lettered", handler="slow", attempts=4)
     [line] = worker.find("setting_overridden")
     assert line["handler"] == "quick"
-    assert line["detail"] == "MQ_HANDLER_TIMEOUT=9.0 doesn't apply, since the decorator sets 0.2"
+    assert line["detail"] == "MQ_TIMEOUT=9.0 doesn't apply, since the decorator sets 0.2"
 
 
 def test_type_that_the_worker_does_not_know_waits_for_the_next_version(shop: AppHarness) -> None:

@@ -11,7 +11,10 @@ from hypothesis import strategies as st
 
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.produce.producer import MAX_LAG, Pace, create_producer
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import (
+    ProducerSettings,
+    load_connection,
+)
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
@@ -85,8 +88,9 @@ def test_producer_publishes_at_configured_rate(
 
     monkeypatch.setattr("rabbitmq_workers.produce.producer.monotonic", lambda: sum(pauses))
     given = {"url": harness.broker.url(), "queue": harness.queue, "rate": 50, "count": 101}
-    settings = Settings.model_validate(given)
+    connection = load_connection(str(given.pop("url")))
+    settings = ProducerSettings.model_validate(given)
     with create_producer(settings, ProducerMetrics()) as producer:
-        assert Hurried(settings, settings.broker.hosts[0], producer).run(lambda _: None) is None
+        assert Hurried(connection, connection.broker.hosts[0], producer).run(lambda _: None) is None
     assert harness.broker.depth(harness.queue) == 101
     assert sum(pauses) == pytest.approx(2.0, abs=0.02)

@@ -11,7 +11,7 @@ from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
@@ -86,8 +86,8 @@ class Declarer(Waiter):
 
 
 def test_conflicting_queue_declaration_is_fatal_immediately(harness: WorkerHarness) -> None:
-    settings = Settings.model_validate({"url": harness.broker.url(), "queue": harness.queue})
-    worker = Worker(settings, Declarer(), Drain(1.0), Metrics(), timeout=60.0)
+    settings = ConnectionSettings.model_validate({"url": harness.broker.url()})
+    worker = Worker(settings, Declarer(harness.queue), Drain(1.0), Metrics(), timeout=60.0)
     assert worker.run() is Exit.REFUSED
 
 

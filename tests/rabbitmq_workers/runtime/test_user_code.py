@@ -22,7 +22,10 @@ from rabbitmq_workers import TraceContext
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.produce import checkpoint
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.settings import load_settings, reload_secrets
+from rabbitmq_workers.settings import (
+    load_connection,
+    reload_secrets,
+)
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
@@ -138,22 +141,14 @@ def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "MQ_URL").write_text("amqp://u:p@host")
-    settings = load_settings(
-        {"MQ_SECRETS_DIR": ".", "MQ_QUEUE": "orders", "MQ_CHECKPOINT_FILE": "mark"}
-    )
+    settings = load_connection(environ={"MQ_SECRETS_DIR": "."})
     monkeypatch.chdir("/")
-    assert reload_secrets(settings).checkpoint_file == tmp_path / "mark"
+    assert reload_secrets(settings).secrets_dir == tmp_path
     traces = set()
     for _ in range(2):
         random.seed(1)
         traces.add(TraceContext.new())
     assert len(traces) == 2
-
-
-def test_process_pool_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr(os, "fork")
-    with pytest.raises(ConfigError, match="MQ_POOL=processes: not supported on Windows"):
-        load_settings({"MQ_URL": "amqp://u:p@host", "MQ_QUEUE": "orders", "MQ_POOL": "processes"})
 
 
 def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.MonkeyPatch) -> None:

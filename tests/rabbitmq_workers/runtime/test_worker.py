@@ -8,7 +8,7 @@ from devcluster.forward import free_ports
 from rabbitmq_workers.amqp.session import Role
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import load_connection
 from rabbitmq_workers.telemetry.metrics import Metrics
 
 
@@ -18,10 +18,9 @@ def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) 
             (tmp_path / "MQ_PASSWORD").write_bytes(b"\xff")
 
     hosts = ",".join(f"127.0.0.1:{port}" for port in free_ports(2))
-    settings = load_settings(
-        {
+    settings = load_connection(
+        environ={
             "MQ_URL": f"amqp://user:password@{hosts}",
-            "MQ_QUEUE": "orders",
             "MQ_SECRETS_DIR": str(tmp_path),
             "MQ_RECONNECT_WAIT": "0.05",
         }

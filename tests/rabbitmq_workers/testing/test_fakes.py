@@ -16,7 +16,6 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers import Message, Publisher, Publishing, Reject
-from rabbitmq_workers.app import OPTION_NAMES
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import MemoryBroker, SourceFailedError, produce
@@ -68,7 +67,7 @@ SCENARIOS = {
     "two retries": Scenario(DONE),
     "no retry at all": Scenario(DONE, retries=0),
     "a batch": Scenario(DONE, handler="many", settings={"batch": 6}),
-    "a deadline": Scenario(("loop", "ok"), settings={"handler_timeout": 0.3}),
+    "a deadline": Scenario(("loop", "ok"), settings={"timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
     "headers": Scenario(("fail twice", "reject"), headers={"kind": "x", "n": 7}),
@@ -85,7 +84,7 @@ def test_memory_broker_matches_real_broker(
 
 
 def run_in_memory(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> History:
-    options = {OPTION_NAMES.get(name, name): value for name, value in scenario.settings.items()}
+    options = scenario.settings
     with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
         consumed = consume(
             getattr(faithful, scenario.handler),
@@ -273,7 +272,7 @@ def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: in
 
 def test_memory_broker_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_RETRIES", "nonsense")
-    monkeypatch.setenv("MQ_HANDLER_TIMEOUT", "0.001")
+    monkeypatch.setenv("MQ_TIMEOUT", "0.001")
     assert consume(handle, ["good"]).acked
 
 

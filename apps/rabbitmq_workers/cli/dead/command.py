@@ -39,7 +39,12 @@ from rabbitmq_workers.cli.dead.worker_queues import (
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import NO_QUEUE, load_settings, reload_secrets
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+    ProcessSettings,
+    load_settings,
+    reload_secrets,
+)
 
 Read = Callable[[str], LetterReader]
 """Starts a pass over a queue."""
@@ -63,7 +68,7 @@ def dead(arguments: argparse.Namespace) -> Exit:
 
     Example: workers dead redrive orders --cause KeyError
     """
-    settings = load_settings(queue=NO_QUEUE)
+    connection, settings = load_settings(ProcessSettings)
     if arguments.queue is None:
         queues = _dead_letter_queues_of_worker(arguments)
     else:
@@ -73,8 +78,8 @@ def dead(arguments: argparse.Namespace) -> Exit:
     try:
         with (
             keep_raw_properties(),
-            closing(BackgroundPublisher(lambda: reload_secrets(settings))) as publisher,
-            open_link(settings) as link,
+            closing(BackgroundPublisher(lambda: reload_secrets(connection))) as publisher,
+            open_link(connection) as link,
         ):
 
             def read(name: str) -> LetterReader:
@@ -133,7 +138,8 @@ def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespac
 def _dead_letter_queues_of_worker(arguments: argparse.Namespace) -> DeadLetterQueues:
     if arguments.exact:
         raise ConfigError("--exact needs a QUEUE")
-    return find_dead_letter_queues(load_settings(needs_queue=False))
+    _, settings = load_settings(ConsumerSettings)
+    return find_dead_letter_queues(settings)
 
 
 def _dead_letter_queue(arguments: argparse.Namespace) -> str:

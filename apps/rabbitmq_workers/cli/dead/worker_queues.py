@@ -6,7 +6,8 @@ from typing import NamedTuple
 
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.settings import Settings, for_queue
+from rabbitmq_workers.options import resolve
+from rabbitmq_workers.settings import ConsumerSettings
 
 SUFFIX = ".dead"
 
@@ -19,12 +20,12 @@ class DeadLetterQueues(NamedTuple):
     """A line for each queue whose dead letters can't be found."""
 
 
-def find_dead_letter_queues(settings: Settings) -> DeadLetterQueues:
+def find_dead_letter_queues(settings: ConsumerSettings) -> DeadLetterQueues:
     """Return them for the queues that `workers run` would consume. Raises ConfigError."""
     names, problems = [], []
     for queue in _consumed_queues(settings):
-        own = for_queue(settings, queue, {})
-        exchange, key = own.dead_letter_exchange, own.dead_letter_routing_key
+        own = resolve(settings.options, {}, settings.queues.get(queue, {}))
+        exchange, key = own["dead_letter_exchange"], own["dead_letter_routing_key"]
 
         if exchange and exchange != f"{queue}{SUFFIX}":
             problems.append(
@@ -40,7 +41,7 @@ def find_dead_letter_queues(settings: Settings) -> DeadLetterQueues:
     return DeadLetterQueues(list(dict.fromkeys(names)), problems)
 
 
-def _consumed_queues(settings: Settings) -> list[str]:
+def _consumed_queues(settings: ConsumerSettings) -> list[str]:
     if settings.queues:
         return list(settings.queues)
     if settings.queue:

@@ -23,7 +23,9 @@ from urllib.request import url2pathname
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.cli.terminal import ignore_signals
 from rabbitmq_workers.errors import ConfigError, WorkersError
-from rabbitmq_workers.settings import NO_QUEUE, validate_settings
+from rabbitmq_workers.settings import (
+    load_connection,
+)
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
 AMQP_PORT = 5672
@@ -141,7 +143,7 @@ def _free_port(preferred: int) -> int:
 
 
 def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> None:
-    settings = validate_settings({"url": url, "queue": NO_QUEUE})
+    settings = load_connection(url, environ={})
     deadline = time.monotonic() + START_TIMEOUT_SECONDS
     while process.poll() is None and time.monotonic() < deadline:
         with suppress(LinkError), open_link(settings):

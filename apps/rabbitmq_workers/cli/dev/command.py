@@ -19,7 +19,11 @@ from rabbitmq_workers.cli.dev.broker import DEFAULT_URL, BrokerError, dev_broker
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import NO_QUEUE, SECRETS_DIR, load_settings
+from rabbitmq_workers.settings import (
+    SECRETS_DIR,
+    ConsumerSettings,
+    load_settings,
+)
 from rabbitmq_workers.telemetry import logs
 
 DEFAULTS = {
@@ -83,7 +87,7 @@ def _start_broker(stack: ExitStack, environment: dict[str, str]) -> tuple[dict[s
     environment = {
         name: text for name, text in environment.items() if not name.startswith("MQ_TLS_")
     }
-    load_settings(_with_url(environment, DEFAULT_URL), NO_QUEUE)  # Fail before the long start.
+    load_settings(ConsumerSettings, _with_url(environment, DEFAULT_URL))  # Fail early.
     for name in ignored:
         print(f"Ignoring {name}; `workers publish` and `workers dead` still use it.")
 
@@ -103,7 +107,8 @@ def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
     except ValueError as error:
         raise ConfigError(f"--url: {error}") from None
 
-    address = load_settings(environment, NO_QUEUE).broker
+    connection, _ = load_settings(ConsumerSettings, environment)
+    address = connection.broker
     print(f"Using the broker at {address.at(address.hosts[0])}.", flush=True)
     return environment
 

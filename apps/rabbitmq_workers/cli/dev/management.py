@@ -11,7 +11,7 @@ from urllib.parse import urlsplit
 
 from rabbitmq_workers.address import Host, TlsFiles
 from rabbitmq_workers.errors import ConfigError, WorkersError
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConnectionSettings
 
 TIMEOUT_SECONDS = 10.0
 PORTS = {"http": 15672, "https": 15671}
@@ -69,7 +69,7 @@ class Management:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
 
 
-def management_client(settings: Settings, host: Host, url: str) -> Management:
+def management_client(settings: ConnectionSettings, host: Host, url: str) -> Management:
     """Return the API at `url`, or on the host's default port, with the login of the settings."""
     broker = settings.broker
     scheme = "https" if broker.tls else "http"

@@ -21,7 +21,6 @@ from rabbitmq_workers.app import (
     ConsumerSpec,
     load_app,
     select_consumers,
-    with_options,
 )
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.definitions import app_definitions
@@ -29,9 +28,14 @@ from rabbitmq_workers.cli.destinations import undeclared
 from rabbitmq_workers.cli.dev.management import Management, ManagementError, management_client
 from rabbitmq_workers.cli.dev.topology import declare
 from rabbitmq_workers.cli.process import run_and_exit
-from rabbitmq_workers.cli.run import serve
+from rabbitmq_workers.cli.run import resolve_consumers, serve
+from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import Settings, load_settings
+from rabbitmq_workers.settings import (
+    ConnectionSettings,
+    ConsumerSettings,
+    load_settings,
+)
 from rabbitmq_workers.telemetry import logs
 
 RETRIES = 3
@@ -60,7 +64,8 @@ def main() -> None:
 
 def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
-    settings = load_settings(needs_queue=False).model_copy(update={"handler": name, "queues": {}})
+    connection, settings = load_settings(ConsumerSettings)
+    settings = settings.model_copy(update={"handler": name, "queues": {}})
     logs.set_up(settings.log_level, settings.log_format)
 
     broker = {variable: os.environ.get(variable, "") for variable in BROKER_VARIABLES}
@@ -68,14 +73,15 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
     app = load_app("", name, queues or default_queues)
     os.environ.update(broker)  # The app's .env file must not lead `publish` to another broker.
 
-    specs = [_with_quick_retries(spec) for spec in select_consumers(app, queues)]
+    resolved = resolve_consumers(settings, select_consumers(app, queues))
+    specs = [_with_quick_retries(spec) for spec in resolved]
     for warning in undeclared(app):
         logs.event("undeclared", logging.WARNING, detail=warning)
 
     try:
-        with open_link(settings) as link:
-            definitions = app_definitions(app, settings.broker.vhost, link.session.version)
-            declare(link, _find_api(settings, link.host, management), definitions, state)
+        with open_link(connection) as link:
+            definitions = app_definitions(app, connection.broker.vhost, link.session.version)
+            declare(link, _find_api(connection, link.host, management), definitions, state)
     except ManagementError as error:
         detail = f"cannot set the queues' policies: {error}; {MANAGEMENT_ADVICE}"
         return terminal.fail(failures.ConnectionFailure("management", detail))
@@ -91,10 +97,10 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
     for periodic in app.schedules:
         detail = f"it has no schedule here; run it with `workers trigger {name} {periodic}`"
         logs.event("periodic", handler=periodic, detail=detail)
-    return serve(settings, app, specs)
+    return serve(connection, settings, app, specs)
 
 
-def _find_api(settings: Settings, host: Host, url: str) -> Management | None:
+def _find_api(settings: ConnectionSettings, host: Host, url: str) -> Management | None:
     # Beside a broker on an unusual port, the API's usual port may be another broker's.
     if url or host.port in PORTS.values():
         return management_client(settings, host, url)
@@ -102,18 +108,18 @@ def _find_api(settings: Settings, host: Host, url: str) -> Management | None:
 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
-    handlers = []
-    for handler in spec.handlers:
-        retries = handler.options.get("retries", RETRIES)
-        options = {**handler.options, "retries": retries if 0 <= retries < RETRIES else RETRIES}
-        handlers.append(replace(handler, options=options))
+    handlers = [replace(each, options=_for_development(each.options)) for each in spec.handlers]
+    return replace(spec, handlers=tuple(handlers), options=_for_development(spec.options))
 
-    return with_options(
-        replace(spec, handlers=tuple(handlers), options={**spec.options, "retries": RETRIES}),
-        backoff=RETRY_DELAY,
-        dead_letter_exchange=None,
-        dead_letter_routing_key=None,
-    )
+
+def _for_development(options: QueueOptions) -> QueueOptions:
+    retries = options["retries"]
+    return options | {
+        "retries": retries if 0 <= retries < RETRIES else RETRIES,
+        "backoff": RETRY_DELAY,
+        "dead_letter_exchange": "",
+        "dead_letter_routing_key": "",
+    }
 
 
 def _exit_with_parent(parent: int) -> None:

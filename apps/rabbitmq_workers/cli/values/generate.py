@@ -6,7 +6,6 @@ import re
 from zlib import crc32
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
-from rabbitmq_workers.cli.consumer_timeout import consumer_timeout
 from rabbitmq_workers.cli.definitions import is_dead_letter_queue
 from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.errors import ConfigError
@@ -66,7 +65,7 @@ def _queue_values(app: App, queue: str) -> Values:
         return entry
 
     spec = app.consumers[queue]
-    if seconds := consumer_timeout(spec):
+    if seconds := spec.resolve().consumer_timeout:
         entry["consumerTimeoutSeconds"] = seconds
     if spec.options.get("single_active_consumer"):
         entry["arguments"] = {"x-single-active-consumer": True}

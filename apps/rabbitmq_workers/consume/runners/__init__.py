@@ -8,12 +8,12 @@ from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import ProcessRunner
 from rabbitmq_workers.consume.runners.threads import ThreadRunner
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 
 
-def create_runner(settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> Runner:
-    """Return the runner for a consumer. Raises ConfigError if the settings don't fit it."""
-    if settings.pool == "processes":
+def create_runner(settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> Runner:
+    """Return the runner for a resolved consumer. Raises ConfigError or LifespanError."""
+    if spec.options["pool"] == "processes":
         return ProcessRunner(settings, spec, loop)
     if spec.is_async:
         return AsyncRunner(settings, spec, loop)

@@ -11,7 +11,7 @@ from time import monotonic
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.base import Job, Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 
 CANCEL_WITHIN = 1.0
 """Seconds that cancelled handlers get for their `finally` blocks."""
@@ -20,7 +20,7 @@ CANCEL_WITHIN = 1.0
 class AsyncRunner(Runner):
     """A task for each running job. Waiting jobs have none, so a drain can take them back."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         super().__init__(settings, spec, loop)
         self._tasks: set[asyncio.Task[None]] = set()
         self._unstarted: set[object] = set()
@@ -31,7 +31,7 @@ class AsyncRunner(Runner):
         """Queue a job, and start it if a slot is free."""
         super().submit(job)
         # Waking the loop costs a system call. If it is full, the next task to end starts the job.
-        if not self._is_woken and len(self._tasks) < self.limits.concurrency:
+        if not self._is_woken and len(self._tasks) < self.spec.options["concurrency"]:
             self._is_woken = True
             self._loop.call_soon(self._start_tasks)
 
@@ -54,7 +54,7 @@ class AsyncRunner(Runner):
 
     def _ages_of_live_jobs(self) -> list[float]:
         invocations = self.dispatcher.invocations.values()
-        has_no_timeout = any(each.settings.handler_timeout is None for each in invocations)
+        has_no_timeout = any(each.timeout is None for each in invocations)
         if has_no_timeout and self._loop.is_blocked():
             return []  # One of them may be the reason, and nothing would end the wait.
         return super()._ages_of_live_jobs()
@@ -65,7 +65,7 @@ class AsyncRunner(Runner):
 
     def _start_tasks(self) -> None:
         self._is_woken = False
-        while len(self._tasks) < self.limits.concurrency and not self._closed:
+        while len(self._tasks) < self.spec.options["concurrency"] and not self._closed:
             try:
                 job = self._waiting.get_nowait()
             except Empty:

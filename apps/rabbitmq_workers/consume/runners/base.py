@@ -12,14 +12,13 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.limits import Limits, longest_timeout
 from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
 from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.dispatcher import Dispatcher, Route
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current_watch
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.user_metrics import Source
 
@@ -37,10 +36,10 @@ STUCK = (
 
 
 class Runner(ABC):
-    """Runs at most `limits.concurrency` jobs at a time. Call its methods from the I/O thread."""
+    """Runs at most `concurrency` jobs at a time. Call its methods from the I/O thread."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
-        self.limits = Limits.for_consumer(settings, spec)
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
+        self.spec = spec
         self.dispatcher = Dispatcher(settings, spec, loop)
         self.in_flight = 0
         """Deliveries whose outcome has not been collected."""
@@ -53,7 +52,7 @@ class Runner(ABC):
         """Each job runs in a copy of this."""
         self._settings = settings
         self._loop = loop
-        self._longest_timeout = longest_timeout(settings, spec)
+        self._longest_timeout = spec.longest_timeout
 
         self._jobs: dict[int, Job] = {}
         """All jobs in flight, by identity."""
@@ -66,7 +65,7 @@ class Runner(ABC):
     @property
     def has_room(self) -> bool:
         """True if another job would start at once."""
-        return len(self._jobs) < self.limits.concurrency
+        return len(self._jobs) < self.spec.options["concurrency"]
 
     @property
     def has_lost_lifespan(self) -> bool:
@@ -156,7 +155,7 @@ class Runner(ABC):
         """Choose the handler for the job of this context, and watch it if it has a timeout."""
         route = self.dispatcher.route([delivery.message for delivery in job])
 
-        timeout = route.invocation.settings.handler_timeout
+        timeout = route.invocation.timeout
         if timeout is not None:
             watch = self._watches[id(job)] = Watch(timeout, route.invocation.name)
             current_watch.set(watch)
@@ -185,7 +184,7 @@ class Runner(ABC):
 
     def _log_overdue(self, job: Job, watch: Watch) -> None:
         error = self._describe_overdue(watch)
-        fields = logs.handler_fields(self._settings.queue, watch.handler)
+        fields = logs.handler_fields(self.spec.queue, watch.handler)
         with suppress(Exception):  # The handler may have modified the messages.
             if len(job) == 1:
                 fields |= logs.message_fields(job[0].message)

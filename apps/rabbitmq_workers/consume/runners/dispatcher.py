@@ -5,14 +5,13 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume import limits
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.dispatch import NO_HANDLER, HandlerTable
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.settings import Settings, for_handler
+from rabbitmq_workers.settings import ConsumerSettings
 
 
 class Route(NamedTuple):
@@ -28,20 +27,16 @@ class Route(NamedTuple):
 class Dispatcher:
     """The invocations of a queue's handlers, each with its own retries and timeout."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         self.table = HandlerTable(spec.handlers)
         self.invocations: dict[str, Invocation] = {}
         """By the handler's name."""
         for handler in self.table.handlers:
-            own = for_handler(settings, handler.spec.options)
-            if handler.spec.is_periodic and own.handler_timeout is None:
-                own = own.model_copy(update={"handler_timeout": limits.PERIODIC_TIMEOUT})
-
-            awaiter = Awaiter(loop, own.handler_timeout)
-            self.invocations[handler.name] = Invocation(own, handler, awaiter)
+            awaiter = Awaiter(loop, handler.spec.options["timeout"])
+            self.invocations[handler.name] = Invocation(settings, spec.queue, handler, awaiter)
 
         # A handler's `retries=0` must not dead-letter a type that a rollout is about to add.
-        self._unclaimed = Reporter(settings, in_batches=False)
+        self._unclaimed = Reporter(settings, spec.queue, spec.options, in_batches=False)
         self._first = self.invocations[self.table.handlers[0].name]
 
     @property

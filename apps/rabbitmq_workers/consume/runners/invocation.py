@@ -20,7 +20,7 @@ from rabbitmq_workers.handlers import is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.contexts import ManagerFactory
 from rabbitmq_workers.runtime.shutdown import end_fork
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.tracing import Spans
 from rabbitmq_workers.ticks import is_stale
 
@@ -37,19 +37,22 @@ class Call(NamedTuple):
 class Invocation:
     """A handler with what each call needs, in the process that runs it."""
 
-    def __init__(self, settings: Settings, handler: Handler, awaiter: Awaiter) -> None:
+    def __init__(
+        self, settings: ConsumerSettings, queue: str, handler: Handler, awaiter: Awaiter
+    ) -> None:
         spec = handler.spec
         self.name = handler.name
-        self.settings = settings
-        """The queue's, with the handler's own options."""
+        self.timeout = spec.options["timeout"]
         self._handler = spec.function
         self._signature = handler.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter
-        self._spans = Spans(settings.queue) if settings.trace else None
-        self.reporter = Reporter(settings, self._signature.takes_batches, handler.name)
+        self._spans = Spans(queue) if settings.trace else None
+        self.reporter = Reporter(
+            settings, queue, spec.options, self._signature.takes_batches, handler.name
+        )
 
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""

@@ -13,6 +13,7 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 from contextvars import copy_context
+from dataclasses import replace
 from multiprocessing.connection import Connection
 from threading import Lock, Thread, Timer
 from types import TracebackType
@@ -34,8 +35,9 @@ from rabbitmq_workers.consume.runners.watch import Watch, current_watch
 from rabbitmq_workers.dispatch import NO_HANDLER, HandlerTable
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
+from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.user_metrics import BUILT_IN_COLLECTORS
 
@@ -96,9 +98,8 @@ class ProcessRunner(ThreadRunner):
             raise TimeoutError
 
     def _create_calls(self) -> list[Handle]:
-        by_handler = {name: each.settings for name, each in self.dispatcher.invocations.items()}
-        count = self.limits.concurrency
-        self._processes = [Process(self._settings, by_handler) for _ in range(count)]
+        count = self.spec.options["concurrency"]
+        self._processes = [Process(self._settings, self.spec) for _ in range(count)]
 
         try:
             for process in self._processes:
@@ -116,9 +117,12 @@ class ProcessRunner(ThreadRunner):
 class Process:
     """One thread's child process. If it dies or times out, the next message replaces it."""
 
-    def __init__(self, settings: Settings, by_handler: Mapping[str, Settings]) -> None:
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec) -> None:
         self._settings = settings
-        self._by_handler = by_handler
+        self._spec = spec
+        self._by_handler = {
+            handler.name: handler.spec.options for handler in HandlerTable(spec.handlers).handlers
+        }
         self._has_lost_lifespan = False
         self.inspector = Inspector()
         self._start()
@@ -161,7 +165,7 @@ class Process:
             self.wait_until_ready()
 
         self._message_count += len(messages)
-        timeout = invocation.settings.handler_timeout
+        timeout = invocation.timeout
         try:
             self._connection.send((invocation.name, messages, invocation.reporter.causes.copy()))
             if not self._connection.poll(timeout):
@@ -205,7 +209,7 @@ class Process:
 
     def _retire_if_due(self) -> None:
         """Let a child that has had its share of messages close its lifespan and exit."""
-        limit = self._settings.max_messages_per_process
+        limit = self._spec.options["max_messages_per_process"]
         if limit is None or self._message_count < limit:
             return
 
@@ -235,7 +239,7 @@ class Process:
 
         self.inspector.connect(Connection(inspection.detach()))
         self._connection: Connection[Any, Any] = Connection(os.dup(self._socket.fileno()))
-        self._connection.send((self._settings, self._by_handler, sys.path))
+        self._connection.send((self._settings, self._spec.queue, self._by_handler, sys.path))
 
     def _clean_up(self) -> str:
         """Clean up the child and describe its exit."""
@@ -299,13 +303,13 @@ class Child:
 
     def run(self) -> None:
         """Load the handler, open the lifespan and answer calls. Raises EOFError at the end."""
-        settings, by_handler, sys.path[:] = self._connection.recv()
+        settings, queue, by_handler, sys.path[:] = self._connection.recv()
         self._shutdown_timeout = settings.shutdown_timeout
         logs.set_up(settings.log_level, settings.log_format)
 
         try:
-            app = load_app(handlers.VARIABLE, settings.handler, [settings.queue])
-            self._invocations = self._prepare(app.consumers[settings.queue], by_handler)
+            app = load_app(handlers.VARIABLE, settings.handler, [queue])
+            self._invocations = self._prepare(settings, app.consumers[queue], by_handler)
             self._lifespan = RunningLifespan(app, self._loop)
             self._lifespan.wait_until_started()
         except WorkersError as error:
@@ -361,7 +365,7 @@ class Child:
         os.killpg(0, signal.SIGKILL)
 
     def _prepare(
-        self, spec: ConsumerSpec, by_handler: Mapping[str, Settings]
+        self, settings: ConsumerSettings, spec: ConsumerSpec, by_handler: Mapping[str, QueueOptions]
     ) -> dict[str, Invocation]:
         """Return the invocations of the worker's handlers. Raises ConfigError if one is missing."""
         found = {handler.name: handler for handler in HandlerTable(spec.handlers).handlers}
@@ -369,7 +373,11 @@ class Child:
             raise ConfigError(f"a handler's process lacks {missing[0]}; define it on every import")
 
         awaiter = Awaiter(self._loop, None)
-        return {name: Invocation(own, found[name], awaiter) for name, own in by_handler.items()}
+        invocations = {}
+        for name, options in by_handler.items():
+            handler = replace(found[name], spec=replace(found[name].spec, options=options))
+            invocations[name] = Invocation(settings, spec.queue, handler, awaiter)
+        return invocations
 
     def _locate(self) -> TracebackType | None:
         return self._loop.locate(self._watch)

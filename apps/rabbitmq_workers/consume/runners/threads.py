@@ -14,7 +14,7 @@ from rabbitmq_workers.consume.runners.deadline import Deadline
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.settings import Settings
+from rabbitmq_workers.settings import ConsumerSettings
 
 Handle = Callable[[Invocation, list[Message]], Failures]
 
@@ -22,7 +22,7 @@ Handle = Callable[[Invocation, list[Message]], Failures]
 class ThreadRunner(Runner):
     """A thread for each handler that may run at the same time."""
 
-    def __init__(self, settings: Settings, spec: ConsumerSpec, loop: EventLoop) -> None:
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         super().__init__(settings, spec, loop)
         self._deadlines: list[Deadline] = []
         self._closed = False
@@ -52,7 +52,7 @@ class ThreadRunner(Runner):
 
     def _create_calls(self) -> list[Handle]:
         """Return the function with which each thread calls a handler."""
-        self._deadlines = [Deadline() for _ in range(self.limits.concurrency)]
+        self._deadlines = [Deadline() for _ in range(self.spec.options["concurrency"])]
         return [partial(_call_in_time, deadline) for deadline in self._deadlines]
 
     def _run(self, call: Handle) -> None:
@@ -73,7 +73,7 @@ class ThreadRunner(Runner):
 
 
 def _call_in_time(deadline: Deadline, invocation: Invocation, messages: list[Message]) -> Failures:
-    timeout = invocation.settings.handler_timeout
+    timeout = invocation.timeout
     if timeout is None:
         return invocation.run(invocation.invoke, messages)
     return invocation.run(deadline.limit(invocation.invoke, timeout), messages)

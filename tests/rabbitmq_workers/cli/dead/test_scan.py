@@ -13,7 +13,7 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli.dead import scan
-from rabbitmq_workers.settings import NO_QUEUE, load_settings
+from rabbitmq_workers.settings import load_connection
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.waiting import wait_until
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.needs("broker")
 
 @contextmanager
 def scanning(harness: WorkerHarness, queue: str, url: str = "") -> Iterator[scan.Scan]:
-    login = load_settings({"MQ_URL": url or harness.broker.url()}, NO_QUEUE)
+    login = load_connection(url or harness.broker.url())
     with (
         keep_raw_properties(),
         closing(BackgroundPublisher(lambda: login)) as publisher,

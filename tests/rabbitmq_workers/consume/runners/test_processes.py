@@ -11,7 +11,9 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
-from rabbitmq_workers.settings import load_settings
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+)
 
 APP = """\
 import asyncio
@@ -47,11 +49,10 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
 ) -> None:
     (tmp_path / "shop.py").write_text(APP)
     monkeypatch.syspath_prepend(tmp_path)
-    variables = {"MQ_URL": "amqp://u:p@h", "MQ_QUEUE": "orders", "MQ_HANDLER": "shop:app"}
-    settings = load_settings(variables)
-    spec = ConsumerSpec.from_function("orders", handle)
+    settings = ConsumerSettings(handler="shop:app")
+    spec = ConsumerSpec.from_function("orders", handle).resolve()
     invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
-    process = Process(settings, {"handle": settings})
+    process = Process(settings, spec)
     try:
         process.wait_until_ready()
         assert not process.has_lost_lifespan

@@ -15,7 +15,9 @@ from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing.fakes import make_settings
+from rabbitmq_workers.settings import (
+    ConsumerSettings,
+)
 from tests.support.waiting import wait_until
 
 HANDLED, FAILED, REJECTED = Result.HANDLED, Result.FAILED, Result.REJECTED
@@ -32,7 +34,7 @@ def outcomes(handler: Callable[[Any], object], given: Message | list[Message]) -
     spec = ConsumerSpec.from_function("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
-        closing(create_runner(make_settings(), spec, loop)) as runner,
+        closing(create_runner(ConsumerSettings(), spec.resolve(), loop)) as runner,
     ):
         runner.start(lambda: None)
         runner.submit(job)

@@ -1,0 +1,222 @@
+"""The options of queues and handlers.
+
+Each is defined once, here. `batch_wait` in a decorator is MQ_BATCH_WAIT as a variable, and
+`batchWaitSeconds` in the chart. Its docstring is its text in `workers run --help`.
+"""
+
+from __future__ import annotations
+
+import difflib
+import os
+from collections.abc import Mapping, Sequence
+from functools import cache
+from math import ceil
+from typing import Annotated, Any, Literal, cast
+
+from pydantic import BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError, with_config
+from pydantic_core import ErrorDetails
+from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
+
+from rabbitmq_workers.delays import Duration, to_seconds
+from rabbitmq_workers.errors import ConfigError
+
+BATCH = 50
+ASYNC_CONCURRENCY = 100
+MESSAGES_PER_SLOT = 4
+BATCHES_PER_SLOT = 2
+LARGEST_PREFETCH = 65535
+"""AMQP 0-9-1 has 16 bits for it."""
+DEFAULT_CONSUMER_TIMEOUT = 1800
+"""Seconds after which RabbitMQ takes an unacknowledged message back."""
+SETTLE_SECONDS = 300
+"""Allowed for stopping an overdue handler, and for the confirm of a failed message's copy."""
+PERIODIC_TIMEOUT = DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS
+"""Seconds for a periodic handler without a timeout: one hung run must not block all later ones."""
+
+
+def parse_backoff(given: object) -> tuple[float, ...]:
+    """Return the seconds of one delay, a list of them, or text like 5,5,60. Raises ValueError."""
+    if isinstance(given, str):
+        try:
+            given = [float(part) for part in given.split(",")]
+        except ValueError:
+            raise ValueError("expected seconds with commas between them, such as 5,5,60") from None
+
+    delays = given if isinstance(given, list | tuple) else [given]
+    if not delays:
+        raise ValueError("expected at least one delay")
+    return tuple(map(to_seconds, delays))
+
+
+Seconds = Annotated[float, Field(gt=0, allow_inf_nan=False)]
+Backoff = Annotated[Duration | Sequence[Duration], BeforeValidator(parse_backoff)]
+
+
+@with_config(ConfigDict(use_attribute_docstrings=True))
+class HandlerOptions(TypedDict, total=False):
+    """The options in which the handlers of one queue can differ. Times are in seconds."""
+
+    timeout: Annotated[Seconds | None, Field(default=None)]
+    """Interrupt a call and fail its message after this long. Default: no limit, or 25 minutes for
+    a periodic handler."""
+
+    retries: Annotated[int, Field(default=10, ge=-1)]
+    """Retries before a message is dead-lettered; -1: no limit."""
+
+    backoff: Annotated[Backoff, Field(default=(5, 5, 60, 60, 60, 600))]
+    """The delay before each retry; the last repeats."""
+
+
+class ConsumerOptions(HandlerOptions, total=False):
+    """The options of a decorator: those of its handler, and these, which belong to its queue."""
+
+    concurrency: Annotated[int, Field(ge=1, le=10_000)]
+    """Calls that run at the same time. Default: 1, or 100 for async handlers, or one for each
+    periodic handler."""
+
+    prefetch: Annotated[int, Field(ge=1, le=LARGEST_PREFETCH)]
+    """Maximum unacknowledged messages. Default: 4 x concurrency, or 2 x concurrency x batch; less
+    if a timeout is over 5 minutes."""
+
+    batch: Annotated[int, Field(ge=1)]
+    """Maximum batch size. Default: 50, or half of the prefetch if that is less."""
+
+    batch_wait: Annotated[Seconds, Field(default=0.1)]
+    """How long to wait for a full batch."""
+
+    pool: Annotated[Literal["threads", "processes"], Field(default="threads")]
+    """Where handlers run: threads, or processes for CPU-bound work."""
+
+    max_messages_per_process: Annotated[int, Field(default=0, ge=0)]
+    """Replace a process of the pool after this many messages, to free leaked memory; 0: never."""
+
+    single_active_consumer: Annotated[bool, Field(default=False)]
+    """Handle one message or batch at a time and in order, across all pods. The worker-wide
+    concurrency and prefetch then don't apply."""
+
+
+class QueueOptions(ConsumerOptions, total=False):
+    """All options of a queue. Only variables set these last ones."""
+
+    dead_letter_exchange: Annotated[str, Field(default="", max_length=255)]
+    """Exchange for dead letters. Default: none, so they go to the queue QUEUE.dead."""
+
+    dead_letter_routing_key: Annotated[str, Field(default="", max_length=255)]
+    """Routing key for dead letters; without an exchange, a queue's name."""
+
+    throttle_rate: Annotated[float, Field(default=20, ge=0, allow_inf_nan=False)]
+    """Attempts per second after ten failures in a row; 0: no limit."""
+
+
+def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:
+    """Convert known options, and add no defaults. Raises pydantic's ValidationError."""
+    parsed = _adapter().validate_python(given, strict=strict)
+    return cast(QueueOptions, {name: parsed[name] for name in given})
+
+
+def parse_arguments(arguments: Mapping[str, Any]) -> tuple[QueueOptions, QueueOptions]:
+    """Return a decorator's options for its handler, and for its queue. Raises ConfigError."""
+    known = ConsumerOptions.__annotations__
+    if unknown := sorted(arguments.keys() - known.keys()):
+        raise ConfigError(f"{unknown[0]}: there is no such option; {suggest(unknown[0], [*known])}")
+
+    given = {name: value for name, value in arguments.items() if value is not None}
+    try:
+        options = parse_options(given, strict=True)
+    except ValidationError as error:
+        problems = [
+            f"{details['loc'][0]}={details['input']!r}: {explain(details)}"
+            for details in error.errors()
+        ]
+        raise ConfigError("; ".join(problems)) from None
+
+    own = {name: value for name, value in options.items() if name in HandlerOptions.__annotations__}
+    shared = {name: value for name, value in options.items() if name not in own}
+    return cast(QueueOptions, own), cast(QueueOptions, shared)
+
+
+def resolve(worker: QueueOptions, decorator: QueueOptions, entry: QueueOptions) -> QueueOptions:
+    """Merge options. The more specific one wins.
+
+    That is a built-in default, then a worker-wide variable, then the decorator, and last the
+    queue's entry in MQ_QUEUES.
+    """
+    general: QueueOptions = _adapter().validate_python(worker)
+    specific = decorator | entry
+
+    if (general | specific)["single_active_consumer"]:
+        # Values that were meant for the worker's other queues would reorder this one's messages.
+        general.pop("concurrency", None)
+        general.pop("prefetch", None)
+    return general | specific
+
+
+def check_conflicts(queue: str, options: QueueOptions) -> None:
+    """Raise ConfigError if a queue's complete options can't work together."""
+    batch, prefetch = options["batch"], options["prefetch"]
+    if batch > prefetch:
+        raise ConfigError(
+            f"queue {queue!r}: batch={batch} could never fill with prefetch={prefetch}; lower it,"
+            " or raise the prefetch"
+        )
+
+    if options["pool"] == "processes" and not hasattr(os, "fork"):
+        raise ConfigError(f"queue {queue!r}: Windows has no pool of processes; expected threads")
+
+    if options["dead_letter_routing_key"] == queue and not options["dead_letter_exchange"]:
+        raise ConfigError(
+            f"MQ_DEAD_LETTER_ROUTING_KEY={queue}: the worker consumes that queue; expected its"
+            " dead-letter queue"
+        )
+
+
+def default_batch(options: QueueOptions) -> int:
+    """Return a batch size that lets the next batch arrive while one runs."""
+    prefetch = options.get("prefetch", LARGEST_PREFETCH)
+    return max(1, min(BATCH, prefetch // BATCHES_PER_SLOT))
+
+
+def default_prefetch(options: QueueOptions, longest_timeout: float | None) -> int:
+    """Return a prefetch that keeps the slots busy, within RabbitMQ's default consumer timeout."""
+    calls = BATCHES_PER_SLOT if options["batch"] > 1 else MESSAGES_PER_SLOT
+    if options["single_active_consumer"]:
+        calls = 1  # A prefetched message would overtake one that fails.
+    elif longest_timeout:
+        in_time = int((DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS) / longest_timeout)
+        calls = min(calls, max(1, in_time - 1))
+
+    return min(calls * options["concurrency"] * options["batch"], LARGEST_PREFETCH)
+
+
+def consumer_timeout(options: QueueOptions, longest_timeout: float | None) -> int | None:
+    """Return the seconds that a message may be held, or None if RabbitMQ's default is enough.
+
+    The broker's clock starts at the delivery, so it includes the wait for a free slot.
+    """
+    if longest_timeout is None:
+        return None
+
+    batch = options["batch"]
+    calls = ceil(options["prefetch"] / (options["concurrency"] * batch))
+    if batch > 1:
+        calls *= 1 + batch  # A batch that fails runs again, one message at a time.
+    calls += 1  # A message that must run alone waits for all others.
+
+    seconds = ceil(calls * longest_timeout) + SETTLE_SECONDS
+    return seconds if seconds > DEFAULT_CONSUMER_TIMEOUT else None
+
+
+def explain(details: ErrorDetails) -> str:
+    """Say what one of pydantic's errors expects."""
+    return details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
+
+
+def suggest(name: str, known: Sequence[str]) -> str:
+    """Return the next step for an unknown name."""
+    nearest = difflib.get_close_matches(name, known, n=1)
+    return f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
+
+
+@cache
+def _adapter() -> TypeAdapter[Any]:
+    return TypeAdapter(QueueOptions)

@@ -1,0 +1,135 @@
+"""The options of queues and handlers: their defaults, precedence and conflicts."""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Any
+
+import pytest
+
+from rabbitmq_workers import App, ConfigError, Message
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.cli.run import resolve_consumers
+from rabbitmq_workers.settings import ConsumerSettings, load_settings, variable
+
+
+def plain(_message: Message) -> None: ...
+async def awaited(_message: Message) -> None: ...
+def batched(_messages: list[Message]) -> None: ...
+
+
+def resolved(handler: Any, decorator: dict[str, Any] | None = None, **given: Any) -> ConsumerSpec:
+    """Resolve a handler's queue as `workers run` does, with these variables."""
+    app = App()
+    app.consumer("jobs", **decorator or {})(handler)
+    variables = {variable(name): str(value) for name, value in given.items()}
+    _, settings = load_settings(ConsumerSettings, {"MQ_URL": "amqp://u:p@h", **variables})
+
+    [spec] = resolve_consumers(settings, [app.consumers["jobs"]])
+    return spec
+
+
+def entry(**variables: Any) -> str:
+    return json.dumps({"jobs": variables})
+
+
+@pytest.mark.parametrize(
+    ("handler", "given", "expected"),
+    [
+        (plain, {}, (1, 1, 4)),
+        (plain, {"concurrency": 8}, (8, 1, 32)),
+        (plain, {"prefetch": 100}, (1, 1, 100)),
+        (awaited, {}, (100, 1, 400)),
+        (awaited, {"pool": "processes"}, (1, 1, 4)),
+        (awaited, {"single_active_consumer": True}, (1, 1, 1)),
+        (batched, {"concurrency": 2}, (2, 50, 200)),
+        (batched, {"prefetch": 10}, (1, 5, 10)),
+        (batched, {"concurrency": 1000}, (1000, 50, 65535)),
+    ],
+)
+def test_prefetch_follows_concurrency_unless_set(
+    handler: Any, given: dict[str, Any], expected: tuple[int, int, int]
+) -> None:
+    options = resolved(handler, **given).options
+    assert (options["concurrency"], options["batch"], options["prefetch"]) == expected
+
+
+@pytest.mark.parametrize(
+    ("handler", "given", "prefetch", "consumer_timeout"),
+    [
+        (plain, {}, 4, None),
+        (plain, {"timeout": 300}, 4, None),
+        (plain, {"timeout": 500}, 2, None),
+        (plain, {"timeout": 7200}, 1, 14_700),
+        (plain, {"timeout": 7200, "concurrency": 8}, 8, 14_700),
+        (plain, {"timeout": 60, "prefetch": 100}, 100, 6360),
+        (batched, {"timeout": 10}, 100, None),
+        (batched, {"timeout": 60}, 100, 6480),
+    ],
+)
+def test_long_timeout_lowers_the_default_prefetch_and_raises_the_consumer_timeout(
+    handler: Any, given: dict[str, Any], prefetch: int, consumer_timeout: int | None
+) -> None:
+    spec = resolved(handler, **given)
+    assert (spec.options["prefetch"], spec.consumer_timeout) == (prefetch, consumer_timeout)
+
+
+@pytest.mark.parametrize(
+    ("decorator", "given", "expected"),
+    [
+        ({}, {}, (1, 10)),
+        ({}, {"concurrency": 2, "retries": 2}, (2, 2)),
+        ({"concurrency": 3, "retries": 0}, {"concurrency": 2, "retries": 2}, (3, 0)),
+        (
+            {"concurrency": 3, "retries": 3},
+            {"queues": entry(MQ_CONCURRENCY=4, MQ_RETRIES=4)},
+            (4, 4),
+        ),
+        ({"single_active_consumer": True}, {"concurrency": 2}, (1, 10)),
+    ],
+)
+def test_more_specific_option_wins(
+    decorator: dict[str, Any], given: dict[str, Any], expected: tuple[int, int]
+) -> None:
+    spec = resolved(plain, decorator, **given)
+
+    assert (spec.options["concurrency"], spec.handlers[0].options["retries"]) == expected
+
+
+def test_periodic_handlers_get_a_slot_each_and_a_consumer_timeout_that_outlasts_them() -> None:
+    app = App()
+    for name in ("digest", "clean_up", "report"):
+        app.periodic("@daily", queue="schedules", name=name)(plain)
+
+    spec = app.consumers["schedules"].resolve()
+
+    assert (spec.options["concurrency"], spec.options["prefetch"]) == (3, 3)
+    assert (spec.longest_timeout, spec.consumer_timeout) == (1500, 3300)
+
+
+@pytest.mark.parametrize(
+    ("handler", "given", "error"),
+    [
+        (plain, {"batch": 5}, "^MQ_BATCH=5: unused"),
+        (plain, {"queues": entry(MQ_BATCH=5)}, "^queue 'jobs': MQ_BATCH=5 is set, but"),
+        (batched, {"batch": 11, "prefetch": 10}, "batch=11 could never fill with prefetch=10"),
+        (plain, {"dead_letter_routing_key": "jobs"}, "^MQ_DEAD_LETTER_ROUTING_KEY=jobs: "),
+        (plain, {"queues": entry(MQ_PREFETCH=0)}, "^queue 'jobs': MQ_PREFETCH=0: it should be"),
+        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES: .*did you mean MQ_RETRIES"),
+        (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES: expected {"orders"'),
+        (plain, {"decorator": {"retrys": 1}}, "^retrys: .*did you mean retries"),
+    ],
+)
+def test_option_that_cannot_work_is_refused(
+    handler: Any, given: dict[str, Any], error: str
+) -> None:
+    with pytest.raises(ConfigError, match=error):
+        resolved(handler, **given)
+
+
+def test_process_pool_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(os, "fork")
+
+    with pytest.raises(ConfigError, match="Windows has no pool of processes"):
+        resolved(plain, pool="processes")
