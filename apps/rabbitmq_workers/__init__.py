@@ -22,13 +22,12 @@ from rabbitmq_workers.errors import (
     UnroutableError,
     WorkersError,
 )
-from rabbitmq_workers.message import Body, Message, Payload, Publishing
+from rabbitmq_workers.message import Body, Message, Payload, Publishing, TraceContext
 from rabbitmq_workers.message_types import message_type
 from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.produce.source import PositionedSource, Source
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
-from rabbitmq_workers.trace_context import TraceContext
 
 __all__ = [
     "App",

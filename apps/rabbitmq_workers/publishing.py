@@ -15,9 +15,8 @@ from random import Random
 from typing import Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
-from rabbitmq_workers.amqp.publisher import Publication, Sender, route_to_queue
+from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Body, Payload, Properties, Publishing
 from rabbitmq_workers.settings import load_connection, publisher_app_id

@@ -12,11 +12,10 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 from rabbitmq_workers.amqp import failures
-from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.connection import Disconnect, reconnect
 from rabbitmq_workers.amqp.failures import Reconnect
-from rabbitmq_workers.amqp.forks import Forked
-from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
+from rabbitmq_workers.amqp.loop import Forked
+from rabbitmq_workers.amqp.publisher import Confirm, ConfirmingPublisher, Publication
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
 from rabbitmq_workers.settings import ConnectionSettings

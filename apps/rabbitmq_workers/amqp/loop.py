@@ -1,4 +1,4 @@
-"""The I/O loop of a session."""
+"""The I/O loop of a session, and how its sockets stay out of forked processes."""
 
 from __future__ import annotations
 
@@ -7,7 +7,25 @@ from collections.abc import Callable
 
 from pika.adapters.select_connection import IOLoop
 
-from rabbitmq_workers.amqp import forks
+_sockets: set[int] = set()
+
+
+def hide_from_forks(descriptor: int) -> None:
+    """Stop forks from inheriting a socket, which could then outlive the worker."""
+    _sockets.add(descriptor)
+
+
+def release_sockets() -> None:
+    """Let go of the worker's sockets. Call this in a new fork."""
+    # If closed, the numbers could be reused for the child's files and then closed twice.
+    null = os.open(os.devnull, os.O_RDWR)
+    for descriptor in _sockets:
+        os.dup2(null, descriptor, inheritable=False)
+    os.close(null)
+
+
+class Forked(BaseException):
+    """Ends the copy of a loop in a fork. Threads don't survive a fork, but greenlets do."""
 
 
 class SessionLoop(IOLoop):
@@ -31,10 +49,10 @@ class SessionLoop(IOLoop):
 
         def handle(fd: int, events: int) -> None:
             if os.getpid() != self._process_id:
-                raise forks.Forked
+                raise Forked
             handler(fd, events)
 
-        forks.hide_from_forks(fd)
+        hide_from_forks(fd)
         self._socket_handlers[fd] = handle
         self._watched_events[fd] = events
         super().add_handler(fd, handle, events)
@@ -45,7 +63,7 @@ class SessionLoop(IOLoop):
 
     def remove_handler(self, fd: int) -> None:
         """Stop watching a socket."""
-        forks.stop_hiding(fd)
+        _sockets.discard(fd)
         self._socket_handlers.pop(fd, None)
         self._watched_events.pop(fd, None)
         self._wanted_events.pop(fd, None)
@@ -54,7 +72,7 @@ class SessionLoop(IOLoop):
     def process_timeouts(self) -> None:
         """End a turn: run the callbacks that are due, and write."""
         if os.getpid() != self._process_id:
-            raise forks.Forked
+            raise Forked
         super().process_timeouts()
 
         while self._wanted_events:

@@ -11,14 +11,15 @@ from time import monotonic
 from typing import Any
 
 import pika
+from pika import SelectConnection
 from pika.adapters.select_connection import IOLoop
 from pika.channel import Channel
+from pika.exceptions import ConnectionClosedByClient
 
 from rabbitmq_workers.address import Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.loop import SessionLoop
-from rabbitmq_workers.amqp.pika_internals import abort_connection
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
 
@@ -207,7 +208,7 @@ class Session:
             within = 0.0
         elif not (self._connection.is_closing or self._connection.is_closed):
             self._connection.close()
-        self._loop.call_later(within, partial(abort_connection, self._connection))
+        self._loop.call_later(within, partial(_abort, self._connection))
 
     def _tick(self, on_tick: Callable[[Session], None]) -> None:
         on_tick(self)
@@ -234,3 +235,18 @@ def connection_parameters(settings: ConnectionSettings, host: Host) -> pika.Conn
         ssl_options=ssl_options,
         client_properties={"connection_name": socket.gethostname(), "product": "workers"},
     )
+
+
+def _abort(connection: SelectConnection) -> None:
+    """Close the socket of a peer that doesn't answer `close`. This triggers the close callback.
+
+    Without it the socket would stay open until pika misses enough heartbeats. pika has no public
+    way to do this.
+    """
+    if connection._transport is None:  # noqa: SLF001
+        return
+
+    # pika asserts that it knows why, which it doesn't unless `close` came first.
+    if connection._error is None:  # noqa: SLF001
+        connection._error = ConnectionClosedByClient(200, "Normal shutdown")  # noqa: SLF001
+    connection._transport.abort()  # noqa: SLF001

@@ -11,7 +11,7 @@ from math import inf
 from time import monotonic
 from typing import Any
 
-from rabbitmq_workers.amqp.backoff import Backoff
+from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.encoding import TEXT, encode_message
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.publisher import (

@@ -16,7 +16,7 @@ from prometheus_client import REGISTRY, generate_latest
 from prometheus_client.exposition import CONTENT_TYPE_LATEST
 from prometheus_client.registry import Collector
 
-from rabbitmq_workers.amqp.forks import hide_from_forks
+from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.telemetry import logs
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from time import monotonic
 from types import FrameType
 
-from rabbitmq_workers.amqp import forks
+from rabbitmq_workers.amqp.loop import release_sockets
 
 
 class Exit(IntEnum):
@@ -156,7 +156,7 @@ def _begin_fork() -> None:
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, SIGNALS)
-    forks.release_sockets()
+    release_sockets()
 
 
 def end_fork() -> None:

@@ -7,8 +7,7 @@ from functools import partial
 from time import monotonic, sleep
 from typing import Any
 
-from rabbitmq_workers.amqp.backoff import Backoff
-from rabbitmq_workers.amqp.connection import reconnect
+from rabbitmq_workers.amqp.connection import Backoff, reconnect
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import TICK, Role, Session
 from rabbitmq_workers.runtime.shutdown import Drain, Exit

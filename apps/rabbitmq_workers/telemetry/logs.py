@@ -11,10 +11,9 @@ from io import TextIOWrapper
 from typing import Any, TextIO
 
 from rabbitmq_workers.errors import LifespanError
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Message, current_trace
 from rabbitmq_workers.telemetry import sentry
 from rabbitmq_workers.telemetry.masking import mask_secrets
-from rabbitmq_workers.trace_context import current_trace
 
 NAME = "rabbitmq_workers"
 RESERVED_FIELDS = ("time", "level", "event", "logger", "traceback")

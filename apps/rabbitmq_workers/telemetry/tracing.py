@@ -22,9 +22,8 @@ from opentelemetry.trace import (
 )
 
 from rabbitmq_workers.errors import PartialBatchFailure
-from rabbitmq_workers.message import Message, Outgoing
+from rabbitmq_workers.message import Message, Outgoing, TraceContext, text_headers
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.trace_context import TraceContext, text_headers
 
 PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
 PROCESS = {"messaging.operation.name": "process", "messaging.operation.type": "process"}

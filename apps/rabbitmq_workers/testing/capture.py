@@ -11,9 +11,8 @@ from typing import ParamSpec, Self, TypeVar
 from pika import BasicProperties, spec
 
 from rabbitmq_workers import delays, publishing
-from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.amqp.publisher import Confirm, Publication
 from rabbitmq_workers.errors import PublishError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.testing.topology import Topology

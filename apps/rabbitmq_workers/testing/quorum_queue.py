@@ -15,10 +15,9 @@ from typing import Any
 
 from pika import spec
 
-from rabbitmq_workers.amqp.confirm import Confirm
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.publisher import Publication
+from rabbitmq_workers.amqp.publisher import Confirm, Publication
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.results import Failures, Outcome

@@ -15,7 +15,7 @@ import pytest
 from devcluster.forward import free_ports
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.backoff import Backoff
+from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties

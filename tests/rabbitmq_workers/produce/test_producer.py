@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.amqp.backoff import Backoff
+from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.testing import SourceFailedError, produce
 from rabbitmq_workers.testing.sources import Exchange
 

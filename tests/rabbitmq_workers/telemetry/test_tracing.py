@@ -16,9 +16,8 @@ from opentelemetry.trace import SpanKind, StatusCode
 
 from rabbitmq_workers import Message, PartialBatchFailure, Reject, TraceContext
 from rabbitmq_workers.amqp.encoding import encode_message
-from rabbitmq_workers.message import Publishing
+from rabbitmq_workers.message import Publishing, current_trace
 from rabbitmq_workers.telemetry.tracing import Spans
-from rabbitmq_workers.trace_context import current_trace
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 

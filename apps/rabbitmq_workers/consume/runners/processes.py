@@ -22,7 +22,7 @@ from typing import Any
 from prometheus_client import REGISTRY
 
 from rabbitmq_workers import handlers
-from rabbitmq_workers.amqp.forks import hide_from_forks
+from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.app import ConsumerSpec, load_app
 from rabbitmq_workers.consume.results import Failure, Failures
 from rabbitmq_workers.consume.runners.deadline import timeout_error
