@@ -251,6 +251,8 @@ def _encode(
             publications.append(Publication(outgoing, routing_key, exchange, mandatory))
         else:
             publications.append(route_to_queue(outgoing, routing_key, mandatory))
+        if isinstance(message, Publishing):
+            publications[-1].delay = message.delay
     return publications
 
 

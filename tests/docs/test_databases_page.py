@@ -60,7 +60,10 @@ from shop import Booking, Order, app, transaction
 
 {PAGE[PAGE.index("class BookingTest") :].partition("```")[0]}
 
-mixed = App()
+async def lifespan():
+    yield
+
+mixed = App(lifespan=lifespan)
 
 @mixed.consumer("plain", retries=0)
 def copy(id: str) -> None:

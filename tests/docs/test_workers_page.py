@@ -95,14 +95,15 @@ def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(
     app = runpy.run_path("payments.py")["app"]
     payment = Publishing({"account": 1, "cents": 450}, id="payment-1")
 
-    with closing(sqlite3.connect("shop.db")) as shop, MemoryBroker(app) as broker:
+    with (
+        closing(sqlite3.connect("shop.db")) as shop,
+        MemoryBroker(app, raise_errors=False) as broker,
+    ):
         shop.execute(create_table)
         assert broker.deliver("payments", [payment]).dead  # There are no accounts yet.
 
         shop.execute("create table accounts as select 1 as id, 0 as cents")
-        [result] = broker.deliver("payments", [payment], lose_connection_after=1).results
-
-        assert (result.acked, len(result.attempts)) == (True, 2)
+        assert len(broker.deliver("payments", [payment, payment]).acked) == 2
         assert shop.execute("select cents from accounts").fetchone() == (450,)
 
 

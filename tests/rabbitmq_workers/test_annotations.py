@@ -13,7 +13,7 @@ import pytest
 
 from rabbitmq_workers import ConfigError, Message
 from rabbitmq_workers.testing import MemoryBroker, produce
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 Function = Callable[..., Any]
 Job = TypeVar("Job")

@@ -137,7 +137,7 @@ def test_message_context_commits_only_what_is_acknowledged(kind: str) -> None:
     )
     handlers: dict[str, Any] = {"plain": write, "returns a coroutine": write_later}
     app.consumer("rows", concurrency=1, retries=0)(handlers.get(kind, write_async))
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         consumed = broker.deliver("rows", ["good", "bad", "unique"])
     assert database.rows == ["good"]
     assert [each.body for each in consumed.dead] == [b"bad", b"unique"]
@@ -159,7 +159,7 @@ def test_partial_batch_failure_rolls_back_and_runs_the_rest_again(is_async: bool
         write(bodies, messages)
 
     app.consumer("rows", retries=0)(write_async if is_async else write)
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         assert len(broker.deliver("rows", ["one", "bad", "two", "bad"]).acked) == 2
         assert not broker.deliver("rows", ["empty"]).acked
     assert database.rows == ["one", "two"]
@@ -175,7 +175,7 @@ def test_message_context_cannot_suppress_a_failure() -> None:
 
     app = App(message_context=swallow)
     app.consumer("rows", retries=1)(lambda _: 1 / 0)
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         assert broker.deliver("rows", ["one"]).dead
     assert seen == [1, 2]
 

@@ -10,7 +10,7 @@ import pytest
 from rabbitmq_workers import App, BadMessageError, ConfigError, Message, Retry, publish
 from rabbitmq_workers.delays import Hop, next_hop
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_delay_is_refused_with_what_would_bypass_it(given: dict[str, Any]) -> No
         publish("job", "q", delay=60, **given)
 
 
-def test_memory_broker_delivers_delayed_messages_last_and_without_waiting() -> None:
+def test_memory_broker_delivers_delayed_messages_by_due_time() -> None:
     bodies: list[str] = []
 
     def handle(body: str) -> None:
@@ -58,6 +58,7 @@ def test_memory_broker_delivers_delayed_messages_last_and_without_waiting() -> N
         publish("tomorrow", "q", delay=timedelta(days=1))
         publish("soon", "q", delay=2)
         publish("now", "q")
+        broker.advance(timedelta(days=1))
 
     assert bodies == ["now", "soon", "tomorrow"]
     due_at = broker.published("q")[0].due_at

@@ -86,7 +86,7 @@ class Mail:
 
     def deliver(self, *bodies: Any) -> list[dict[str, Any]]:
         """Return the headers of the dead letters."""
-        with MemoryBroker(self.app) as broker:
+        with MemoryBroker(self.app, raise_errors=False) as broker:
             results = broker.deliver("mail", bodies).results
         return [dict(result.dead.headers) for result in results if result.dead]
 

@@ -15,7 +15,7 @@ from rabbitmq_workers.message import Outgoing, Publishing
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import Spans
 from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 PARENT = f"00-{TRACE_ID}-{SPAN_ID}-01"

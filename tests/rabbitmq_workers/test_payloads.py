@@ -23,7 +23,7 @@ from rabbitmq_workers import (
     Reject,
 )
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 if TYPE_CHECKING:
     from fractions import Fraction

@@ -98,6 +98,8 @@ class Publication:
     sent_at: float = 0.0
     error: PublishError | None = None
     """Why the broker didn't take it; None after a confirm."""
+    delay: delays.Duration | None = None
+    """As the caller gave it, for a MemoryBroker's own clock."""
 
     @property
     def is_abandoned(self) -> bool:

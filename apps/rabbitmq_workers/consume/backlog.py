@@ -107,10 +107,6 @@ class Backlog:
             size = len(self._ready)
         return [self._ready.popleft() for _ in range(size)]
 
-    def end_wait(self) -> None:
-        """Let a partial batch go now."""
-        self._partial_at = 0.0
-
     def clear(self) -> list[Delivery]:
         """Remove and return everything."""
         deliveries = [*self._ready, *self._throttled]

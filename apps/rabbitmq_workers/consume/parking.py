@@ -10,7 +10,7 @@ from time import time
 from typing import NamedTuple
 
 from rabbitmq_workers import delays, headers
-from rabbitmq_workers.amqp.properties import copy_for_new_attempt
+from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.copies import Copies
@@ -93,13 +93,7 @@ class Parking:
         self._remember(delivery, turn)
         hop = delays.next_hop(self._queue, turn.due_at - time())
 
-        copy = copy_for_new_attempt(delivery.method, delivery.properties)
-        copy.drop_headers(headers.DUE_AT)
-        if turn.due_at:
-            copy.set_header(headers.DUE_AT, delays.encode_due_time(turn.due_at))
-        if turn.attempt > 1:
-            copy.set_header(headers.RETRIES, turn.attempt - 1)
-            copy.set_header(headers.REPUBLISHED, True)
+        copy = copy_for_turn(delivery, turn)
         if hop.expiration:
             copy.set_expiration(hop.expiration)
 
@@ -183,3 +177,15 @@ class Parking:
         self._turns.move_to_end(key)
         if len(self._turns) > REMEMBERED:
             self._turns.popitem(last=False)
+
+
+def copy_for_turn(delivery: Delivery, turn: Turn) -> VerbatimProperties:
+    """Return the properties of a copy that says which attempt it is, and when it is due."""
+    copy = copy_for_new_attempt(delivery.method, delivery.properties)
+    copy.drop_headers(headers.DUE_AT)
+    if turn.due_at:
+        copy.set_header(headers.DUE_AT, delays.encode_due_time(turn.due_at))
+    if turn.attempt > 1:
+        copy.set_header(headers.RETRIES, turn.attempt - 1)
+        copy.set_header(headers.REPUBLISHED, True)
+    return copy

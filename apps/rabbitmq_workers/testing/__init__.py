@@ -1,12 +1,12 @@
 """Unit tests for apps, handlers and sources, without a broker.
 
-They run the real worker on an in-memory model of a RabbitMQ 4.3 quorum queue. What user code
-publishes meanwhile is captured, even if MQ_URL is set.
+They run the worker's own dispatch and retry policy. What user code publishes meanwhile is
+captured, even if MQ_URL is set.
 """
 
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing.broker import MemoryBroker
-from rabbitmq_workers.testing.history import Attempt, Consumed, MessageResult
+from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 from rabbitmq_workers.testing.sources import Produced, SourceFailedError, produce
 
 __all__ = [

@@ -5,36 +5,35 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
-from contextvars import ContextVar, copy_context
-from datetime import UTC, datetime
+from contextvars import copy_context
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
 from uuid import uuid4
 
-from rabbitmq_workers import delays, payloads
+from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App, FunctionApp, check_app
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
-from rabbitmq_workers.errors import ConfigError, LifespanError
-from rabbitmq_workers.message import Body, Message, Payload, Properties
+from rabbitmq_workers.delays import Duration, to_seconds
+from rabbitmq_workers.errors import ConfigError, LifespanError, MalformedPayloadError, Reject
+from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.publishing import Publisher
-from rabbitmq_workers.testing.callers import (
+from rabbitmq_workers.testing.caller import (
     BorrowedLoop,
     Caller,
-    LoopCaller,
-    Returned,
-    ThreadCaller,
-    find_django_bridge,
     find_running_loop,
+    is_in_handler,
+    run_in_thread,
 )
-from rabbitmq_workers.testing.capture import Capture
-from rabbitmq_workers.testing.history import Consumed, MessageResult
-from rabbitmq_workers.testing.quorum_queue import MemoryConsumer, as_message
+from rabbitmq_workers.testing.capture import Capture, Routed, as_message
+from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
 from rabbitmq_workers.ticks import create_tick
 
 Model = TypeVar("Model")
+Work = Callable[[Caller], None]
 
 MAX_ROUNDS = 1000
 """How often messages may cause further messages before that counts as a cycle."""
@@ -43,8 +42,6 @@ NEEDS_ASYNC = (
     " its methods that end in _async, such as join_async(), before you look at the results"
 )
 
-is_in_handler = ContextVar("is_in_handler", default=False)
-
 
 class MemoryBroker:
     """Takes the place of RabbitMQ within a `with` block, and runs an app's handlers.
@@ -52,9 +49,11 @@ class MemoryBroker:
     The block opens and closes the app's lifespan. Whatever any thread of this process publishes in
     it is captured and routed. A message for an unknown queue, exchange or key fails as on a broker.
 
-    Handlers run when you call a method, until all queues are empty. Nothing waits: retries and
-    delayed messages follow the others at once. Plain handlers run in your thread, one at a time,
-    so they share your database transaction.
+    Handlers run when you call a method and when the block ends, one at a time, until all queues
+    are empty. Plain ones run in your thread, so they share your database transaction. Retries don't
+    wait. A message with a `delay` waits until you call `advance`.
+
+    If a message becomes a dead letter, its error is raised, unless the handler raised Reject.
 
     In async code, use `async with` and the methods that end in `_async`. Async handlers and an
     async lifespan then run on your event loop, and plain handlers in a thread.
@@ -66,7 +65,8 @@ class MemoryBroker:
             broker only captures, and without `queues` too it accepts any route.
         queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
             `{"audit": {"shop": ["order.*"]}}`.
-        timeout: Seconds without progress after which a method raises TimeoutError. A handler that
+        raise_errors: False keeps the errors of dead letters in `consumed`, and doesn't raise them.
+        timeout: Seconds after which a handler that hangs ends the test with TimeoutError. One that
             blocks your thread in C code has to return first.
 
     Raises:
@@ -92,16 +92,22 @@ class MemoryBroker:
         app: App | Mapping[str, Callable[..., object]] | None = None,
         *,
         queues: OtherQueues = (),
+        raise_errors: bool = True,
         timeout: float = 30.0,
     ) -> None:
         self._app = _as_app(app)
+        self._raise_errors = raise_errors
         self._timeout = timeout
 
         knows_queues = bool(self._app.queues or queues)
         self._capture = Capture(Topology(self._app, queues) if knows_queues else None)
-        self._delayed: list[tuple[str, Message]] = []
         self._consumers: dict[str, MemoryConsumer] = {}
         self._results: dict[str, list[MessageResult]] = {queue: [] for queue in self._app.consumers}
+
+        self._now = timedelta()
+        """How far the test has advanced the time."""
+        self._delayed: dict[timedelta, list[tuple[str, MessageResult]]] = {}
+        """The messages that wait, with their queues, by due time."""
 
         self._loop = EventLoop()
         self._context = copy_context()
@@ -158,25 +164,34 @@ class MemoryBroker:
         await Publisher().publish_async(body, routing_key, exchange, **properties)
         await self.join_async()
 
-    def deliver(
-        self, queue: str, messages: Iterable[Body], *, lose_connection_after: int | None = None
-    ) -> Consumed:
+    def deliver(self, queue: str, messages: Iterable[Body]) -> Consumed:
         """Put messages into one queue together, as for a batch, then `join`. Returns their history.
 
         Payloads get the ids `test-1`, `test-2` and so on. A Message arrives as it is, for example
-        as redelivered. `lose_connection_after` drops the connection once, after that many handler
-        results and before their acks, so these messages arrive again.
+        as redelivered.
 
         Raises KeyError like `consumed`.
         """
-        return self._run(partial(self._deliver, queue, list(messages), lose_connection_after))
+        histories: list[MessageResult] = []
+        self._run(partial(self._deliver, queue, list(messages), histories))
+        return Consumed(tuple(histories))
 
-    async def deliver_async(
-        self, queue: str, messages: Iterable[Body], *, lose_connection_after: int | None = None
-    ) -> Consumed:
+    async def deliver_async(self, queue: str, messages: Iterable[Body]) -> Consumed:
         """Like `deliver`, within `async with`."""
-        work = partial(self._deliver, queue, list(messages), lose_connection_after)
-        return await self._run_async(work)
+        histories: list[MessageResult] = []
+        await self._run_async(partial(self._deliver, queue, list(messages), histories))
+        return Consumed(tuple(histories))
+
+    def advance(self, time: Duration) -> None:
+        """Let seconds or a timedelta pass, and handle the delayed messages as they become due.
+
+        Only the broker's clock moves, not that of `datetime.now()`.
+        """
+        self._run(partial(self._advance, time))
+
+    async def advance_async(self, time: Duration) -> None:
+        """Like `advance`, within `async with`."""
+        await self._run_async(partial(self._advance, time))
 
     def trigger(self, name: str) -> MessageResult:
         """Run a periodic handler once, like `workers trigger`, then `join`. Returns its history.
@@ -191,7 +206,7 @@ class MemoryBroker:
         return consumed.results[0]
 
     def join(self) -> None:
-        """Run handlers until every message is acknowledged or dead-lettered."""
+        """Run handlers until every message that is due is acknowledged or dead-lettered."""
         self._require_running()
         if self._has_work:
             self._run(self._join)
@@ -250,7 +265,7 @@ class MemoryBroker:
         self._loop = loop
         self._context = self._capture.run(copy_context)
         for queue, spec in self._app.consumers.items():
-            self._consumers[queue] = MemoryConsumer(spec)
+            self._consumers[queue] = MemoryConsumer(spec, loop)
 
         with ExitStack() as stack:
             stack.enter_context(self._capture)
@@ -299,95 +314,118 @@ class MemoryBroker:
         if self._busy.locked():
             return True
 
-        waiting = [*self._capture.routed.copy(), *self._delayed]
-        return any(queue in self._consumers for queue, _ in waiting)
+        return any(routed.queue in self._consumers for routed in self._capture.routed.copy())
 
-    def _run(self, work: Callable[[Caller], Returned]) -> Returned:
+    def _run(self, work: Work) -> None:
         """Lend this thread to the handlers until the work is done."""
         self._require_running()
         if find_running_loop():
             raise RuntimeError(NEEDS_ASYNC)
 
-        return self._context.copy().run(self._wait_for, partial(self._take_turn, work))
+        with self._create_caller() as caller:
+            self._take_turn(work, caller)
 
-    def _wait_for(self, work: Callable[[Caller], Returned]) -> Returned:
-        async def on_new_loop() -> Returned:
-            return await LoopCaller(BorrowedLoop()).wait_for_async(work)
-
-        # As for an async view in Django's test client: only this brings queries to this thread.
-        # But if a lifespan has a loop already, its handlers must use that one.
-        bridge = find_django_bridge()
-        has_async = any(spec.is_async for spec in self._app.consumers.values())
-        if bridge and has_async and not self._loop.has_started:
-            return bridge.async_to_sync(on_new_loop)()  # type: ignore[no-any-return]
-
-        return ThreadCaller(self._loop).wait_for(work)
-
-    async def _run_async(self, work: Callable[[Caller], Returned]) -> Returned:
+    async def _run_async(self, work: Work) -> None:
         """Lend this event loop to the handlers until the work is done."""
         self._require_running()
         if not (isinstance(self._loop, BorrowedLoop) and self._loop.is_current):
             raise RuntimeError(NEEDS_ASYNC)
 
-        waiting = LoopCaller(self._loop).wait_for_async(partial(self._take_turn, work))
-        return await asyncio.create_task(waiting, context=self._context.copy())
+        with self._create_caller() as caller:
+            async with self._loop.turn:
+                await run_in_thread(partial(self._take_turn, work, caller))
 
-    def _take_turn(self, work: Callable[[Caller], Returned], caller: Caller) -> Returned:
-        is_in_handler.set(True)
+    def _create_caller(self) -> Caller:
+        if is_in_handler.get():
+            raise RuntimeError("a handler can't wait for other handlers; let it call publish()")
+        return Caller(self._loop, self._context, self._timeout)
+
+    def _take_turn(self, work: Work, caller: Caller) -> None:
         with self._busy:
-            return work(caller)
+            try:
+                work(caller)
+            except BaseException:  # The end of the block must not run into it again.
+                self._capture.routed.clear()
+                for consumer in self._consumers.values():
+                    consumer.ready.clear()
+                raise
 
     def _deliver(
-        self, queue: str, bodies: list[Body], lose_after: int | None, caller: Caller
-    ) -> Consumed:
+        self, queue: str, bodies: list[Body], histories: list[MessageResult], caller: Caller
+    ) -> None:
         self._require_consumer(queue)
         self._join(caller)  # Earlier messages go first.
 
-        messages = [as_message(body, number) for number, body in enumerate(bodies, 1)]
-        results = self._consume(queue, messages, caller, lose_after)
+        for number, body in enumerate(bodies, 1):
+            delay = body.delay if isinstance(body, Publishing) else None
+            histories.append(self._accept(queue, as_message(body, number), delay))
         self._join(caller)
-        return Consumed(tuple(results))
+
+    def _advance(self, time: Duration, caller: Caller) -> None:
+        end = self._now + timedelta(seconds=to_seconds(time))
+        self._join(caller)
+
+        while self._delayed and min(self._delayed) <= end:
+            self._now = min(self._delayed)
+            for queue, history in self._delayed.pop(self._now):
+                self._enqueue(queue, history)
+            self._join(caller)
+        self._now = end
 
     def _join(self, caller: Caller) -> None:
-        for _ in range(MAX_ROUNDS):
-            waiting = self._take_waiting()
-            if not waiting:
-                return
-            for queue, messages in waiting.items():
-                self._consume(queue, messages, caller)
-        raise TimeoutError(f"handlers still publish to each other after {MAX_ROUNDS} rounds")
+        """Give the queues turns until all are empty."""
+        rounds = 0
+        self._accept_published()
+        while any(consumer.ready for consumer in self._consumers.values()):
+            for queue, consumer in self._consumers.items():
+                for history in consumer.consume(caller):
+                    self._dead_letter(queue, history, caller)
 
-    def _consume(
-        self, queue: str, messages: list[Message], caller: Caller, lose_after: int | None = None
-    ) -> list[MessageResult]:
-        results = self._consumers[queue].consume(messages, caller, lose_after, self._timeout)
-        self._results[queue] += results
+            if self._accept_published():
+                rounds += 1
+            if rounds > MAX_ROUNDS:
+                raise TimeoutError(
+                    f"handlers still publish to each other after {MAX_ROUNDS} rounds"
+                )
 
-        dead_letters = [result.dead for result in results if result.dead]
-        self._capture.routed.extend((f"{queue}.dead", letter) for letter in dead_letters)
-        return results
-
-    def _take_waiting(self) -> dict[str, list[Message]]:
-        """Remove and return each consumer's new messages, or else the delayed ones."""
-        waiting: dict[str, list[Message]] = {}
+    def _accept_published(self) -> bool:
+        """Take the new messages of the app's queues. Returns True if there were any."""
+        has_any = False
         while self._capture.routed:
-            queue, message = self._capture.routed.popleft()
-            if queue not in self._consumers:
-                continue
+            routed = self._capture.routed.popleft()
+            if routed.queue in self._consumers:
+                self._accept(*routed)
+                has_any = True
+        return has_any
 
-            if message.due_at:
-                self._delayed.append((queue, message))
-            else:
-                waiting.setdefault(queue, []).append(message)
+    def _accept(self, queue: str, message: Message, delay: Duration | None) -> MessageResult:
+        history = MessageResult(message)
+        due_at = self._now + timedelta(seconds=to_seconds(delay or 0))
+        if due_at > self._now:
+            self._delayed.setdefault(due_at, []).append((queue, history))
+        else:
+            self._enqueue(queue, history)
+        return history
 
-        if waiting:
-            return waiting
+    def _enqueue(self, queue: str, history: MessageResult) -> None:
+        self._results[queue].append(history)
+        self._consumers[queue].add(history)
 
-        self._delayed.sort(key=lambda entry: delays.read_due_time(entry[1].headers))
-        for queue, message in self._delayed:
-            waiting.setdefault(queue, []).append(message)
-        self._delayed = []
-        return waiting
+    def _dead_letter(self, queue: str, history: MessageResult, caller: Caller) -> None:
+        if history.dead:
+            self._capture.routed.append(Routed(f"{queue}.dead", history.dead))
+
+        error = history.attempts[-1].error
+        is_intended = isinstance(error, Reject) and not isinstance(error, MalformedPayloadError)
+        if error is None or is_intended or not self._raise_errors:
+            return
+
+        attempt = len(history.attempts)
+        note = (
+            f"This made a dead letter of a message in {queue!r}, in attempt {attempt}."
+            " If the test expects that, pass raise_errors=False to MemoryBroker."
+        )
+        caller.raise_later(error, note)
 
 
 def _as_app(app: App | Mapping[str, Callable[..., object]] | None) -> App:

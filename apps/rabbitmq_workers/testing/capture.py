@@ -6,19 +6,28 @@ import copy
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextvars import copy_context
-from typing import ParamSpec, Self, TypeVar
+from typing import NamedTuple, ParamSpec, Self, TypeVar
 
 from pika import BasicProperties, spec
 
 from rabbitmq_workers import delays, publishing
+from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Confirm, Publication
 from rabbitmq_workers.errors import PublishError
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.message import Body, Message
 from rabbitmq_workers.testing.topology import Topology
 
 Arguments = ParamSpec("Arguments")
 Returned = TypeVar("Returned")
+
+
+class Routed(NamedTuple):
+    """A message on its way to one queue."""
+
+    queue: str
+    message: Message
+    delay: delays.Duration | None = None
 
 
 class Capture:
@@ -31,8 +40,8 @@ class Capture:
         self._topology = topology
         self.messages: list[Message] = []
         """In the order of publishing, each with its exchange and routing key."""
-        self.routed: deque[tuple[str, Message]] = deque()
-        """Each queue that got a message, with that message. The broker takes them from here."""
+        self.routed: deque[Routed] = deque()
+        """The broker takes them from here."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)
@@ -77,10 +86,18 @@ class Capture:
         if owner and not publication.exchange:
             routing_key, sent.expiration = owner, None
 
-        method = spec.Basic.Deliver("", 1, False, publication.exchange, routing_key)
-        message = Message.delivered(method, as_received(sent), publication.message.body)
+        message = as_delivered(publication.message.body, sent, routing_key, publication.exchange)
         self.messages.append(message)
-        self.routed.extend((delays.find_owner(queue) or queue, message) for queue in queues)
+        for queue in queues:
+            self.routed.append(
+                Routed(delays.find_owner(queue) or queue, message, publication.delay)
+            )
+
+
+def as_delivered(body: bytes, properties: BasicProperties, key: str, exchange: str = "") -> Message:
+    """Return a published message as a consumer would get it."""
+    method = spec.Basic.Deliver("", 1, False, exchange, key)
+    return Message.delivered(method, as_received(properties), body)
 
 
 def as_received(properties: BasicProperties) -> ReceivedProperties:
@@ -93,3 +110,14 @@ def make_confirm(error: PublishError | None = None) -> Confirm:
     confirm = Confirm()
     confirm.answer(error)
     return confirm
+
+
+def as_message(given: Body, number: int) -> Message:
+    """Return a Message as it is, or else one with this payload and the id `test-NUMBER`."""
+    if isinstance(given, Message):
+        return given
+
+    body, properties, _ = encode_message(given, f"test-{number}")
+    message = Message(body)
+    message.properties = properties
+    return message

@@ -8,7 +8,7 @@ import pytest
 
 from rabbitmq_workers import Message, Reject, Retry
 from rabbitmq_workers.testing import Consumed
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 ROWS = [str(number) for number in range(50)]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count as numbers
@@ -18,10 +18,11 @@ from pika import BasicProperties
 from rabbitmq_workers import Message, Publisher, Publishing, Reject
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing import MemoryBroker, SourceFailedError, produce
+from rabbitmq_workers.testing import Consumed, MemoryBroker, SourceFailedError, produce
 from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
+from tests.rabbitmq_workers.fake_queue import consume
 from tests.rabbitmq_workers.handlers import faithful
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.testing.one_handler import deliver
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 DONE = ("ok", "fail once", "fail twice", "reject", "fail", "exit")
@@ -66,7 +67,9 @@ class History:
 SCENARIOS = {
     "two retries": Scenario(DONE),
     "no retry at all": Scenario(DONE, retries=0),
-    "a batch": Scenario(DONE, handler="many", settings={"batch": 6}),
+    # Which retries share a batch depends on timing, so only a batch without any fails as a whole.
+    "a batch that partly fails": Scenario(DONE[:-1], "many", {"batch": 5}),
+    "a batch that fails": Scenario(DONE, "many", {"batch": 6, "batch_wait": 60}, retries=0),
     "a deadline": Scenario(("loop", "ok"), settings={"timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),
     "several threads": Scenario(DONE * 3, settings={"concurrency": 4, "prefetch": 4}),
@@ -76,21 +79,24 @@ SCENARIOS = {
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=list(SCENARIOS))
-def test_memory_broker_matches_real_broker(
+def test_memory_broker_and_fake_queue_match_real_broker(
     scenario: Scenario, harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
-    expected = run_in_memory(scenario, caplog)
+    expected = run_in_memory(deliver, scenario, caplog)
+    assert run_in_memory(consume, scenario, caplog) == expected
     assert run_on_broker(scenario, harness, expected) == expected
 
 
-def run_in_memory(scenario: Scenario, caplog: pytest.LogCaptureFixture) -> History:
-    options = scenario.settings
+def run_in_memory(
+    run: Callable[..., Consumed], scenario: Scenario, caplog: pytest.LogCaptureFixture
+) -> History:
+    caplog.clear()
     with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
-        consumed = consume(
+        consumed = run(
             getattr(faithful, scenario.handler),
             scenario.messages,
             retries=scenario.retries,
-            **options,
+            **scenario.settings,
         )
     lines = fields_of(caplog, "seen")
     course = History(by_id(lines), defaultdict(int), {}, defaultdict(int))
@@ -168,7 +174,7 @@ def publish(harness: WorkerHarness, messages: list[Message]) -> None:
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
-def test_memory_broker_redelivers_after_lost_connection_like_real_broker(
+def test_fake_queue_redelivers_after_lost_connection_like_real_broker(
     harness: WorkerHarness, caplog: pytest.LogCaptureFixture
 ) -> None:
     scenario = Scenario(("linger",))
@@ -220,7 +226,7 @@ def handle(message: Message) -> None:
 
 
 def test_deliver_returns_result_per_message_in_input_order() -> None:
-    consumed = consume(handle, ["good", b"", "bad", Message(b"good", "own")], retries=2)
+    consumed = deliver(handle, ["good", b"", "bad", Message(b"good", "own")], retries=2)
     assert [history.acked for history in consumed.results] == [True, False, False, True]
     assert [history.reason for history in consumed.results] == [
         None,
@@ -242,24 +248,25 @@ def test_unannotated_second_parameter_gets_the_message_by_its_name() -> None:
     def note(_body: str, message) -> None:  # type: ignore[no-untyped-def]
         ids.append(message.id)
 
-    consume(note, ["one"])
+    deliver(note, ["one"])
     assert ids == ["test-1"]
 
 
 def test_failure_of_a_standard_library_function_is_located_there() -> None:
-    with MemoryBroker({"orders": json.loads}) as broker:
+    with MemoryBroker({"orders": json.loads}, raise_errors=False) as broker:
         [history] = broker.deliver("orders", ["one"]).results
     assert history.dead is not None
     assert history.dead.headers["x-exception-location"].startswith("__init__.py:")
 
 
-def test_batches_are_filled_to_batch_size() -> None:
+@pytest.mark.parametrize("run", [deliver, consume])
+def test_batches_are_filled_to_batch_size(run: Callable[..., Consumed]) -> None:
     sizes: list[int] = []
 
     def store(messages: list[Message]) -> None:
         sizes.append(len(messages))
 
-    consumed = consume(store, [str(n) for n in range(7)], batch=3)
+    consumed = run(store, [str(n) for n in range(7)], batch=3)
     assert sizes == [3, 3, 1]
     assert len(consumed.acked) == 7
 
@@ -273,13 +280,13 @@ def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: in
 def test_memory_broker_ignores_environment_variables(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_RETRIES", "nonsense")
     monkeypatch.setenv("MQ_TIMEOUT", "0.001")
-    assert consume(handle, ["good"]).acked
+    assert deliver(handle, ["good"]).acked
 
 
 def test_memory_broker_does_not_leak_threads() -> None:
     before = active_count()
     for _ in range(5):
-        consume(handle, ["good"] * 10, concurrency=4)
+        deliver(handle, ["good"] * 10, concurrency=4)
     assert active_count() < before + 4 * 5
 
 
@@ -300,7 +307,7 @@ def test_plain_functions_consume_their_queues_with_the_default_retries() -> None
     def forward(anything) -> None:  # type: ignore[no-untyped-def]
         Publisher().publish(anything, "second")
 
-    with MemoryBroker({"first": forward, "second": handle}) as broker:
+    with MemoryBroker({"first": forward, "second": handle}, raise_errors=False) as broker:
         assert broker.deliver("first", ["bad"]).acked
 
     [history] = broker.consumed("second").results
@@ -311,7 +318,7 @@ def test_hanging_handler_raises_timeout_error() -> None:
     functions = {"queue": lambda _message: faithful.act(Message(b"linger"))}
     with (
         MemoryBroker(functions, timeout=0.2) as broker,
-        pytest.raises(TimeoutError, match=r"no handler has returned for 0\.2 s"),
+        pytest.raises(TimeoutError, match=r"has not returned for 0\.2 s"),
     ):
         broker.deliver("queue", ["x"])
 

@@ -6,16 +6,20 @@ import asyncio
 import sys
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass
+from datetime import timedelta
 from threading import Event
 from typing import TYPE_CHECKING
 
 import pytest
 
 import rabbitmq_workers
-from rabbitmq_workers import App, LifespanError, Message, UnroutableError
+from rabbitmq_workers import App, LifespanError, Message, Publishing, Reject, Retry, UnroutableError
+from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError, UnknownTypeError
 from rabbitmq_workers.testing import MemoryBroker, produce
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.testing.one_handler import deliver
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -60,10 +64,124 @@ def test_messages_flow_between_handlers_within_each_lifespan(app: App, log: list
 
 
 def test_retries_do_not_wait_and_end_in_a_dead_letter(app: App) -> None:
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         broker.publish(Order(0), "orders")
     [result] = broker.consumed("orders").results
     assert (len(result.attempts), result.reason) == (4, "delivery_limit")
+
+
+@pytest.mark.parametrize("error", [AssertionError("no"), Retry(after=60), SystemExit(0)], ids=repr)
+def test_error_that_makes_a_dead_letter_is_raised_once_after_all_messages(error: Exception) -> None:
+    def handle(body: str) -> None:
+        if body == "bad":
+            raise error
+
+    with MemoryBroker({"q": handle}) as broker, pytest.raises(type(error), match="raise_errors="):
+        broker.deliver("q", ["bad", "good"])
+    assert [history.acked for history in broker.consumed("q").results] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("message", "error"),
+    [
+        (Publishing({"id": 1}, type="Refund"), UnknownTypeError),
+        (Publishing({"id": "one"}), InvalidPayloadError),
+        (Publishing("no JSON"), MalformedPayloadError),
+    ],
+)
+def test_message_that_reaches_no_handler_fails_the_test(
+    app: App, message: Publishing, error: type[Exception]
+) -> None:
+    with pytest.raises(error), MemoryBroker(app) as broker:
+        broker.deliver("orders", [message])
+
+
+def test_web_app_that_swallows_exceptions_cannot_hide_a_failure(app: App, log: list[str]) -> None:
+    with pytest.raises(ZeroDivisionError), MemoryBroker(app), suppress(Exception):
+        rabbitmq_workers.publish(Order(0), "orders")
+    assert log == ["opened", "closed"]
+
+
+def test_failure_of_a_downstream_handler_fails_an_async_test() -> None:
+    def forward(body: str) -> None:
+        with suppress(Exception):
+            rabbitmq_workers.publish(body, "second")
+
+    async def fail(body: str) -> None:
+        raise KeyError(body)
+
+    async def run_test() -> None:
+        async with MemoryBroker({"first": forward, "second": fail}) as broker:
+            with pytest.raises(KeyError, match="a message in 'second', in attempt 11"):
+                await broker.publish_async("one", "first")
+
+    asyncio.run(run_test())
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_pytest_fail_ends_even_a_test_that_allows_dead_letters(is_async: bool) -> None:
+    def fail(message: Message) -> None:
+        pytest.fail(f"attempt {message.attempt}.")
+
+    async def fail_async(message: Message) -> None:
+        fail(message)
+
+    with pytest.raises(pytest.fail.Exception, match=r"attempt 1\."):
+        deliver(fail_async if is_async else fail, ["one"])
+
+
+def test_reject_and_a_failure_that_a_retry_mends_are_not_raised() -> None:
+    def handle(body: str, message: Message) -> None:
+        if body == "unwanted":
+            raise Reject("unwanted")
+        if message.attempt == 1:
+            raise ConnectionError
+
+    with MemoryBroker({"q": handle}) as broker:
+        consumed = broker.deliver("q", ["unwanted", "flaky"])
+    assert [history.reason for history in consumed.results] == ["rejected", None]
+
+
+@pytest.mark.parametrize(("is_ordered", "expected"), [(False, "aba"), (True, "aab")])
+def test_retry_keeps_its_place_only_on_a_single_active_queue(
+    is_ordered: bool, expected: str, log: list[str]
+) -> None:
+    def handle(body: str) -> None:
+        log.append(body)
+        if log == ["a"]:
+            raise Retry
+
+    deliver(handle, ["a", "b"], single_active_consumer=is_ordered)
+    assert "".join(log) == expected
+
+
+def test_delayed_message_waits_until_the_test_has_advanced_by_its_delay(log: list[str]) -> None:
+    def handle(step: str) -> None:
+        log.append(step)
+        if step == "place":
+            rabbitmq_workers.publish("expire", "orders", delay=1800)
+
+    with MemoryBroker({"orders": handle}) as broker:
+        broker.publish("place", "orders")
+        broker.advance(1799.999)
+        broker.publish("pay", "orders", delay=0)
+        assert log == ["place", "pay"]
+
+        broker.advance(timedelta(milliseconds=1))
+        assert log == ["place", "pay", "expire"]
+
+
+def test_handler_that_schedules_itself_runs_once_per_delay_and_not_at_the_end() -> None:
+    async def poll(body: str) -> None:
+        await rabbitmq_workers.publish_async(body, "q", delay=60)
+
+    async def run_test() -> None:
+        async with MemoryBroker({"q": poll}) as broker:
+            assert not (await broker.deliver_async("q", [Publishing("one", delay=60)])).acked
+            await broker.advance_async(180)
+        assert len(broker.consumed("q").results) == 3
+
+    asyncio.run(run_test())
 
 
 def test_message_of_another_thread_is_handled_before_the_block_ends(
@@ -118,7 +236,7 @@ def test_frozen_clock_stops_neither_a_partial_batch_nor_the_timeout(
         if name.startswith("rabbitmq_workers.") and hasattr(module, "monotonic"):
             monkeypatch.setattr(module, "monotonic", lambda: 1000.0)
 
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         broker.deliver("orders", [Order(1), Order(0), Order(2)])
     assert log == ["opened", "mail 10", "mail 5", "closed"]
 

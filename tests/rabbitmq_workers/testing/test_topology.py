@@ -157,7 +157,7 @@ def test_handler_that_publishes_to_a_misspelled_queue_fails_its_message() -> Non
     app.declare_queue("receipts")
     app.consumer("orders", retries=1)(lambda message: publish(message, "reciepts"))
 
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         [result] = broker.deliver("orders", ["one"]).results
 
     assert result.dead

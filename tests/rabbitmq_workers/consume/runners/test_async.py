@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.fake_queue import consume
 
 ran: list[bytes] = []
 
@@ -170,7 +170,7 @@ def test_async_handlers_run_as_tasks_without_a_thread_each() -> None:
         counts.append(threading.active_count())
 
     assert len(consume(meet, ["x"] * 100).acked) == 100
-    assert max(counts) <= before + 3  # the event loop, the lifespan and MemoryBroker's worker
+    assert max(counts) <= before + 1  # the event loop
 
 
 def test_plain_handler_that_returns_an_awaitable_keeps_its_concurrency() -> None:

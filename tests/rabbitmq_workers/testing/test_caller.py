@@ -14,7 +14,7 @@ import pytest
 
 from rabbitmq_workers import App, HandlerTimeout, Message, publish, publishing
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.in_memory import consume
+from tests.rabbitmq_workers.testing.one_handler import deliver
 
 tenant = ContextVar("tenant", default="nobody")
 
@@ -31,7 +31,7 @@ def test_plain_handler_uses_the_thread_bound_connection_of_the_test_in_order() -
         def store(body: str) -> None:
             database.execute("insert into rows values (?)", [body])
 
-        consume(store, "abcdefgh", concurrency=8)
+        deliver(store, "abcdefgh", concurrency=8)
         assert "".join(body for (body,) in database.execute("select * from rows")) == "abcdefgh"
 
 
@@ -52,13 +52,13 @@ def test_handler_and_test_do_not_share_context_variables() -> None:
 
 
 def test_timeout_interrupts_a_handler_in_the_thread_of_the_test() -> None:
-    [result] = consume(spin, ["one"], timeout=0.05, retries=1).results
+    [result] = deliver(spin, ["one"], timeout=0.05, retries=1).results
     assert [type(attempt.error) for attempt in result.attempts] == [HandlerTimeout] * 2
 
 
 def test_endless_handler_gives_the_thread_back_and_the_broker_goes_on() -> None:
     with MemoryBroker({"spin": spin, "fine": lambda _: None}, timeout=2) as broker:
-        with pytest.raises(TimeoutError, match="no handler has returned"):
+        with pytest.raises(TimeoutError, match="spin has not returned for 2 s"):
             broker.deliver("spin", ["one", "two"])
         assert broker.deliver("fine", ["three"]).acked
 
@@ -72,7 +72,7 @@ def test_ctrl_c_in_a_handler_ends_the_test_instead_of_failing_the_message(retrie
         signal.default_int_handler(signal.SIGINT, None)
 
     with pytest.raises(KeyboardInterrupt):
-        consume(handle, ["one", "two"], retries=retries)
+        deliver(handle, ["one", "two"], retries=retries)
     assert (calls, publishing.replacements) == (["one"], [])
 
 
@@ -83,6 +83,14 @@ def test_handler_may_use_the_broker_without_waiting_for_itself() -> None:
     with MemoryBroker({"first": forward, "second": lambda _: None}) as broker:
         broker.publish("one", "first")
         assert broker.consumed("second").acked
+
+
+def test_handler_that_would_wait_for_the_broker_fails_instead_of_hanging() -> None:
+    def forward(body: str) -> None:
+        broker.deliver("q", [body])
+
+    with MemoryBroker({"q": forward}) as broker, pytest.raises(RuntimeError, match="can't wait"):
+        broker.publish("one", "q")
 
 
 def test_async_handler_and_lifespan_run_on_the_loop_of_the_test_and_leave_its_tasks() -> None:
@@ -114,6 +122,18 @@ def test_async_handler_and_lifespan_run_on_the_loop_of_the_test_and_leave_its_ta
 
         assert loops == [asyncio.get_running_loop()] * 6
         assert not server.done()
+
+    asyncio.run(run_test())
+
+
+def test_many_tasks_that_wait_for_the_broker_leave_threads_for_its_handler() -> None:
+    async def handle(_message: Message) -> None:
+        await asyncio.to_thread(time.sleep, 0)
+
+    async def run_test() -> None:
+        async with MemoryBroker({"q": handle}) as broker:
+            await asyncio.gather(*(broker.deliver_async("q", ["one"]) for _ in range(50)))
+        assert len(broker.consumed("q").acked) == 50
 
     asyncio.run(run_test())
 

@@ -1,50 +1,41 @@
-"""An in-memory quorum queue, and a consumer on it that never waits.
+"""Runs the real Consumer and its runners on a fake quorum queue, without waiting for retries.
 
 As on RabbitMQ 4.3, a lost connection counts as a failed delivery, and a nack doesn't.
 """
 
 from __future__ import annotations
 
-from asyncio import CancelledError
 from collections import deque
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
-from functools import partial
+from contextlib import closing
+from dataclasses import dataclass
 from time import time
 from typing import Any
 
 from pika import spec
 
-from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Confirm, Publication
-from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.app import App, check_app
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.results import Failures, Outcome
+from rabbitmq_workers.consume.results import Outcome
 from rabbitmq_workers.consume.runners import create_runner
-from rabbitmq_workers.consume.runners.base import Job, Runner
-from rabbitmq_workers.consume.runners.dispatcher import Route
-from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.delays import encode_due_time
-from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, with_headers
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 from rabbitmq_workers.testing import fakes
-from rabbitmq_workers.testing.callers import Caller
-from rabbitmq_workers.testing.capture import as_received, make_confirm
-from rabbitmq_workers.testing.fakes import FakeChannel
-from rabbitmq_workers.testing.history import Attempt, MessageResult
+from rabbitmq_workers.testing.capture import Capture, as_message, as_received, make_confirm
+from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
+from rabbitmq_workers.testing.fakes import QUEUE, FakeChannel
 
 TAG = "consumer"
-MAX_ATTEMPTS = 1000
-"""Of a message whose retries have no limit."""
-BATCH_WAIT = 0.1
-"""Seconds, at most."""
-HANDLER_ERRORS = (Exception, SystemExit, CancelledError, HandlerTimeout, BaseExceptionGroup)
-"""Any other is meant for the test whose thread a handler has borrowed, such as Ctrl-C."""
+WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "throttle_rate": 0, "batch_wait": 0.1}
+TIMEOUT = 30.0
+"""Seconds without progress."""
 
 
 @dataclass
@@ -91,11 +82,6 @@ class Queue(FakeChannel):
         """Acknowledged before the connection is lost. However fast that was, they come back."""
         self._prefetch = 1
         self._on_message: Callable[..., None] | None = None
-
-    @property
-    def has_ready(self) -> bool:
-        """True if a message waits for its delivery."""
-        return bool(self._ready)
 
     def connect(self) -> None:
         """Start a session. Messages held in the previous one count as failed."""
@@ -206,94 +192,38 @@ class WatchedConsumer(Consumer):
     """A consumer that reports its outcomes to the fake queue."""
 
     fake: Queue
-    caller: Caller
-
-    def raise_if_stopped(self) -> None:
-        if self.caller.reason_to_stop:
-            raise self.caller.reason_to_stop
-
-    def tick(self) -> None:
-        self.raise_if_stopped()
-        if not (self.fake.has_ready or self.in_flight):
-            self._backlog.end_wait()  # No more can come, and the test may have frozen the clock.
-        super().tick()
 
     def settle(self, outcome: Outcome) -> None:
         self.fake.record(outcome)
-
-        has_no_limit = self._failures.policy(outcome.handler).has_no_limit
-        if has_no_limit and outcome.failure and outcome.delivery.attempt >= MAX_ATTEMPTS:
-            reason = f"a message has failed {MAX_ATTEMPTS} times: {outcome.failure.detail}"
-            raise RuntimeError(reason) from outcome.failure.error
 
         if outcome.failure:
             outcome = outcome._replace(failure=outcome.failure._replace(retry_after=None))
         super().settle(outcome)
 
 
-class CallerRunner(ThreadRunner):
-    """Runs a plain handler where the caller wants it, one call at a time."""
+def consume(
+    handler: Callable[..., object],
+    messages: Iterable[Body],
+    *,
+    lose_connection_after: int | None = None,
+    **options: Any,
+) -> Consumed:
+    """Deliver messages to a handler with these options of `App.consumer`, until all are settled."""
+    app = App()
+    app.consumer(QUEUE, **options)(handler)
+    check_app(app)
+    settings = ConsumerSettings.model_construct(queues={QUEUE: WITHOUT_WAITING})
+    consumer_spec = app.consumers[QUEUE].resolve(settings)
 
-    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, caller: Caller) -> None:
-        self._caller = caller
-        spec = replace(spec, options=spec.options | {"concurrency": 1})
-        super().__init__(settings, spec, caller.loop)
+    numbered = [as_message(body, number) for number, body in enumerate(messages, 1)]
+    queue = Queue(QUEUE, numbered, lose_connection_after)
 
-    def _run_job(self, call: Handle, job: Job) -> None:
-        self._caller.run_job(partial(super()._run_job, call, job))
-
-    def _finish(self, job: Job, route: Route, failures: Failures, started: float) -> None:
-        for failure in failures.values():
-            if failure.error and not isinstance(failure.error, HANDLER_ERRORS):
-                self._caller.pass_on(failure.error)
-        super()._finish(job, route, failures, started)
-
-
-class MemoryConsumer:
-    """Handles one list of a queue's messages after another. Raises ConfigError."""
-
-    def __init__(self, spec: ConsumerSpec) -> None:
-        overrides: QueueOptions = {
-            "pool": "threads",
-            "backoff": 0,
-            "throttle_rate": 0,
-            "batch_wait": min(spec.options.get("batch_wait", BATCH_WAIT), BATCH_WAIT),
-        }
-        self._settings = ConsumerSettings.model_construct(queues={spec.queue: overrides})
-        self._spec = spec.resolve(self._settings)
-
-    def consume(
-        self, messages: Iterable[Message], caller: Caller, lose_after: int | None, timeout: float
-    ) -> list[MessageResult]:
-        """Run until each message is settled. Raises TimeoutError."""
-        queue = Queue(self._spec.queue, messages, lose_after)
-        runner = self._create_runner(caller)
-        consumer = WatchedConsumer(self._settings, runner, ConsumerMetrics(), queue)
-        consumer.fake, consumer.caller = queue, caller
-
-        try:
-            fakes.serve(consumer, queue, timeout)
-            consumer.raise_if_stopped()
-        except TimeoutError:
-            text = f"no handler has returned for {timeout:g} s; set a timeout to interrupt it"
-            raise TimeoutError(text) from None
-        finally:
-            runner.close()
-            runner.join(2 * BATCH_WAIT)
-        return queue.results
-
-    def _create_runner(self, caller: Caller) -> Runner:
-        if self._spec.is_async:
-            return create_runner(self._settings, self._spec, caller.loop)
-        return CallerRunner(self._settings, self._spec, caller)
-
-
-def as_message(given: Body, number: int) -> Message:
-    """Return a Message as it is, or else one with this payload and the id `test-NUMBER`."""
-    if isinstance(given, Message):
-        return given
-
-    body, properties, _ = encode_message(given, f"test-{number}")
-    message = Message(body)
-    message.properties = properties
-    return message
+    with (
+        Capture(),
+        closing(EventLoop()) as loop,
+        closing(create_runner(settings, consumer_spec, loop)) as runner,
+    ):
+        consumer = WatchedConsumer(settings, runner, ConsumerMetrics(), queue)
+        consumer.fake = queue
+        fakes.serve(consumer, queue, TIMEOUT)
+    return Consumed(tuple(queue.results))

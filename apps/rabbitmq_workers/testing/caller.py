@@ -1,0 +1,149 @@
+"""Calls handlers in a test's thread or on its event loop, so that they share its fixtures."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from collections.abc import Callable
+from contextvars import Context, ContextVar
+from importlib import import_module
+from math import inf
+from threading import Timer
+from types import ModuleType
+from typing import Self
+
+from rabbitmq_workers.consume.results import Failures
+from rabbitmq_workers.consume.runners.deadline import Deadline
+from rabbitmq_workers.consume.runners.event_loop import CLEANUP_SECONDS, EventLoop
+from rabbitmq_workers.consume.runners.invocation import Call, Invocation
+from rabbitmq_workers.errors import HandlerTimeout
+from rabbitmq_workers.message import Message, Result
+
+HANDLER_ERRORS = (Exception, SystemExit, asyncio.CancelledError, HandlerTimeout)
+"""Any other is meant for the test, such as Ctrl-C or pytest.fail()."""
+
+is_in_handler = ContextVar("is_in_handler", default=False)
+
+
+class BorrowedLoop(EventLoop):
+    """The event loop that is running in this thread."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._loop = asyncio.get_running_loop()
+        self.turn = asyncio.Lock()
+        """Tasks wait for the broker here, and not in threads that a handler may need."""
+
+    @property
+    def is_current(self) -> bool:
+        """True if the code that asks runs on this loop."""
+        return find_running_loop() is self._loop
+
+    def close(self, seconds: float = CLEANUP_SECONDS) -> None:
+        """Leave the loop and its tasks to their owner."""
+
+
+class Caller:
+    """A block around one call of a broker's method. Each handler runs in a copy of `context`."""
+
+    def __init__(self, loop: EventLoop, context: Context, timeout: float) -> None:
+        self._loop = loop
+        self._context = context
+        self._timeout = timeout
+        self._task: asyncio.Task[object] | None = None
+        self._error: BaseException | None = None
+        self._has_ended = False
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: object, *_error: object) -> None:
+        """Cancel a handler that the test no longer waits for, and start no other."""
+        self._has_ended = True
+        if self._task and not self._task.done():
+            self._task.get_loop().call_soon_threadsafe(self._task.cancel)
+
+        if kind is None and self._error is not None:
+            raise self._error
+
+    def call(self, invocation: Invocation, messages: list[Message], is_async: bool) -> Failures:
+        """Block until a handler has ended. Raises TimeoutError, or what is meant for the test."""
+        context = self._context.copy()
+        context.run(is_in_handler.set, True)
+        run = self._run_on_loop if is_async else self._run_here
+        failures = context.run(run, invocation, messages)
+
+        if self._has_ended:
+            raise asyncio.CancelledError
+        for failure in failures.values():
+            if failure.error and not isinstance(failure.error, HANDLER_ERRORS):
+                raise failure.error
+        return failures
+
+    def raise_later(self, error: BaseException, note: str) -> None:
+        """Raise an error when the block ends, unless an earlier one waits for that."""
+        if self._error is None:
+            error.add_note(note)
+            self._error = error
+
+    def _run_here(self, invocation: Invocation, messages: list[Message]) -> Failures:
+        own_timeout = invocation.timeout or inf
+        seconds = min(own_timeout, self._timeout)
+        deadline = Deadline()
+
+        def invoke(call: Call) -> object:
+            timer = Timer(seconds, deadline.enforce, [inf])  # It runs even if the clock is frozen.
+            try:
+                timer.start()
+                return invocation.invoke(call)
+            finally:
+                timer.cancel()
+
+        failures = invocation.run(deadline.limit(invoke, seconds), messages)
+        for failure in failures.values():
+            if failure.result is Result.TIMEOUT and seconds < own_timeout:
+                raise self._timeout_error(invocation) from failure.error
+        return failures
+
+    def _run_on_loop(self, invocation: Invocation, messages: list[Message]) -> Failures:
+        failures: Failures = {}
+
+        async def handle() -> None:
+            self._task = asyncio.current_task()
+            failures.update(await invocation.run_async(messages))
+
+        try:
+            if bridge := _find_django_bridge():  # It brings the handler's queries to this thread.
+                bridge.async_to_sync(asyncio.to_thread)(self._loop.run, handle(), self._timeout)
+            else:
+                self._loop.run(handle(), self._timeout)
+        except TimeoutError:
+            raise self._timeout_error(invocation) from None
+        return failures
+
+    def _timeout_error(self, invocation: Invocation) -> TimeoutError:
+        return TimeoutError(
+            f"{invocation.name} has not returned for {self._timeout:g} s; if it needs longer, pass"
+            " a timeout to MemoryBroker"
+        )
+
+
+async def run_in_thread(work: Callable[[], None]) -> None:
+    """Run code off the event loop: with Django, in the thread that has the test's transaction."""
+    if bridge := _find_django_bridge():
+        await bridge.sync_to_async(work)()
+    else:
+        await asyncio.to_thread(work)
+
+
+def find_running_loop() -> asyncio.AbstractEventLoop | None:
+    """Return the event loop that this code runs on, if any."""
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
+def _find_django_bridge() -> ModuleType | None:
+    """Return `asgiref.sync` if Django's ORM is in use. It picks the thread of async queries."""
+    return import_module("asgiref.sync") if "django.db" in sys.modules else None

@@ -1,0 +1,211 @@
+"""One queue of a MemoryBroker: a loop over the worker's own dispatch and retry policy."""
+
+from __future__ import annotations
+
+from collections import deque
+from dataclasses import dataclass, field
+from itertools import count
+from types import SimpleNamespace
+from typing import NamedTuple, cast
+
+from pika import spec
+
+from rabbitmq_workers import headers
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.batches import Split, is_final
+from rabbitmq_workers.consume.failures import annotate
+from rabbitmq_workers.consume.parking import Turn, copy_for_turn
+from rabbitmq_workers.consume.results import Delivery, Outcome
+from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
+from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.message import Message, Result
+from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.testing.caller import Caller
+from rabbitmq_workers.testing.capture import as_delivered, as_received
+
+MAX_ATTEMPTS = 1000
+"""Of a message whose retries have no limit."""
+
+
+class Attempt(NamedTuple):
+    """One delivery of a message."""
+
+    message: Message
+    """The message as it was delivered, with what the broker adds: `redelivered`, headers."""
+    result: Result
+    error: BaseException | None
+    """The handler's exception for this message, if any."""
+
+
+@dataclass(eq=False)
+class MessageResult:
+    """The history of one message."""
+
+    message: Message
+    """The original message."""
+    attempts: list[Attempt] = field(default_factory=list)
+    dead: Message | None = None
+    """The dead letter with its cause in the headers, or None."""
+
+    @property
+    def acked(self) -> bool:
+        """True when it was handled."""
+        return Result.HANDLED in self.results or Result.SKIPPED in self.results
+
+    @property
+    def results(self) -> list[Result]:
+        """How each of its attempts ended."""
+        return [attempt.result for attempt in self.attempts]
+
+    @property
+    def reason(self) -> str | None:
+        """Why it was dead-lettered: `rejected`, or `delivery_limit` after its last retry."""
+        if self.dead is None:
+            return None
+        if self.results[-1].failed:
+            return "delivery_limit"
+        return "rejected"
+
+
+@dataclass(frozen=True)
+class Consumed:
+    """The history of all messages, in input order."""
+
+    results: tuple[MessageResult, ...]
+
+    @property
+    def acked(self) -> list[Message]:
+        """The messages that were acknowledged."""
+        return [history.message for history in self.results if history.acked]
+
+    @property
+    def retried(self) -> list[Message]:
+        """The messages that were retried at least once."""
+        return [
+            history.message
+            for history in self.results
+            if any(result.failed for result in history.results[:-1])
+        ]
+
+    @property
+    def dead(self) -> list[Message]:
+        """The messages that were dead-lettered."""
+        return [history.message for history in self.results if history.dead]
+
+
+class MemoryConsumer:
+    """Handles a queue's messages, one call at a time. Raises ConfigError."""
+
+    def __init__(self, consumer: ConsumerSpec, loop: EventLoop) -> None:
+        consumer = consumer.resolve()
+        self._queue = consumer.queue
+        self._is_async = consumer.is_async
+        self._keeps_order = consumer.options["single_active_consumer"]
+        self._batch = consumer.options["batch"]
+        self._dispatcher = Dispatcher(ConsumerSettings.model_construct(), consumer, loop)
+
+        # A dead letter's copy and a split need no more of a session than this.
+        session = SimpleNamespace(queue=self._queue, frame_max=spec.FRAME_MAX_SIZE)
+        self._session = cast(Session, session)
+
+        self.ready: deque[Delivery] = deque()
+        self._tags = count(1)
+        self._histories: dict[int, MessageResult] = {}
+        """Those of the unsettled deliveries, by tag."""
+
+    def add(self, history: MessageResult) -> None:
+        """Put a new message at the tail."""
+        self.ready.append(self._create_delivery(history.message, history))
+
+    def consume(self, caller: Caller) -> list[MessageResult]:
+        """Run as many calls as messages are ready. Returns the histories of new dead letters."""
+        histories = [self._histories[delivery.tag] for delivery in self.ready]
+        for _ in histories:
+            if not self.ready:
+                break
+
+            outcomes = self._handle(self._take_batch(), caller)
+            retries = [retry for outcome in outcomes if (retry := self._settle(outcome))]
+            if self._keeps_order:
+                self.ready.extendleft(reversed(retries))
+            else:
+                self.ready.extend(retries)
+
+        return [history for history in histories if history.dead]
+
+    def _create_delivery(self, message: Message, history: MessageResult) -> Delivery:
+        tag = next(self._tags)
+        self._histories[tag] = history
+
+        key = message.routing_key
+        if not (key or message.exchange):
+            key = self._queue
+        method = spec.Basic.Deliver("", tag, message.redelivered, message.exchange, key)
+        properties = as_received(message.properties)
+
+        copy = Message.delivered(method, properties, message.body)  # A handler may change it.
+        copy.attempt = headers.read_count(copy.headers, headers.RETRIES) + 1
+        return Delivery(self._session, method, properties.encoded, copy.body, copy.attempt, copy)
+
+    def _take_batch(self) -> list[Delivery]:
+        size = min(self._batch, len(self.ready))
+        return [self.ready.popleft() for _ in range(size)]
+
+    def _handle(self, batch: list[Delivery], caller: Caller) -> list[Outcome]:
+        """Call the handler, and look for the bad messages of a batch that fails as a whole."""
+        outcomes, shared = [], []
+        for outcome in self._call(batch, caller):
+            if outcome.failure and outcome.failure.is_shared:
+                shared.append(outcome)
+            else:
+                outcomes.append(outcome)
+        if not shared:
+            return outcomes
+
+        split = Split(shared, self._find_policy(shared[0]), self._keeps_order)
+        outcomes += split.give_up()
+        while split.waiting:
+            [alone] = self._call([split.take()], caller)
+            split.count(alone.result)
+            outcomes += [alone, *split.give_up()]
+        return outcomes
+
+    def _call(self, batch: list[Delivery], caller: Caller) -> list[Outcome]:
+        invocation, taken, failures = self._dispatcher.route([each.message for each in batch])
+        if taken:
+            failures = failures | caller.call(invocation, taken, self._is_async)
+
+        outcomes = []
+        for delivery in batch:
+            if failure := failures.get(delivery.message):
+                outcomes.append(Outcome(delivery, failure.result, 0.0, failure, failure.handler))
+            else:
+                outcomes.append(Outcome(delivery, Result.HANDLED))
+        return outcomes
+
+    def _settle(self, outcome: Outcome) -> Delivery | None:
+        """Record an attempt, and return the message's retry if it gets one."""
+        delivery, failure = outcome.delivery, outcome.failure
+        history = self._histories.pop(delivery.tag)
+        error = failure.error if failure else None
+        history.attempts.append(Attempt(delivery.message, outcome.result, error))
+        if failure is None or outcome.result is Result.SKIPPED:
+            return None
+
+        policy = self._find_policy(outcome)
+        if is_final(outcome, policy):
+            letter = annotate(delivery, failure, self._queue)
+            history.dead = as_delivered(delivery.body, letter, f"{self._queue}.dead")
+            return None
+
+        if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:
+            reason = f"a message has failed {MAX_ATTEMPTS} times: {failure.detail}"
+            raise RuntimeError(reason) from error
+
+        retry = copy_for_turn(delivery, Turn(delivery.attempt + 1, due_at=0.0))
+        return self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
+
+    def _find_policy(self, outcome: Outcome) -> RetryPolicy:
+        return self._dispatcher.reporters[outcome.handler].policy
