@@ -10,7 +10,7 @@ import shutil
 import stat
 import subprocess
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
@@ -40,6 +40,7 @@ PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
 )
 """As in a PEM file, a service account's JSON, or a kubeconfig."""
+TEST_FILE = re.compile(r"(^|/)(tests/.*|tests|test_\w*|conftest)\.py$")
 IGNORED = "git ignores it"
 USE_AN_IMAGE = "include less, or build an image and pass --no-code"
 
@@ -86,10 +87,12 @@ def collect(
     include: Sequence[str] = (),
     output: os.stat_result | None = None,
     extras: Sequence[str] = (),
+    imported: Collection[Path] = (),
 ) -> Bundle:
     """Read a folder's Python files, its requirements, and what `include` names.
 
     The requirements are requirements.txt, or else pyproject.toml's dependencies with `extras`.
+    Tests stay out, unless they are among the files that the app has `imported`.
 
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `output` never
@@ -108,7 +111,9 @@ def collect(
     matches = {pattern: _matching(folder, pattern, candidates) for pattern in include}
     included = {path for paths in matches.values() for path in paths}
     lists = _read_requirements(folder, candidates | included)
-    selected = {path for path in candidates if path.endswith(".py")} | included | lists.keys()
+    modules = {path for path in candidates if path.endswith(".py")}
+    tests = {path for path in modules if TEST_FILE.search(path) and folder / path not in imported}
+    selected = (modules - tests) | included | lists.keys()
 
     for path in (visible | skipped) - selected:
         is_ignored = path not in candidates and path not in skipped

@@ -6,13 +6,13 @@ import argparse
 import os
 import shlex
 import sys
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
+from _workers_launcher import DEPENDENCIES
 from rabbitmq_workers.cli.inspection import inspect_app, warn
-from rabbitmq_workers.cli.values import bundle, values_file
-from rabbitmq_workers.cli.values.generate import chart_values
-from rabbitmq_workers.cli.values.imports import Imports
+from rabbitmq_workers.cli.values import bundle
+from rabbitmq_workers.cli.values.generate import chart_values, dump
 from rabbitmq_workers.cli.values.requirements import (
     LOCK_FILES,
     PYPROJECT,
@@ -26,14 +26,17 @@ from rabbitmq_workers.telemetry import logs
 
 NOT_VALUES = "error: workers values failed: this line makes Helm stop"
 
+CODE_FOLDER = "/src"
+"""Where the chart mounts `workerDefaults.code.files`."""
+
 
 def values(arguments: argparse.Namespace) -> Exit:
     """Print the chart's values for an app.
 
     It imports the app, but doesn't run it. Run it in the project's root. The code is the Python
-    files, without hidden files, virtualenvs and what git ignores. Anything else needs --include.
-    Pods install requirements.txt, or else the dependencies in pyproject.toml. Standard error lists
-    what ships and what doesn't.
+    files, without tests, hidden files, virtualenvs and what git ignores. Anything else needs
+    --include. Pods install requirements.txt, or else the dependencies in pyproject.toml. Standard
+    error lists what ships and what doesn't.
 
     Keep your own values, such as replicas, in a second file. Then `diff` tells whether a saved
     output is up to date: workers values shop:app | diff - shop.yaml
@@ -63,7 +66,7 @@ def _print_values(arguments: argparse.Namespace) -> Exit:
 
     header = bundle.HEADER + _format_options(arguments)
     # Helm reads UTF-8, whatever the terminal's encoding is.
-    sys.stdout.buffer.write(f"{header}\n{values_file.dump(document)}".encode())
+    sys.stdout.buffer.write(f"{header}\n{dump(document)}".encode())
     return Exit.DRAINED
 
 
@@ -91,7 +94,7 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
 
     libraries = imports.libraries()  # Before we import more of our own.
     output = os.fstat(sys.stdout.fileno())
-    code = bundle.collect(Path.cwd(), arguments.include, output, arguments.extra)
+    code = bundle.collect(Path.cwd(), arguments.include, output, arguments.extra, imports.files())
     print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     warn(code.warnings)
     warn(imports.find_stale_copy(module, sources))
@@ -150,3 +153,68 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         default=[],
         help="also install these optional dependencies of pyproject.toml; repeatable",
     )
+
+
+class Imports:
+    """Compares what an app has imported here with what it can import in a pod.
+
+    Create it before the app's import, which may change `sys.path` in a pod just as here.
+    """
+
+    def __init__(self) -> None:
+        self._root = Path.cwd()
+        self._earlier_modules = set(sys.modules)
+
+        folders = dict.fromkeys(Path(entry).resolve() for entry in sys.path)
+        self._folders = [
+            folder.relative_to(self._root)
+            for folder in folders
+            if folder.is_relative_to(self._root)
+        ]
+
+    def find_sources(self, module: str) -> list[str]:
+        """Return the files below the current folder that may be this module."""
+        stem = module.replace(".", "/")
+        names = (f"{stem}.py", f"{stem}/__init__.py")
+        files = [folder / name for folder in self._folders for name in names]
+        return [file.as_posix() for file in files if file.is_file() and not _is_installed(file)]
+
+    def python_path(self, shipped: Collection[str]) -> list[str]:
+        """Return the folders that a pod's PYTHONPATH needs, such as /src/src."""
+        used = {folder for path in shipped if path.endswith(".py") for folder in Path(path).parents}
+        return [
+            f"{CODE_FOLDER}/{folder.as_posix()}"
+            for folder in self._folders
+            if folder.name and folder in used and not self._is_package(folder)
+        ]
+
+    def files(self) -> set[Path]:
+        """Return the files of the modules that the app has imported."""
+        return {_file(name).resolve() for name in sys.modules.keys() - self._earlier_modules}
+
+    def libraries(self) -> list[str]:
+        """Return the installed packages that the app has imported, and a pod doesn't have."""
+        names = sys.modules.keys() - self._earlier_modules
+        packages = {name.partition(".")[0] for name in names if _is_installed(_file(name))}
+        return sorted(name for name in packages - set(DEPENDENCIES) if not name.startswith("_"))
+
+    def find_stale_copy(self, module: str, sources: Sequence[str]) -> Iterator[str]:
+        """Yield a warning if the module came from an installed copy, as after `pip install .`."""
+        if _is_installed(_file(module)):
+            yield (
+                f"these values describe the installed copy of {module}, but {sources[0]} ships;"
+                " uninstall it, or install it with --editable"
+            )
+
+    def _is_package(self, folder: Path) -> bool:
+        """With `import src.models`, src on PYTHONPATH would let src/email.py hide a library."""
+        locations = getattr(sys.modules.get(folder.name), "__path__", [])
+        return str(self._root / folder) in locations
+
+
+def _file(module: str) -> Path:
+    return Path(str(getattr(sys.modules.get(module), "__file__", "")))
+
+
+def _is_installed(file: Path) -> bool:
+    return any(folder in file.parts for folder in loader.LIBRARIES)

@@ -1,17 +1,23 @@
-"""Derives the chart's values from an app."""
+"""Derives the chart's values from an app, and writes them as YAML."""
 
 from __future__ import annotations
 
 import re
+import sys
+from typing import Any
 from zlib import crc32
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.cli.definitions import is_dead_letter_queue
-from rabbitmq_workers.cli.values.values_file import Values
 from rabbitmq_workers.errors import ConfigError
 
 MAX_WORKER_NAME = 20
 """Characters; with the release's name in front, Kubernetes allows 63."""
+
+Values = dict[str, Any]
+
+AMBIGUOUS = re.compile(r"[yYnN]|[-+.0-9].*")
+"""Helm reads `y`, `1e3` and `0o7` as booleans and numbers; PyYAML would leave them unquoted."""
 
 
 def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
@@ -97,3 +103,25 @@ def _worker_names(app: App) -> dict[str, str]:
 
 def _slug(text: str) -> str:
     return re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
+
+
+def dump(values: Values) -> str:
+    """Return YAML from which Helm reads the same strings, with readable blocks where it can."""
+    import yaml  # Workers don't need it.
+
+    class Dumper(yaml.SafeDumper):
+        pass
+
+    def represent(dumper: Dumper, text: str) -> yaml.ScalarNode:
+        return dumper.represent_scalar("tag:yaml.org,2002:str", text, _style(text))
+
+    Dumper.add_representer(str, represent)
+    return yaml.dump(values, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=sys.maxsize)
+
+
+def _style(text: str) -> str | None:
+    if not text.replace("\n", "").isprintable():
+        return '"'  # Only this style has escapes. Others turn U+0085 and CRLF into line feeds.
+    if "\n" in text:
+        return "|"
+    return '"' if AMBIGUOUS.fullmatch(text) else None

@@ -89,7 +89,7 @@ class Project:
     def _check_python(self) -> Iterator[str]:
         """Yield a warning if the project may not run on the pods' default Python."""
         of_poetry = self._get("tool.poetry.dependencies.python", "")
-        if of_poetry and not self._python_range():
+        if of_poetry and not (self._python_range() or _is_open_to_default_python(of_poetry)):
             yield (
                 f"pods have Python {DEFAULT_PYTHON} by default, and skip what Poetry exports unless"
                 f" {of_poetry} includes it; to have that checked, set project.requires-python"
@@ -240,3 +240,11 @@ def _parse(key: str, lines: object) -> list[Requirement]:
 
 def _is_optional(poetry_entry: object) -> bool:
     return isinstance(poetry_entry, dict) and bool(poetry_entry.get("optional"))
+
+
+def _is_open_to_default_python(poetry_range: str) -> bool:
+    """Recognize the ranges that Poetry writes itself, such as ^3.11, and standard ones."""
+    try:
+        return DEFAULT_PYTHON in SpecifierSet(poetry_range.replace("^3", ">=3"))
+    except ValueError:
+        return False

@@ -26,7 +26,7 @@ OTHER_LISTS = (
     "environment.y*ml",
 )
 REFERENCE = re.compile(
-    r"""\s*(?:-[^#]*\s)?(?:-[rc]|--requirement|--constraint)[\s=]*(".*?"|'.*?'|\S+)"""
+    r"""\s*(?:-[^#]*\s)?(?:-[rc]|--(?:requirem|cons)\w*)[\s=]*(".*?"|'.*?'|\S+)"""
 )
 LOCAL_PATH = re.compile(
     r"""

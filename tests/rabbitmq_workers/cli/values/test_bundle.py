@@ -8,12 +8,14 @@ import random
 import subprocess
 import sys
 from collections.abc import Mapping
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
 import yaml
 
-from rabbitmq_workers.cli.values import values_file
+from installer import install
+from rabbitmq_workers.cli.values import generate
 from rabbitmq_workers.cli.values.bundle import KIB, collect
 from rabbitmq_workers.cli.values.command import NOT_VALUES
 from rabbitmq_workers.errors import ConfigError
@@ -178,7 +180,7 @@ def test_helm_reads_back_any_text(tmp_path: Path) -> None:
     chart = {
         "Chart.yaml": "apiVersion: v2\nname: echo\nversion: 1.0.0\n",
         "templates/echo.yaml": "hex: x{{ toJson .Values.files | printf `%x` }}",
-        "input": values_file.dump({"files": files}),
+        "input": generate.dump({"files": files}),
     }
     write(tmp_path, chart)
     for helm in (HELM3, HELM4):
@@ -285,3 +287,43 @@ def test_password_in_the_requirements_is_refused_and_the_output_is_not_values(fo
     assert "hunter2" not in failed.stdout + failed.stderr
     with pytest.raises(yaml.YAMLError):
         yaml.safe_load(failed.stdout)
+
+
+def test_tests_are_left_out_unless_imported_or_included(folder: Path) -> None:
+    tests = ["conftest.py", "test_shop.py", "tests/db/data.py", "shop/tests.py", "shop/test_db.py"]
+    code = ["shop/contests.py", "shop/ab_test.py", "shop/test_drives.py", "shop/test_late.py"]
+    write(folder, dict.fromkeys(tests + code, ""))
+    write(folder, {"shop/__init__.py": f"{APP}import shop.test_drives"})
+
+    printed = program.run("values", "shop:app", "--include=shop/test_late.py").stdout
+
+    assert yaml.safe_load(printed)["workerDefaults"]["code"]["files"].keys() == {*PACKAGE, *code}
+
+
+@pytest.mark.parametrize(
+    ("text", "is_followed"),
+    [
+        ("-r more.txt", True),
+        ("-cmore.txt", True),
+        ("--requirement=more.txt", True),
+        ("--cons 'more.txt'", True),
+        ("  --pre -r ./more.txt  # why", True),
+        ("\ufeff-r \\\r\n  more.txt", True),
+        ("# why \\\n-r more.txt", True),
+        ("# -r more.txt", False),
+        ("--pre  # -r more.txt", False),
+        ("--require-hashes", False),
+    ],
+)
+def test_values_ship_exactly_the_requirements_files_that_the_installer_follows(
+    folder: Path, text: str, is_followed: bool
+) -> None:
+    write(folder, {"requirements.txt": text, "more.txt": "six"})
+    assert ("more.txt" in collect(folder).files) == is_followed
+    install.check_requirements(folder / "requirements.txt")
+
+    (folder / "more.txt").unlink()
+    with (
+        pytest.raises(install.InstallError, match="add the file") if is_followed else nullcontext()
+    ):
+        install.check_requirements(folder / "requirements.txt")

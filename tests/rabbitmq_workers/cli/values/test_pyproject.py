@@ -77,6 +77,8 @@ def test_source_of_a_package_that_pods_do_not_need_is_no_obstacle(tmp_path: Path
     [
         (DYNAMIC + POETRY + 'a = "^1"\nb = {optional = true}', "lacks a of pyproject.toml"),
         (POETRY + 'python = "~3.12"', "skip what Poetry exports unless ~3.12 includes it"),
+        (POETRY + 'python = "^3.14"', "unless ^3.14 includes it"),
+        (POETRY + 'python = ">=3.11,<3.13"', "unless >=3.11,<3.13 includes it"),
         (project() + '[[tool.uv.index]]\nurl = "https://a"', "pods ignore tool.uv.index"),
     ],
 )
@@ -143,6 +145,12 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
 def test_what_may_differ_in_a_pod_gets_a_warning(tmp_path: Path, text: str, warning: str) -> None:
     (printed,) = bundle(tmp_path, text).warnings
     assert warning in printed
+
+
+@pytest.mark.parametrize("versions", ["^3.9", "^3.13", ">=3.11", ">=3.11,<4.0"])
+def test_python_range_that_poetry_writes_gets_no_warning(tmp_path: Path, versions: str) -> None:
+    (tmp_path / "requirements.txt").write_text("# exported")
+    assert not bundle(tmp_path, f'{POETRY}python = "{versions}"').warnings
 
 
 def test_settings_file_of_uv_gets_a_warning_since_it_may_name_an_index(tmp_path: Path) -> None:
