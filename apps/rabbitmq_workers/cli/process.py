@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import glob
 import logging
 import os
 import sys
@@ -11,7 +12,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
-from rabbitmq_workers.cli.layout import source_folders
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.restart import restart
@@ -66,3 +66,15 @@ def _exit(code: Exit) -> NoReturn:
     if code is Exit.UNDRAINED:
         end_children()
     sys.exit(code)
+
+
+def source_folders(root: Path) -> list[Path]:
+    """Return the root, its `src`, and the subfolder with Django's manage.py if just one has it."""
+    folders = [root]
+    if os.path.isdir(root / "src"):  # noqa: PTH112 - never raises
+        folders.append(root / "src")
+
+    scripts = glob.glob("*/manage.py", root_dir=root)  # noqa: PTH207 - skips hidden folders
+    if len(scripts) == 1:
+        folders.append(root / Path(scripts[0]).parent)
+    return list(dict.fromkeys(folders))

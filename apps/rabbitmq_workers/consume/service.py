@@ -31,8 +31,7 @@ from rabbitmq_workers.settings import (
     reload_secrets,
 )
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics
-from rabbitmq_workers.telemetry.user_metrics import UserMetrics
+from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, UserMetrics
 
 LIFESPAN_SHARE = 0.2
 """The part of the shutdown timeout that handlers leave for the lifespan to close."""

@@ -29,8 +29,7 @@ from rabbitmq_workers.produce.checkpoint import Checkpoint, CheckpointWriter
 from rabbitmq_workers.produce.source import LoadedSource, SourceReader
 from rabbitmq_workers.settings import ProducerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import ProducerMetrics
-from rabbitmq_workers.telemetry.status import Status
+from rabbitmq_workers.telemetry.metrics import ProducerMetrics, Status
 from rabbitmq_workers.telemetry.tracing import Spans
 
 MAX_LAG = 1.0

@@ -1,18 +1,18 @@
-"""The worker's log: one line per event, on standard output."""
+"""The worker's log: one line per event, on standard output. Errors also go to Sentry."""
 
 from __future__ import annotations
 
 import json
 import logging
 import sys
-from contextlib import suppress
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
 from datetime import UTC, datetime
 from io import TextIOWrapper
 from typing import Any, TextIO
 
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.message import Message, current_trace
-from rabbitmq_workers.telemetry import sentry
 from rabbitmq_workers.telemetry.masking import mask_secrets
 
 NAME = "rabbitmq_workers"
@@ -43,7 +43,7 @@ def event(
         _log(name, level, error, fields)
         return
 
-    with sentry.reporting(name, error, fields):
+    with _reporting_to_sentry(name, error, fields):
         _log(name, level, error, fields)
 
 
@@ -233,3 +233,32 @@ def audit(name: str, **fields: Any) -> None:
     output = _output or sys.stdout
     output.write(json.dumps({"event": name, **fields}) + "\n")
     output.flush()
+
+
+@contextmanager
+def _reporting_to_sentry(
+    name: str, error: BaseException | None, fields: Mapping[str, Any]
+) -> Iterator[None]:
+    """Send one event for the error that the block logs, if the app has set Sentry up.
+
+    By default sentry-sdk 2 makes an event of a log record, and 3 doesn't. So we send our own, and
+    drop the record's.
+    """
+    sentry_sdk = sys.modules.get("sentry_sdk")
+    if sentry_sdk is None:
+        yield
+        return
+
+    with ExitStack() as stack:
+        with suppress(Exception):  # Monitoring must not stop the worker.
+            scope = stack.enter_context(sentry_sdk.new_scope())
+            scope.set_context("rabbitmq_workers", dict(fields))
+            for tag in fields.keys() & {"queue", "handler"}:
+                scope.set_tag(tag, fields[tag])
+
+            if error is None:
+                sentry_sdk.capture_message(name, level="error")
+            else:
+                sentry_sdk.capture_exception(error)
+            scope.add_event_processor(lambda _event, _hint: None)
+        yield

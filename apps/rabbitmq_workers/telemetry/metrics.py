@@ -1,17 +1,95 @@
-"""The workers' Prometheus metrics."""
+"""What the health port reports: the state behind the probes, our metrics, and the user's own."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from time import monotonic
+from typing import Protocol
 
-from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, Metric
+from prometheus_client import (
+    GC_COLLECTOR,
+    PLATFORM_COLLECTOR,
+    PROCESS_COLLECTOR,
+    REGISTRY,
+    CollectorRegistry,
+    Counter,
+    Gauge,
+    Histogram,
+    Metric,
+)
 from prometheus_client.registry import Collector
 
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.telemetry.status import ProcessStatus, Status
+
+LIVE_WITHIN = 10.0
+"""Seconds without a tick of the I/O loop before liveness fails."""
 
 NAMESPACE = "workers"
 LATENCIES = (0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60)
+
+CUMULATIVE_TYPES = ("counter", "histogram", "summary")
+BUILT_IN_COLLECTORS = (GC_COLLECTOR, PLATFORM_COLLECTOR, PROCESS_COLLECTOR)
+
+
+class Status:
+    """The state of one queue's worker. Only the I/O thread writes it."""
+
+    def __init__(self) -> None:
+        self.ticked_at = monotonic()
+        self.connected = False
+        self.blocked = False
+        self.draining = False
+        self.has_ended = False
+        self.not_ready_reason: str | None = None
+        """Any other reason why messages don't flow."""
+
+    @property
+    def stuck(self) -> str | None:
+        """Why the process needs a restart. Broker outages never count."""
+        silent_seconds = monotonic() - self.ticked_at
+        if silent_seconds > LIVE_WITHIN:
+            return f"the I/O loop has not run for {silent_seconds:.0f} s"
+        return None
+
+    @property
+    def unready(self) -> str | None:
+        """Why messages can't flow, or None."""
+        if self.draining:
+            return "draining"
+        if not self.connected:
+            return "not connected"
+        if self.blocked:
+            return "blocked by the broker"
+        return self.not_ready_reason
+
+
+class ProcessStatus:
+    """The state of all queues of a process. Each reason names its queue if there are several."""
+
+    def __init__(self, by_queue: Mapping[str, Status]) -> None:
+        self._by_queue = by_queue
+
+    @property
+    def stuck(self) -> str | None:
+        """Why the process needs a restart, or None."""
+        return self._join({queue: status.stuck for queue, status in self._running.items()})
+
+    @property
+    def unready(self) -> str | None:
+        """Why messages can't flow on every queue, or None."""
+        reasons = {queue: status.unready for queue, status in self._running.items()}
+        return self._join(reasons) if reasons else "draining"
+
+    @property
+    def _running(self) -> dict[str, Status]:
+        return {queue: status for queue, status in self._by_queue.items() if not status.has_ended}
+
+    def _join(self, reasons: Mapping[str, str | None]) -> str | None:
+        if len(self._by_queue) == 1:
+            return next(iter(reasons.values()), None)
+
+        lines = [f"queue {queue!r}: {reason}" for queue, reason in reasons.items() if reason]
+        return "; ".join(lines) or None
 
 
 class Metrics:
@@ -149,3 +227,64 @@ class ProcessMetrics(Collector):
 
 def _series(name: str, labels: Mapping[str, str]) -> str:
     return " ".join([name, *labels.values()])
+
+
+class Source(Protocol):
+    """A handler's process."""
+
+    def collect(self) -> list[Metric]:
+        """Return its metrics."""
+
+
+class UserMetrics(Collector):
+    """The default registry, with the metrics of handlers' processes by their names."""
+
+    def __init__(self, processes: dict[str, Source]) -> None:
+        self._processes = processes
+
+    def collect(self) -> Iterable[Metric]:
+        """Add up what counts. A gauge has no true sum, so it gets the label `process`."""
+        metrics = list(REGISTRY.collect())
+        if not self._processes:
+            return metrics
+
+        for name, process in self._processes.items():
+            metrics += (_label_gauge(metric, name) for metric in process.collect())
+        return add_up(metrics)
+
+
+def add_up(metrics: Iterable[Metric]) -> list[Metric]:
+    """Return each metric once, with the sum of the samples that have the same labels."""
+    merged: dict[str, Metric] = {}
+    totals: dict[tuple[str, str, frozenset[tuple[str, str]]], float] = {}
+
+    for metric in metrics:
+        merged.setdefault(metric.name, _empty_copy(metric))
+        for sample in metric.samples:
+            is_start_time = sample.name == f"{metric.name}_created"
+            if not is_start_time:
+                key = metric.name, sample.name, frozenset(sample.labels.items())
+                totals[key] = totals.get(key, 0.0) + sample.value
+
+    for (name, sample_name, labels), total in totals.items():
+        merged[name].add_sample(sample_name, dict(labels), total)
+    return list(merged.values())
+
+
+def only_cumulative(metrics: Iterable[Metric]) -> Iterator[Metric]:
+    """Yield the metrics that still hold after their process has ended."""
+    return (metric for metric in metrics if metric.type in CUMULATIVE_TYPES)
+
+
+def _label_gauge(metric: Metric, process: str) -> Metric:
+    if metric.type in CUMULATIVE_TYPES:
+        return metric
+
+    labelled = _empty_copy(metric)
+    for sample in metric.samples:
+        labelled.add_sample(sample.name, {"process": process, **sample.labels}, sample.value)
+    return labelled
+
+
+def _empty_copy(metric: Metric) -> Metric:
+    return Metric(metric.name, metric.documentation, metric.type, metric.unit)

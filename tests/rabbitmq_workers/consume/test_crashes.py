@@ -10,7 +10,7 @@ from pika import BasicProperties
 from pika.spec import Basic
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.cli.dead.letter import DeadLetter
+from rabbitmq_workers.cli.dead.report import DeadLetter
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy

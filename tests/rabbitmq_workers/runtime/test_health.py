@@ -14,7 +14,7 @@ from prometheus_client import CollectorRegistry
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.health import MAX_CONNECTIONS
-from rabbitmq_workers.telemetry.status import LIVE_WITHIN, ProcessStatus, Status
+from rabbitmq_workers.telemetry.metrics import LIVE_WITHIN, ProcessStatus, Status
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import ask
 

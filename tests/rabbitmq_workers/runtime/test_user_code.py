@@ -88,7 +88,7 @@ import os, time
 from prometheus_client import CollectorRegistry
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain
-from rabbitmq_workers.telemetry.status import ProcessStatus, Status
+from rabbitmq_workers.telemetry.metrics import ProcessStatus, Status
 
 port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry()).port
 Drain(1).listen()

@@ -23,13 +23,13 @@ from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
 from rabbitmq_workers.cli.dead.actions import (
     Action,
+    LetterReader,
     count_letters,
     list_letters,
     purge,
     redrive,
     show,
 )
-from rabbitmq_workers.cli.dead.reader import LetterReader
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.dead.worker_queues import (
     SUFFIX,

@@ -20,7 +20,7 @@ from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.user_metrics import Source
+from rabbitmq_workers.telemetry.metrics import Source
 
 Job = list[Delivery]
 """The deliveries of one call."""

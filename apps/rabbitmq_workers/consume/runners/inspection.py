@@ -13,7 +13,7 @@ from typing import Any
 
 from prometheus_client import REGISTRY, Metric
 
-from rabbitmq_workers.telemetry.user_metrics import add_up, only_cumulative
+from rabbitmq_workers.telemetry.metrics import add_up, only_cumulative
 
 ANSWER_SECONDS = 0.5
 """How long to wait for a process. It can't answer while its handler holds the GIL."""

@@ -39,7 +39,7 @@ from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import SIGNALS, begin_shutdown, guard_forks, is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.user_metrics import BUILT_IN_COLLECTORS
+from rabbitmq_workers.telemetry.metrics import BUILT_IN_COLLECTORS
 
 EXIT_TIMEOUT = 5.0
 """Seconds to wait for a process to exit before killing it."""

@@ -4,7 +4,7 @@ import ast
 
 import pytest
 
-from rabbitmq_workers.cli.destinations import Destination, find_destinations
+from rabbitmq_workers.cli.inspection import Destination, find_destinations
 
 
 @pytest.mark.parametrize(
