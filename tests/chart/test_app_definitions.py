@@ -12,8 +12,8 @@ import pytest
 
 from chartproof import Chart, render
 from rabbitmq_workers import App
-from rabbitmq_workers.cli.definitions import app_definitions
 from rabbitmq_workers.cli.values.generate import chart_values
+from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.errors import ConfigError
 from tests.admin.pod import desired
 from tests.rabbitmq_workers import program

@@ -5,23 +5,14 @@ from __future__ import annotations
 import argparse
 import json
 import re
-from typing import Any
 
-from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
-from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.inspection import inspect_app
-from rabbitmq_workers.delays import delay_queues
-from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.consume.definitions import Version, app_definitions
 from rabbitmq_workers.runtime.shutdown import Exit
-
-Entry = dict[str, Any]
-Definitions = dict[str, list[Entry]]
-Version = tuple[int, ...]
 
 DEFAULT_VERSION = "4.3"
 OLDEST_VERSION = (3, 13)
-REGEX_CHARACTER = re.compile(r"[\\.+*?()|\[\]{}^$]")
 
 
 def definitions(arguments: argparse.Namespace) -> Exit:
@@ -36,117 +27,6 @@ def definitions(arguments: argparse.Namespace) -> Exit:
     app = inspect_app(arguments.app)
     print(json.dumps(app_definitions(app, arguments.vhost, arguments.rabbitmq), indent=2))
     return Exit.DRAINED
-
-
-def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
-    """Return an app's topology for a version of RabbitMQ. Raises ConfigError."""
-    found: Definitions = {"queues": [], "exchanges": [], "bindings": [], "policies": []}
-
-    for queue in app.queues:
-        if queue in app.consumers:
-            _add_delay_queues(found, app, queue)
-        if not is_dead_letter_queue(app, queue):
-            _add_queue(found, app, queue, version)
-            _add_dead_letter_queue(found, f"{queue}.dead", version)
-
-    for exchange, kind in app.exchanges.items():
-        if exchange not in BUILT_IN_EXCHANGES:
-            found["exchanges"].append(_exchange(exchange, kind))
-    found["bindings"] += [_binding(*binding) for binding in app.bindings]
-
-    return {
-        section: [{"vhost": vhost, **entry} for entry in entries]
-        for section, entries in found.items()
-    }
-
-
-def is_dead_letter_queue(app: App, queue: str) -> bool:
-    """Return True if the queue holds the dead letters of another of the app's queues."""
-    return queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues
-
-
-def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
-    for name, arguments in delay_queues(queue).items():
-        if name in app.queues:
-            raise ConfigError(f"queue {name!r} is a delay queue of {queue!r}; rename it")
-        if len(name.encode()) > LONGEST_SHORT_STRING:
-            raise ConfigError(
-                f"queue {queue!r}: its delay queues' names would exceed {LONGEST_SHORT_STRING}"
-                " bytes; shorten it"
-            )
-        found["queues"].append(_queue(name, arguments))
-
-
-def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> None:
-    # Arguments can never change, so whatever a policy can set goes there.
-    arguments: Entry = {"x-queue-type": "quorum"}
-    policy: Entry = {
-        "dead-letter-exchange": f"{queue}.dead",
-        "dead-letter-strategy": "at-least-once",
-        "overflow": "reject-publish",  # at-least-once requires it
-    }
-
-    if spec := app.consumers.get(queue):
-        # This limit catches messages that crash the worker. Before 4.3, a nack counts too.
-        policy["delivery-limit"] = 5 if version >= (4, 3) else 10
-        if seconds := spec.resolve().consumer_timeout:
-            policy["consumer-timeout"] = seconds * 1000
-        if spec.options.get("single_active_consumer"):
-            arguments["x-single-active-consumer"] = True
-
-    found["queues"].append(_queue(queue, arguments))
-    found["policies"].append(_policy(queue, policy))
-
-
-def _add_dead_letter_queue(found: Definitions, name: str, version: Version) -> None:
-    # Dead letters keep their delivery count, so any limit would drop them. RabbitMQ 3 has no
-    # limit by default, and takes -1 literally.
-    arguments: Entry = {"x-queue-type": "quorum"}
-    if version >= (4, 0):
-        arguments["x-delivery-limit"] = -1
-        found["policies"].append(_policy(name, {"delivery-limit": -1}))
-    else:
-        found["policies"].append(_policy(name, {"overflow": "reject-publish"}))
-
-    found["queues"].append(_queue(name, arguments))
-    found["exchanges"].append(_exchange(name, "fanout"))
-    found["bindings"].append(_binding(name, "", name))
-
-
-def _queue(name: str, arguments: Entry) -> Entry:
-    return {"name": name, "durable": True, "auto_delete": False, "arguments": arguments}
-
-
-def _exchange(name: str, kind: str) -> Entry:
-    return {
-        "name": name,
-        "type": kind,
-        "durable": True,
-        "auto_delete": False,
-        "internal": False,
-        "arguments": {},
-    }
-
-
-def _binding(exchange: str, routing_key: str, queue: str) -> Entry:
-    return {
-        "source": exchange,
-        "destination": queue,
-        "destination_type": "queue",
-        "routing_key": routing_key,
-        "arguments": {},
-    }
-
-
-def _policy(queue: str, definition: Entry) -> Entry:
-    escaped = REGEX_CHARACTER.sub(r"\\\g<0>", queue)  # As Helm does; `re.escape` escapes more.
-    return {
-        "name": queue,
-        "pattern": f"^{escaped}$",
-        "apply-to": "quorum_queues",
-        "priority": 0,
-        "definition": definition,
-    }
 
 
 def _parse_version(text: str) -> Version:

@@ -9,6 +9,7 @@ from typing import TypeAlias
 from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
+from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
 
 OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
@@ -29,23 +30,15 @@ class Topology:
     def __init__(self, app: App, others: OtherQueues = ()) -> None:
         other_bindings = _read_bindings(others)
         self._named = list(dict.fromkeys([*app.queues, *other_bindings]))
-        self._queues = set(self._named)
-        self._bindings = list(app.bindings)
+        self._queues: set[str] = set()
+        self._bindings: list[Binding] = []
         self._exchanges: dict[str, str] = dict.fromkeys(HEADERS_EXCHANGES, "headers")
-        self._exchanges |= {**BUILT_IN_EXCHANGES, **app.exchanges}
+        self._exchanges |= BUILT_IN_EXCHANGES
+        self._declare(app)
 
-        for queue in self._named:
-            if queue.endswith(".dead") and queue.removesuffix(".dead") in self._named:
-                continue
-            dead = f"{queue}.dead"
-            self._queues.add(dead)
-            self._exchanges[dead] = "fanout"
-            self._bindings.append(Binding(dead, "", dead))
-
-        for queue in [*app.consumers, *other_bindings]:
+        for queue, bindings in other_bindings.items():
+            self._queues.add(queue)
             self._queues.update(delays.delay_queues(queue))
-
-        for bindings in other_bindings.values():
             self._bindings += bindings
             for binding in bindings:
                 self._exchanges.setdefault(binding.exchange, "topic")
@@ -68,6 +61,15 @@ class Topology:
             reason = describe_unroutable(exchange, publication.routing_key)
             raise self._add_hint(UnroutableError(reason))
         return list(dict.fromkeys(queues))
+
+    def _declare(self, app: App) -> None:
+        definitions = app_definitions(app, vhost="/", version=(4, 3))
+        self._queues |= {queue["name"] for queue in definitions["queues"]}
+        self._exchanges |= {each["name"]: each["type"] for each in definitions["exchanges"]}
+        self._bindings += [
+            Binding(each["source"], each["routing_key"], each["destination"])
+            for each in definitions["bindings"]
+        ]
 
     def _find(self, exchange: str, key: str) -> list[str]:
         if not exchange:

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers.address import TlsFiles
-from rabbitmq_workers.cli.dev.management import Management, ManagementError
+from rabbitmq_workers.cli.dev.topology import Management, ManagementError
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.management import serving
 from tests.support.certificates import Authority, be_strict_like_python_3_13

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import pytest
 
 from rabbitmq_workers import App, ConfigError, Message, Publisher, PublishError, Reject, publish
-from rabbitmq_workers.cli.definitions import app_definitions
+from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.delays import find_owner
 from rabbitmq_workers.testing import MemoryBroker
 from rabbitmq_workers.testing.topology import MAX_BODY_BYTES, topic_matches

@@ -8,7 +8,7 @@ import sys
 from collections.abc import Callable
 from contextlib import closing
 from datetime import timedelta
-from typing import Any
+from typing import Any, NamedTuple
 
 from pika import spec
 from pika.channel import Channel
@@ -31,13 +31,10 @@ from rabbitmq_workers.cli.dead.actions import (
     show,
 )
 from rabbitmq_workers.cli.dead.scan import Scan
-from rabbitmq_workers.cli.dead.worker_queues import (
-    SUFFIX,
-    DeadLetterQueues,
-    find_dead_letter_queues,
-)
+from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
+from rabbitmq_workers.options import resolve
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import (
     ConsumerSettings,
@@ -46,6 +43,8 @@ from rabbitmq_workers.settings import (
     reload_secrets,
 )
 
+SUFFIX = ".dead"
+
 Read = Callable[[str], LetterReader]
 """Starts a pass over a queue."""
 
@@ -53,6 +52,14 @@ ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add
 SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 RECHECK_SECONDS = 0.1
 """A classic queue hides another scan while that settles a batch, so count its readers twice."""
+
+
+class DeadLetterQueues(NamedTuple):
+    """The queues that hold a worker's dead letters."""
+
+    names: list[str]
+    problems: list[str]
+    """A line for each queue whose dead letters can't be found."""
 
 
 class UnreadableQueueError(WorkersError):
@@ -70,7 +77,9 @@ def dead(arguments: argparse.Namespace) -> Exit:
     """
     connection, settings = load_settings(ProcessSettings)
     if arguments.queue is None:
-        queues = _dead_letter_queues_of_worker(arguments)
+        if arguments.exact:
+            raise ConfigError("--exact needs a QUEUE")
+        queues = _find_dead_letter_queues()
     else:
         queue = _dead_letter_queue(arguments)
     drain = terminal.set_up(settings)
@@ -135,11 +144,37 @@ def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespac
     return report.print_result(document, lines, problems, as_json=arguments.json)
 
 
-def _dead_letter_queues_of_worker(arguments: argparse.Namespace) -> DeadLetterQueues:
-    if arguments.exact:
-        raise ConfigError("--exact needs a QUEUE")
+def _find_dead_letter_queues() -> DeadLetterQueues:
+    """Return them for the queues that `workers run` would consume. Raises ConfigError."""
     _, settings = load_settings(ConsumerSettings)
-    return find_dead_letter_queues(settings)
+    names, problems = [], []
+    for queue in _consumed_queues(settings):
+        own = resolve(settings.options, {}, settings.queues.get(queue, {}))
+        exchange, key = own["dead_letter_exchange"], own["dead_letter_routing_key"]
+
+        if exchange and exchange != f"{queue}{SUFFIX}":
+            problems.append(
+                f"{queue} dead-letters to the exchange {exchange}; name its queue, with --exact"
+            )
+        elif key and not exchange:
+            names.append(key)
+        elif queue.endswith(SUFFIX):
+            names.append(queue)  # A dead-letter queue has none of its own.
+        else:
+            names.append(f"{queue}{SUFFIX}")
+
+    return DeadLetterQueues(list(dict.fromkeys(names)), problems)
+
+
+def _consumed_queues(settings: ConsumerSettings) -> list[str]:
+    if settings.queues:
+        return list(settings.queues)
+    if settings.queue:
+        return [settings.queue]
+    if "handler" in settings.model_fields_set:
+        return list(inspect_app(settings.handler).consumers)
+
+    raise ConfigError("name a QUEUE, or set a worker's MQ_QUEUES, MQ_QUEUE or MQ_HANDLER")
 
 
 def _dead_letter_queue(arguments: argparse.Namespace) -> str:

@@ -23,12 +23,16 @@ from rabbitmq_workers.app import (
     select_consumers,
 )
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.definitions import app_definitions
-from rabbitmq_workers.cli.dev.management import Management, ManagementError, management_client
-from rabbitmq_workers.cli.dev.topology import declare
+from rabbitmq_workers.cli.dev.topology import (
+    Management,
+    ManagementError,
+    declare,
+    management_client,
+)
 from rabbitmq_workers.cli.inspection import undeclared
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
+from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import (

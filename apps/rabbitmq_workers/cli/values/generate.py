@@ -8,7 +8,7 @@ from typing import Any
 from zlib import crc32
 
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
-from rabbitmq_workers.cli.definitions import is_dead_letter_queue
+from rabbitmq_workers.consume.definitions import is_dead_letter_queue
 from rabbitmq_workers.errors import ConfigError
 
 MAX_WORKER_NAME = 20

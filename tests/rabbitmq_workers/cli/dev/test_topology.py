@@ -3,7 +3,7 @@
 import pytest
 
 from rabbitmq_workers.address import TlsFiles
-from rabbitmq_workers.cli.dev.management import Management, ManagementError
+from rabbitmq_workers.cli.dev.topology import Management, ManagementError
 from rabbitmq_workers.errors import ConfigError
 from tests.support.broker import Broker
 
