@@ -136,6 +136,7 @@ def test_route_has_the_same_result_in_memory_and_on_rabbitmq(
 
     with MemoryBroker(SHOP) as memory:
         error = try_route(route, Publisher())
+        memory.advance(900)
     arrivals = [
         (queue, copy_headers(message.headers))
         for queue in SHOP.consumers
