@@ -3,20 +3,16 @@
 from __future__ import annotations
 
 import difflib
-import inspect
 import re
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, Unpack, get_args
 
-from rabbitmq_workers import handlers, message_types, payloads
+from rabbitmq_workers import handlers, payloads
 from rabbitmq_workers.amqp.encoding import check_text
-from rabbitmq_workers.cron import DEFAULT_TIME_ZONE, Schedule
-from rabbitmq_workers.dispatch import HandlerTable
+from rabbitmq_workers.dispatch import HandlerTable, Keys
 from rabbitmq_workers.errors import BadMessageError, ConfigError
-from rabbitmq_workers.handlers import HandlerSpec
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.handlers import HandlerSpec, Lifespan, MessageContext
 from rabbitmq_workers.options import (
     ASYNC_CONCURRENCY,
     PERIODIC_TIMEOUT,
@@ -29,8 +25,8 @@ from rabbitmq_workers.options import (
     parse_arguments,
     resolve,
 )
+from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.runtime.contexts import Lifespan, MessageContext
 from rabbitmq_workers.settings import (
     ConsumerSettings,
 )
@@ -69,8 +65,8 @@ class ConsumerSpec:
     handlers: tuple[HandlerSpec, ...]
     options: QueueOptions = field(default_factory=QueueOptions)
     """Those that its decorators set for the whole queue; after `resolve`, all."""
-    routes: tuple[tuple[str, str | None], ...] = ()
-    """The exchange and routing key of each binding; None for the exchange's default key."""
+    exchange_types: Mapping[str, ExchangeType] = field(default_factory=dict)
+    """The app's own mapping, since it may declare an exchange after its handlers."""
 
     @classmethod
     def from_function(cls, queue: str, function: Callable[..., Any]) -> ConsumerSpec:
@@ -80,7 +76,7 @@ class ConsumerSpec:
     @property
     def takes_batches(self) -> bool:
         """True if its valid handler takes batches. Such a handler has no siblings."""
-        return self.handlers[0].read_signature().takes_batches
+        return self.handlers[0].signature.takes_batches
 
     @property
     def is_async(self) -> bool:
@@ -97,6 +93,10 @@ class ConsumerSpec:
     def consumer_timeout(self) -> int | None:
         """The seconds that its resolved options need, or None if RabbitMQ's default is enough."""
         return consumer_timeout(self.options, self.longest_timeout)
+
+    def create_table(self) -> HandlerTable:
+        """Return what chooses among its handlers. Raises ConfigError if they can't share it."""
+        return HandlerTable(self.queue, self.handlers, self.exchange_types)
 
     def resolve(self, settings: ConsumerSettings | None = None) -> ConsumerSpec:
         """Return a copy with every option of the queue and of each handler filled in.
@@ -200,16 +200,16 @@ class App:
         dataclass, union or `dict` from JSON, or `str`, `bytes` or Message. `list[...]` of one of
         these is a batch. A second parameter gets the Message, or the list of them.
 
-        A queue can have several handlers, and the message's type selects one. `timeout`, `retries`,
-        `backoff` and `message_context` belong to the handler. The other options belong to the
-        queue, so set them on any one of its handlers.
+        A queue can have several handlers. The message's type selects one, or else its exchange and
+        routing key do. `timeout`, `retries`, `backoff` and `message_context` belong to the handler.
+        The other options belong to the queue, so set them on any one of its handlers.
 
         An option that you leave out comes from its MQ_ variable. Times are in seconds.
 
         Args:
             queue: The queue's name.
-            type: The message type, or several, for a handler that takes no model or dataclass.
-                It then needs no parameter.
+            type: The message type that it takes, or several; `"*"` for what no other handler takes.
+                It then needs no parameter. Default: the type of its model or dataclass.
             exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
@@ -240,16 +240,11 @@ class App:
         own_options, queue_options = parse_arguments(options)
         context = self._message_context if message_context is None else message_context
 
-        types = message_types.parse_names(type)
-        routes = tuple((exchange, key) for key in routing_keys or [None]) if exchange else ()
+        types = _parse_types(type)
 
         def register(function: Function) -> Function:
-            handler = HandlerSpec(function, own_options, context, types)
-            spec = ConsumerSpec(queue, (handler,), queue_options, routes)
-            if earlier := self.consumers.get(queue):
-                spec = _merge(earlier, spec)
-
-            self.consumers[queue] = spec
+            handler = HandlerSpec(function, own_options, context, types, exchange, routing_keys)
+            self._add_handler(queue, handler, queue_options)
             return function
 
         return register
@@ -272,7 +267,7 @@ class App:
 
         Args:
             schedule: Five cron fields, or a macro such as `@daily`.
-            queue: The queue of its messages, which other handlers may share.
+            queue: The queue of its messages, which only periodic handlers may share.
             time_zone: The schedule's time zone, such as `Europe/Berlin`.
             name: Names its messages and its CronJob. Default: the function's name.
             **options: See `ConsumerOptions` and `HandlerOptions`.
@@ -286,28 +281,24 @@ class App:
 
             app = App()
 
-            @app.periodic("0 3 * * *", queue="mails", timeout=600)
+            @app.periodic("0 3 * * *", queue="periodic", timeout=600)
             def send_digest() -> None:
                 print("good morning")
             ```
         """
         parsed = Schedule.parse(schedule, time_zone)
+        _check_queue(queue)
+
+        own_options, queue_options = parse_arguments(options)
+        context = self._message_context if message_context is None else message_context
 
         def register(function: Function) -> Function:
             own_name = loader.name(function) if name is None else name
             _check_periodic_name(own_name, self.schedules)
 
-            add_handler = self.consumer(
-                queue,
-                type=own_name,
-                message_context=message_context,
-                **options,
-            )
-            add_handler(function)
-
-            spec = self.consumers[queue]
-            handler = replace(spec.handlers[-1], is_periodic=True)
-            self.consumers[queue] = replace(spec, handlers=(*spec.handlers[:-1], handler))
+            types = _parse_types(own_name)
+            handler = HandlerSpec(function, own_options, context, types, is_periodic=True)
+            self._add_handler(queue, handler, queue_options)
             self.schedules[own_name] = Periodic(function, queue, parsed)
             return function
 
@@ -346,29 +337,35 @@ class App:
     @property
     def exchanges(self) -> dict[str, ExchangeType]:
         """The type of each exchange that it binds or publishes to."""
-        bound = [exchange for spec in self.consumers.values() for exchange, _ in spec.routes]
-        return {name: BUILT_IN_EXCHANGES.get(name, "topic") for name in bound} | self._exchanges
+        bound = [binding.exchange for binding in self.bindings]
+        return {name: self._exchanges.get(name, "topic") for name in [*bound, *self._exchanges]}
 
     @property
     def bindings(self) -> list[Binding]:
         """The bindings of its queues."""
-        exchanges = self.exchanges
         bindings = []
         for queue, spec in self.consumers.items():
-            default_keys = {"topic": "#", "direct": queue, "fanout": ""}
-            for exchange, key in spec.routes:
-                routing_key = default_keys[exchanges[exchange]] if key is None else key
-                bindings.append(Binding(exchange, routing_key, queue))
+            for handler in spec.handlers:
+                if keys := Keys.from_handler(handler, queue, self._exchanges):
+                    bindings += [Binding(keys.exchange, key, queue) for key in keys.patterns]
         return list(dict.fromkeys(bindings))
 
+    def _add_handler(self, queue: str, handler: HandlerSpec, options: QueueOptions) -> None:
+        if handler.exchange in BUILT_IN_EXCHANGES:
+            self._exchanges[handler.exchange] = BUILT_IN_EXCHANGES[handler.exchange]
 
-class FunctionApp(App):
-    """Plain functions, by the queue that each consumes."""
+        spec = ConsumerSpec(queue, (handler,), options, self._exchanges)
+        if earlier := self.consumers.get(queue):
+            spec = _merge(earlier, spec)
+        self.consumers[queue] = spec
 
-    def __init__(self, functions: Mapping[str, Callable[..., Any]]) -> None:
-        super().__init__()
-        for queue, function in functions.items():
-            self.consumers[queue] = ConsumerSpec.from_function(queue, function)
+
+def wrap_functions(functions: Mapping[str, Callable[..., Any]]) -> App:
+    """Return an app of plain functions, given by the queue that each consumes."""
+    app = App()
+    for queue, function in functions.items():
+        app.consumer(queue)(function)
+    return app
 
 
 def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
@@ -386,13 +383,13 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
         raise loader.config_error(
             variable, name, f"it is of type {kind}; expected an App or a function"
         )
-    if reason := handlers.find_problem(HandlerSpec(found)):
-        raise loader.config_error(variable, name, reason)
     if not queues:
         reason = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
         raise loader.config_error(variable, name, reason)
 
-    return FunctionApp(dict.fromkeys(queues, found))
+    app = wrap_functions(dict.fromkeys(queues, found))
+    check_app(app, variable, name)
+    return app
 
 
 def check_app(app: App, variable: str = "", name: str = "the app") -> None:
@@ -405,10 +402,8 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
         raise loader.config_error(variable, name, reason)
 
     try:
-        for periodic in app.schedules.values():
-            _check_periodic_parameters(periodic.function)
         for spec in app.consumers.values():
-            _check_consumer(spec, needs_annotations=not isinstance(app, FunctionApp))
+            _check_consumer(spec)
         _check_class_names(app)
     except ConfigError as error:
         raise loader.config_error(variable, name, str(error)) from None
@@ -440,20 +435,16 @@ def _merge(earlier: ConsumerSpec, added: ConsumerSpec) -> ConsumerSpec:
         earlier.queue,
         earlier.handlers + added.handlers,
         earlier.options | added.options,
-        earlier.routes + added.routes,
+        earlier.exchange_types,
     )
 
 
-def _check_consumer(spec: ConsumerSpec, needs_annotations: bool) -> None:
+def _check_consumer(spec: ConsumerSpec) -> None:
     for handler in spec.handlers:
-        problem = handlers.find_problem(handler)
-        if not problem and needs_annotations:
-            problem = _find_missing_annotation(handler.function)
-        if problem:
-            raise ConfigError(f"{handler.name}: {problem}")
+        handler.check()
 
     try:
-        HandlerTable(spec.handlers)
+        spec.create_table()
     except ConfigError as error:
         raise ConfigError(f"queue {spec.queue!r}: {error}") from None
 
@@ -484,22 +475,6 @@ def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
             )
 
 
-def _check_periodic_parameters(function: Callable[..., Any]) -> None:
-    if handlers.needs_no_argument(function):
-        return
-
-    with suppress(ConfigError):
-        signature = handlers.Signature.from_handler(function)
-        if signature.payload in (Message, Message | None) and not signature.takes_batches:
-            return
-
-    names = ", ".join(repr(parameter.name) for parameter in loader.parameters(function) or [])
-    raise ConfigError(
-        f"{loader.name(function)}: it is periodic, but takes {names}; expected only parameters with"
-        f" defaults, or message: Message{loader.defined_at(function)}"
-    )
-
-
 def _check_class_names(app: App) -> None:
     """Refuse namesakes on different queues: one's message would pass for the other's.
 
@@ -508,26 +483,20 @@ def _check_class_names(app: App) -> None:
     by_name: dict[str, type] = {}
     for spec in app.consumers.values():
         for handler in spec.handlers:
-            for name, record in payloads.find_types(handler.read_signature().payload).items():
+            if handler.types:
+                continue
+
+            for name, record in payloads.find_types(handler.signature.payload).items():
                 other = by_name.setdefault(name, record)
-                if other is not record and not all(map(message_types.is_named, (other, record))):
+                if other is not record and not all(map(payloads.is_named, (other, record))):
                     raise ConfigError(payloads.describe_namesakes(name, other, record))
 
 
-def _find_missing_annotation(handler: Callable[..., Any]) -> str | None:
-    """Other frameworks pass the decoded body to such a parameter, and we would pass a Message."""
-    parameters = loader.parameters(handler)
-    if not (inspect.isfunction(handler) and parameters):
-        return None
-
-    first = parameters[0]
-    if first.annotation is not first.empty:
-        return None
-    if first.name.lstrip("_") in ("", "message"):
-        return None
-
-    place = loader.defined_at(handler)
-    return f"its parameter {first.name!r} has no annotation; {handlers.TYPES}{place}"
+def _parse_types(given: str | Sequence[str]) -> tuple[str, ...]:
+    names: Sequence[Any] = given if isinstance(given, list | tuple) else [given]
+    for name in names:
+        payloads.check_type(name)
+    return tuple(dict.fromkeys(names))
 
 
 def _check_queue(name: str) -> None:

@@ -1,29 +1,73 @@
-"""Chooses among the handlers of one queue, by the message's type."""
+"""Chooses among the handlers of one queue. It never looks at a body, and runs no user code.
+
+1. A message goes to the handler of its type.
+2. Where that doesn't decide, each handler's own exchange and routing keys do.
+3. A lone handler takes whatever contradicts neither.
+4. The rest goes to the handler with `type="*"`, or fails.
+"""
 
 from __future__ import annotations
 
 import difflib
+import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache
+from itertools import combinations, product
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.errors import (
-    ConfigError,
-    InvalidPayloadError,
-    MalformedPayloadError,
-    UnknownTypeError,
-)
-from rabbitmq_workers.handlers import HandlerSpec, Signature, is_async
-from rabbitmq_workers.message import Message
+from rabbitmq_workers.errors import ConfigError, UnknownTypeError
+from rabbitmq_workers.handlers import HandlerSpec, is_async
+from rabbitmq_workers.message import Message, decode_short_string
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.ticks import is_tick
 
+ANY_TYPE = "*"
 NO_HANDLER = ""
 """The handler's name for a message that none takes."""
 MAX_LISTED = 5
 """Names to list in an error."""
 OWN_QUEUE = "give one of them its own queue"
+
+
+@dataclass(frozen=True)
+class Keys:
+    """The routing keys with which one handler binds its queue to an exchange."""
+
+    exchange: str
+    exchange_type: str
+    patterns: tuple[str, ...]
+
+    @classmethod
+    def from_handler(
+        cls, spec: HandlerSpec, queue: str, exchange_types: Mapping[str, str]
+    ) -> Keys | None:
+        """Return a handler's keys, or None if it names no exchange."""
+        if spec.exchange is None:
+            return None
+
+        exchange_type = exchange_types.get(spec.exchange, "topic")
+        default = {"topic": "#", "direct": queue, "fanout": ""}[exchange_type]
+        return cls(spec.exchange, exchange_type, spec.routing_keys or (default,))
+
+    def match(self, message: Message) -> bool:
+        """Return True if a message was first published to this exchange, with such a key."""
+        if message.original_exchange != self.exchange:
+            return False
+
+        key = decode_short_string(message.original_routing_key) or ""
+        return any(key_matches(self.exchange_type, pattern, key) for pattern in self.patterns)
+
+    def cover(self, other: Keys) -> bool:
+        """Return True if one of them matches one of the other's, as `order.*` does `order.paid`."""
+        if other.exchange != self.exchange:
+            return False
+
+        pairs = product(self.patterns, other.patterns)
+        return any(key_matches(self.exchange_type, own, theirs) for own, theirs in pairs)
+
+    def __str__(self) -> str:
+        return f"{self.exchange}:{','.join(self.patterns)}"
 
 
 @dataclass(frozen=True, eq=False)
@@ -33,141 +77,199 @@ class Handler:
     name: str
     """Unique on its queue. Logs, metrics and dead letters use it."""
     spec: HandlerSpec
-    signature: Signature
     types: tuple[str, ...]
-    """The message types that it takes; none if its payload is no class."""
+    """Those of `type=`, or else of its annotation's classes; perhaps none."""
+    keys: Keys | None
+
+    def allows_type(self, kind: str | None) -> bool:
+        """Return True unless a message's type contradicts the handler's."""
+        if not kind:
+            return not self.spec.is_periodic  # A stray message must not start a run.
+        return not self.types or kind in self.types
+
+    def allows_key(self, message: Message) -> bool:
+        """Return True unless the key contradicts. A message sent straight to the queue has none."""
+        return not self.keys or not message.original_exchange or self.keys.match(message)
 
     def __str__(self) -> str:
         return f"{self.spec.name}{loader.defined_at(self.spec.function)}"
 
 
 class HandlerTable:
-    """A queue's handlers, by type. Creating it raises ConfigError if they can't share a queue."""
+    """A queue's handlers. Creating it raises ConfigError if they can't share a queue."""
 
-    def __init__(self, specs: Sequence[HandlerSpec]) -> None:
-        self.handlers = _create_handlers(specs)
-        for sibling in self.handlers[1:]:
-            _check_siblings(self.handlers[0], sibling)
+    def __init__(
+        self, queue: str, specs: Sequence[HandlerSpec], exchange_types: Mapping[str, str]
+    ) -> None:
+        self.handlers = _create_handlers(queue, specs, exchange_types)
+        for first, second in combinations(self.handlers, 2):
+            _check_sibling(first, second)
+            _check_sibling(second, first)
+            _check_distinct(first, second)
 
-        self._by_type = _index_by_type(self.handlers)
-        self._for_untyped = [handler for handler in self.handlers if not handler.spec.types]
-        _check_untyped(self._for_untyped)
-        self._catch_all = _find_catch_all(self.handlers)
+        self._by_type: dict[str, list[Handler]] = {}
+        for handler in self.handlers:
+            for kind in handler.types:
+                self._by_type.setdefault(kind, []).append(handler)
+
+        self._catch_alls = self._by_type.pop(ANY_TYPE, [])
+        self._specific = [each for each in self.handlers if each not in self._catch_alls]
+        self._untyped = [each for each in self.handlers if not each.types]
+        self._has_keys = any(each.keys for each in self.handlers)
 
     def find(self, message: Message) -> Handler | None:
-        """Return the handler if the message's type alone decides it. Runs no user code."""
-        if not message.type:
-            return self._for_untyped[0] if len(self._for_untyped) == 1 else None
-        if handler := self._by_type.get(message.type):
+        """Return a message's handler, or None if it has none."""
+        kind = message.type
+        if kind in self._by_type and len(self._by_type[kind]) == 1:
+            return self._by_type[kind][0]
+
+        if self._has_keys and (handler := self._find_by_key(message)):
             return handler
 
-        # A new schedule's tick may precede its handler, and would pass for an empty payload.
-        if is_tick(message) and (self._by_type or self.handlers[0].signature.decode):
-            return None
-        return self._catch_all
+        # A catch-all doesn't count, or adding one would take messages away from a lone handler.
+        if len(self._specific) == 1:
+            [lone] = self._specific
+            if lone.allows_type(kind) and lone.allows_key(message):
+                return lone
 
-    def choose(self, message: Message) -> Handler:
-        """Return the handler of the message's type, or without one the only handler that fits.
+        return self._find_catch_all(message)
 
-        Raises UnknownTypeError, MalformedPayloadError, or whatever a validator raises.
-        """
-        if handler := self.find(message):
-            return handler
-        if is_tick(message):
-            raise UnknownTypeError(
+    def explain(self, message: Message) -> UnknownTypeError:
+        """Return the error for a message that has no handler."""
+        if self.handlers[0].spec.is_periodic and message.type:
+            return UnknownTypeError(
                 f"no periodic handler is named {message.type!r}; deploy it, or remove its schedule"
             )
-        if message.type:
-            raise UnknownTypeError(self._describe_unknown(message.type))
 
-        fitting = self._find_fitting(message)
-        if len(fitting) == 1:
-            return fitting[0]
+        found = payloads.describe_type(message)
+        if self._has_keys:
+            found += f" and {_describe_key(message)}"
 
-        names = _list([handler.name for handler in fitting]) or "no handler"
-        raise UnknownTypeError(
-            f"the message has no type, and its body fits {names}; publish it with one of the"
-            f" types {_list(list(self._by_type))}"
+        return UnknownTypeError(
+            f"the message has {found}, which selects no single handler;"
+            f" expected {self._describe_expected(message)}. {self._advise(message)}"
         )
 
-    def _find_fitting(self, message: Message) -> list[Handler]:
-        fitting, malformed = [], []
-        for handler in self._for_untyped:
-            try:
-                if handler.signature.decode:
-                    handler.signature.decode(message)
-            except UnknownTypeError:  # It fits several members of a union.
-                fitting.append(handler)
-            except MalformedPayloadError as error:
-                malformed.append(error)
-            except InvalidPayloadError:
-                continue
-            else:
-                fitting.append(handler)
+    def _find_by_key(self, message: Message) -> Handler | None:
+        if kind := message.type:
+            groups = [self._by_type.get(kind, []), self._untyped, self._catch_alls]
+        else:
+            groups = [self._specific, self._catch_alls]
 
-        if malformed and len(malformed) == len(self._for_untyped):
-            raise malformed[0]
-        return fitting
+        for group in groups:
+            matching = [each for each in group if each.keys and each.keys.match(message)]
+            if matching:
+                return _only(matching)
+        return None
 
-    def _describe_unknown(self, kind: str) -> str:
-        known = difflib.get_close_matches(kind, self._by_type, len(self._by_type), cutoff=0)
-        return (
-            f"no handler takes the type {kind!r}; expected {_list(known)}. Deploy its handler, or"
-            " add it to a class with @message_type(..., aliases=...)"
-        )
+    def _find_catch_all(self, message: Message) -> Handler | None:
+        allowed = [each for each in self._catch_alls if each.allows_key(message)]
+        without_keys = [each for each in allowed if not each.keys]
+        return _only(without_keys or allowed)
+
+    def _describe_expected(self, message: Message) -> str:
+        expected = []
+        if known := list(self._by_type):
+            nearest = difflib.get_close_matches(message.type or "", known, len(known), cutoff=0)
+            expected.append(f"the type {_list(nearest)}")
+        if keys := [str(each.keys) for each in self.handlers if each.keys]:
+            expected.append(f"one of the keys {_list(keys)}")
+        return ", or ".join(expected)
+
+    def _advise(self, message: Message) -> str:
+        if not message.type:
+            return 'Publish it with a type, or give a handler its routing_key=, or type="*"'
+        if message.type in self._by_type:
+            return "Several handlers share that type, so publish it with the key of one"
+        return 'Deploy its handler, or list it in a handler\'s type=, where "*" takes any'
 
 
-def _create_handlers(specs: Sequence[HandlerSpec]) -> list[Handler]:
+def key_matches(exchange_type: str, pattern: str, routing_key: str) -> bool:
+    """Return True if such an exchange routes a key to a binding with this pattern."""
+    if exchange_type == "direct":
+        return pattern == routing_key
+    if exchange_type == "topic":
+        dotted_key = f".{routing_key}" if routing_key else ""
+        return _compile_topic(pattern).fullmatch(dotted_key) is not None
+    return True
+
+
+@cache
+def _compile_topic(pattern: str) -> re.Pattern[str]:
+    """`*` stands for one word, and `#` for any number. With a dot before each, that can be none."""
+    wildcards = {"*": r"\.[^.]*", "#": r"(\.[^.]*)*"}
+    words = pattern.split(".") if pattern else []
+    return re.compile("".join(wildcards.get(word) or re.escape(f".{word}") for word in words))
+
+
+def _create_handlers(
+    queue: str, specs: Sequence[HandlerSpec], exchange_types: Mapping[str, str]
+) -> list[Handler]:
     counts = Counter(spec.name for spec in specs)
 
     handlers = []
     for spec in specs:
-        signature = spec.read_signature()
-        types = spec.types or tuple(payloads.find_types(signature.payload))
+        types = spec.types or tuple(payloads.find_types(spec.signature.payload))
+        keys = Keys.from_handler(spec, queue, exchange_types)
 
         name = spec.name
-        if counts[name] > 1 and types:  # such as a `handle` in each module
-            name = f"{name}[{types[0]}]"
-        handlers.append(Handler(name, spec, signature, types))
+        if counts[name] > 1:  # such as a `handle` in each module
+            marks = [*types[:1], str(keys)] if keys else types[:1]
+            name = f"{name}[{' '.join(marks)}]"
+        handlers.append(Handler(name, spec, types, keys))
     return handlers
 
 
-def _find_catch_all(handlers: list[Handler]) -> Handler | None:
-    """Return the handler that asks for no type, if only periodic ones share its queue."""
-    others = [handler for handler in handlers if not handler.spec.is_periodic]
-    return others[0] if len(others) == 1 and not others[0].types else None
-
-
-def _check_siblings(first: Handler, second: Handler) -> None:
-    for one, other in ((first, second), (second, first)):
-        if one.signature.takes_batches:
-            raise ConfigError(f"{one} takes batches, so {other} can't share its queue; {OWN_QUEUE}")
-        if is_async(one.spec.function) and not is_async(other.spec.function):
-            raise ConfigError(
-                f"{one} is async, but {other} is not; make them alike, or {OWN_QUEUE}"
-            )
-
-
-def _index_by_type(handlers: list[Handler]) -> dict[str, Handler]:
-    by_type: dict[str, Handler] = {}
-    for handler in handlers:
-        for kind in handler.types:
-            other = by_type.setdefault(kind, handler)
-            if other is not handler:
-                raise ConfigError(
-                    f"{other} and {handler} both take the type {kind!r}; give each its own class,"
-                    " and each class its own name, for example with @message_type"
-                )
-    return by_type
-
-
-def _check_untyped(handlers: list[Handler]) -> None:
-    untyped = [handler for handler in handlers if not handler.types]
-    if len(untyped) > 1:
+def _check_sibling(one: Handler, other: Handler) -> None:
+    if one.spec.is_periodic != other.spec.is_periodic:
+        periodic, ordinary = (one, other) if one.spec.is_periodic else (other, one)
         raise ConfigError(
-            f"no type tells {untyped[0]} from {untyped[1]}; annotate each with a model or"
-            " dataclass of its own, or set type= in its decorator"
+            f"{periodic} is periodic, and a backlog of {ordinary} would make it miss its runs;"
+            ' give periodic handlers their own queue, such as queue="periodic"'
         )
+    if one.spec.signature.takes_batches:
+        raise ConfigError(f"{one} takes batches, so {other} can't share its queue; {OWN_QUEUE}")
+    if is_async(one.spec.function) and not is_async(other.spec.function):
+        raise ConfigError(f"{one} is async, but {other} is not; make them alike, or {OWN_QUEUE}")
+
+    # Once its sibling is removed, it would run on the messages that still wait for that.
+    if not (one.types or one.keys):
+        raise ConfigError(
+            f"{one} has no type or key that tells it from {other}; annotate it with a model or"
+            " dataclass, or set type=, or exchange= and routing_key="
+        )
+
+
+def _check_distinct(first: Handler, second: Handler) -> None:
+    """Refuse two handlers that neither their types nor their keys tell apart."""
+    shared = [kind for kind in first.types if kind in second.types]
+    if (first.types or second.types) and not shared:
+        return
+
+    if first.keys and second.keys:
+        if first.keys.cover(second.keys) or second.keys.cover(first.keys):
+            raise ConfigError(
+                f"no type tells {first} from {second}, and their keys {first.keys} and"
+                f" {second.keys} overlap; give each its own type= or routing_key="
+            )
+        return
+
+    is_one_for_the_rest = shared == [ANY_TYPE] and (first.keys or second.keys)
+    if not is_one_for_the_rest:
+        raise ConfigError(
+            f"{first} and {second} both take the type {shared[0]!r}; give each its own type=,"
+            " or its own exchange= and routing_key="
+        )
+
+
+def _only(handlers: list[Handler]) -> Handler | None:
+    return handlers[0] if len(handlers) == 1 else None
+
+
+def _describe_key(message: Message) -> str:
+    if not message.original_exchange:
+        return "no key"
+    return f"the key {message.original_routing_key!r} on {message.original_exchange!r}"
 
 
 def _list(names: list[str]) -> str:

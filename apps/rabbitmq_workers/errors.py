@@ -112,7 +112,7 @@ class InvalidPayloadError(WorkersError):
 
 
 class UnknownTypeError(InvalidPayloadError):
-    """No handler takes the message's type, or it has none and its body doesn't tell."""
+    """The message's type and routing key select no handler, or no member of its union."""
 
 
 class MalformedPayloadError(InvalidPayloadError, Reject):

@@ -1,13 +1,20 @@
-"""What a handler may look like, and what its signature asks for."""
+"""What handlers, lifespans and message contexts may look like, and what they ask for."""
 
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterator
-from contextlib import suppress
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    asynccontextmanager,
+    contextmanager,
+    suppress,
+)
 from dataclasses import dataclass, field
+from functools import cached_property
 from inspect import Parameter
-from typing import Any, TypeVar, get_args, get_origin
+from typing import Any, TypeAlias, TypeVar, get_args, get_origin
 
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
@@ -16,17 +23,18 @@ from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
-from rabbitmq_workers.runtime import contexts, loader
-from rabbitmq_workers.runtime.contexts import MessageContext
+from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.telemetry import logs
+
+Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
+_ManagerOrGenerator: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
+Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
+MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 
 VARIABLE = "MQ_HANDLER"
 LOGGED_BYTES = 1000
 SHAPE = "expected a payload, and optionally message: Message"
 TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
-USE_WRAPS = (
-    "put @functools.wraps on the decorator's wrapper, or annotate the wrapper's first parameter"
-)
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 
@@ -53,8 +61,6 @@ class Signature:
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
         """Read a handler's signature. Raises ConfigError, without a location."""
-        _check_callable(handler)
-
         parameters = loader.parameters(handler) or []
         positional = [parameter for parameter in parameters if parameter.kind in POSITIONAL]
         annotation = _resolve_annotation(handler, positional[0]) if positional else Message
@@ -85,7 +91,10 @@ class HandlerSpec:
     """The HandlerOptions that its decorator sets; after `ConsumerSpec.resolve`, all."""
     context: MessageContext | None = None
     types: tuple[str, ...] = ()
-    """The only message types that it takes. Without them, its annotation decides."""
+    """What `type=` names. Without it, the annotation decides."""
+    exchange: str | None = None
+    routing_keys: tuple[str, ...] = ()
+    """Empty for the exchange's default key."""
     is_periodic: bool = False
 
     @property
@@ -93,38 +102,52 @@ class HandlerSpec:
         """The function's name."""
         return loader.name(self.function)
 
-    def read_signature(self) -> Signature:
-        """Raises ConfigError, without a location."""
+    @cached_property
+    def signature(self) -> Signature:
+        """What it asks for. Raises ConfigError, without a location."""
         has_no_parameter = self.types and loader.parameters(self.function) == []
-        if has_no_parameter or (self.is_periodic and needs_no_argument(self.function)):
-            _check_callable(self.function)
+        if has_no_parameter or (self.is_periodic and _needs_no_argument(self.function)):
             return Signature(takes_nothing=True)
+        return Signature.from_handler(self.function)
 
-        signature = Signature.from_handler(self.function)
-        if self.types and payloads.find_types(signature.payload):
-            raise ConfigError(
-                f"type= is set, but it takes {type_name(signature.payload)}, which `publish` names"
-                " by its class; remove type=, and put @message_type on the class"
-            )
-        return signature
+    def check(self) -> None:
+        """Raise ConfigError, with its name and location, if the function can't be a handler."""
+        try:
+            _check_callable(self.function)
+            if self.is_periodic:
+                _check_periodic_parameters(self.function)
+            if not self.signature.takes_nothing:
+                _check_annotated(self.function)
+            if self.context is not None:
+                _check_context(self.function, self.context)
+        except ConfigError as error:
+            raise ConfigError(f"{self.name}: {error}{loader.defined_at(self.function)}") from None
 
 
-def find_problem(spec: HandlerSpec) -> str | None:
-    """Return why a callable can't be a handler, with its location."""
-    function, context = spec.function, spec.context
-    try:
-        _check_decorators(function)
-        spec.read_signature()
-    except ConfigError as error:
-        return f"{error}{loader.defined_at(function)}"
+class ManagerFactory:
+    """Calls a user's function for a context manager, with an argument only if it needs one."""
 
-    if context is not None and contexts.is_async_only(context) and not is_async(function):
-        return (
-            f"it is not async, but the message context {loader.name(context)} is; make it and"
-            f" its decorators async, or give it a message_context of its own"
-            f"{loader.defined_at(function)}"
+    def __init__(self, function: Callable[..., object]) -> None:
+        self._function = function
+        self._takes_argument = loader.describe_mismatch(function, arguments=0) is not None
+
+    def __call__(self, argument: object) -> Manager:
+        """Return a new context manager. Raises TypeError if the function returns none."""
+        returned = self._function(argument) if self._takes_argument else self._function()
+
+        if inspect.isgenerator(returned):
+            return contextmanager(lambda: returned)()
+        if inspect.isasyncgen(returned):
+            return asynccontextmanager(lambda: returned)()
+        if isinstance(returned, AbstractContextManager | AbstractAsyncContextManager):
+            return returned
+
+        if inspect.iscoroutine(returned):
+            returned.close()
+        raise TypeError(
+            f"{loader.name(self._function)} returned {type(returned).__name__}; expected a context"
+            f" manager, or a function that yields once{loader.defined_at(self._function)}"
         )
-    return None
 
 
 def is_async(handler: Callable[..., Any]) -> bool:
@@ -141,7 +164,7 @@ def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     return parameter.name in ("message", "messages")
 
 
-def needs_no_argument(function: Callable[..., Any]) -> bool:
+def _needs_no_argument(function: Callable[..., Any]) -> bool:
     """Return True if all parameters are optional, and the first doesn't ask for the Message."""
     parameters = loader.parameters(function) or []
     if parameters and _is_message(function, parameters[0]):
@@ -159,51 +182,53 @@ def _check_callable(handler: Callable[..., Any]) -> None:
         raise ConfigError("it is a generator, so its body would never run")
 
 
-def _check_decorators(handler: Callable[..., Any]) -> None:
-    """Refuse a wrapper that hides the annotation: the function inside would get a Message."""
-    function = inspect.unwrap(loader.unwrap_callable(handler))
+def _check_periodic_parameters(handler: Callable[..., Any]) -> None:
+    if _needs_no_argument(handler):
+        return
+
+    parameters = loader.parameters(handler) or []
+    if _resolve_annotation(handler, parameters[0]) in (Message, Message | None):
+        return
+
+    names = ", ".join(repr(parameter.name) for parameter in parameters)
+    raise ConfigError(
+        f"it is periodic, but takes {names}; expected only parameters with defaults, or"
+        " message: Message"
+    )
+
+
+def _check_annotated(handler: Callable[..., Any]) -> None:
+    """Refuse a parameter that doesn't say whether it wants the body or the Message."""
     parameters = loader.parameters(handler)
-    if not (parameters and inspect.isfunction(getattr(function, "__func__", function))):
+    if not parameters or inspect.isbuiltin(handler):
         return
 
     first = parameters[0]
-    if first.kind is first.VAR_POSITIONAL:
-        raise ConfigError(f"it takes *{first.name}, so its payload has no type; {USE_WRAPS}")
-
-    annotation = _resolve_annotation(handler, first)
-    is_explicit = first.annotation is not first.empty and annotation not in (Any, object)
-    if is_explicit and not isinstance(annotation, TypeVar):
+    if first.name.lstrip("_") in ("", "message"):
         return
 
-    for inner in _find_wrapped(inspect.unwrap(handler)):
-        if _asks_for_payload(inner):
-            raise ConfigError(f"it hides the annotations of {loader.name(inner)}; {USE_WRAPS}")
+    is_annotated = first.kind in POSITIONAL and first.annotation is not first.empty
+    annotation = _resolve_annotation(handler, first) if is_annotated else Any
+    if annotation in (Any, object) or isinstance(annotation, TypeVar):
+        raise ConfigError(
+            f"its parameter {first.name!r} doesn't say what it takes; {TYPES}. Annotate it, or"
+            " put @functools.wraps on a decorator's wrapper"
+        )
 
 
-def _find_wrapped(wrapper: Callable[..., Any]) -> Iterator[Callable[..., Any]]:
-    """Yield the functions that a closure or an object holds, and those that they hold."""
-    waiting: list[Any] = [wrapper]
-    seen = {id(wrapper)}
-    while waiting:
-        holder = waiting.pop()
-        held = list(getattr(holder, "__dict__", {}).values())
-        for cell in getattr(holder, "__closure__", None) or ():
-            with suppress(ValueError):  # It is still empty.
-                held.append(cell.cell_contents)
-
-        for each in held:
-            if inspect.isfunction(each) and id(each) not in seen:
-                seen.add(id(each))
-                waiting.append(each)
-                yield each
+def _check_context(handler: Callable[..., Any], context: MessageContext) -> None:
+    if _is_async_only(context) and not is_async(handler):
+        raise ConfigError(
+            f"it is not async, but the message context {loader.name(context)} is; make it and"
+            " its decorators async, or give it a message_context of its own"
+        )
 
 
-def _asks_for_payload(function: Callable[..., Any]) -> bool:
-    try:
-        signature = Signature.from_handler(function)
-    except ConfigError:
-        return False
-    return signature.decode is not None or signature.takes_batches
+def _is_async_only(function: Callable[..., object]) -> bool:
+    """Return True if a function is known to make a context manager that needs `async with`."""
+    if inspect.isclass(function):
+        return hasattr(function, "__aenter__") and not hasattr(function, "__enter__")
+    return inspect.isasyncgenfunction(inspect.unwrap(function))
 
 
 def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bool) -> bool:

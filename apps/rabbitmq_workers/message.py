@@ -25,6 +25,9 @@ from rabbitmq_workers.headers import (
     read_text,
 )
 
+LONGEST_SHORT_STRING = 255
+"""Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
+
 
 class Message:
     """A delivered message. Two are equal only when they are the same delivery.
@@ -95,15 +98,21 @@ class Message:
 
     @property
     def original_exchange(self) -> str:
-        """The exchange before a retry, redrive or move. Any publisher can forge it."""
-        claimed = read_text(self.headers, ORIGINAL_EXCHANGE)
-        return self.exchange if claimed is None else claimed
+        """The exchange before a retry or a redrive; empty if it was sent straight to the queue."""
+        return self._read_origin(ORIGINAL_EXCHANGE, self.exchange)
 
     @property
     def original_routing_key(self) -> str:
-        """The routing key before a retry, redrive or move. Any publisher can forge it."""
-        claimed = read_text(self.headers, ORIGINAL_ROUTING_KEY)
-        return self.routing_key if claimed is None else claimed
+        """The routing key before a retry or a redrive.
+
+        Whoever may publish to the default exchange can forge it, and `original_exchange` too.
+        """
+        return self._read_origin(ORIGINAL_ROUTING_KEY, self.routing_key)
+
+    def _read_origin(self, header: str, delivered: str) -> str:
+        # Our copies come through the default exchange. Elsewhere the header is stale or forged.
+        claimed = None if self.exchange else read_text(self.headers, header)
+        return delivered if claimed is None else claimed
 
     @property
     def due_at(self) -> datetime | None:

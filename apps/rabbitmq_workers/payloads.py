@@ -1,11 +1,12 @@
-"""Converts between message bodies and the types that handlers take."""
+"""Payloads: the message type of each class, and how a body becomes what a handler takes."""
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from collections.abc import Callable
-from contextlib import suppress
-from types import UnionType
-from typing import Annotated, Any, NewType, TypeAlias, Union, get_args, get_origin, get_type_hints
+from dataclasses import is_dataclass
+from types import NoneType, UnionType
+from typing import Annotated, Any, NewType, TypeAlias, TypeVar, Union, get_args, get_origin
 
 from pydantic import BaseModel, Discriminator, TypeAdapter, ValidationError
 
@@ -15,14 +16,79 @@ from rabbitmq_workers.errors import (
     MalformedPayloadError,
     UnknownTypeError,
 )
-from rabbitmq_workers.message import Message
-from rabbitmq_workers.message_types import is_record, names_of
+from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message
 
+Class = TypeVar("Class", bound=type)
 Decoder: TypeAlias = Callable[[Message], object]
 """Returns a message's payload. Raises InvalidPayloadError if the body doesn't fit."""
 
+TYPE_ATTRIBUTE = "__message_type__"
 MAX_FIELDS = 5
 """Invalid fields to name in an error."""
+
+
+def message_type(name: str) -> Callable[[Class], Class]:
+    """Return a decorator that sets the type of a model's or dataclass's messages.
+
+    Without it, the type is the class's name. A subclass doesn't inherit it.
+
+    Args:
+        name: What `publish` sends as the message's `type`.
+
+    Raises:
+        ConfigError: The name is empty or too long, or the class is no model or dataclass.
+
+    Example:
+        ```python
+        from dataclasses import dataclass
+
+        from rabbitmq_workers import message_type
+
+        @message_type("user.welcome")
+        @dataclass
+        class SendWelcome:
+            user: int
+        ```
+    """
+    if isinstance(name, type):
+        raise ConfigError('@message_type has no name; expected @message_type("user.welcome")')
+    check_type(name)
+
+    def set_type(record: Class) -> Class:
+        if not is_record(record):
+            raise ConfigError(
+                f"@message_type({name!r}): expected a pydantic model or a dataclass below it"
+            )
+        setattr(record, TYPE_ATTRIBUTE, name)
+        return record
+
+    return set_type
+
+
+def check_type(name: object) -> None:
+    """Raise ConfigError unless a message can have this type."""
+    size = len(name.encode()) if isinstance(name, str) and name.isprintable() else 0
+    if not 0 < size <= LONGEST_SHORT_STRING:
+        raise ConfigError(f"the type {name!r}: expected text of 1 to {LONGEST_SHORT_STRING} bytes")
+
+
+def type_of(record: type) -> str:
+    """Return the type that a class is published as."""
+    return vars(record).get(TYPE_ATTRIBUTE) or record.__name__
+
+
+def is_named(record: type) -> bool:
+    """Return True if `message_type` has set the class's type."""
+    return TYPE_ATTRIBUTE in vars(record)
+
+
+def is_record(annotation: object) -> bool:
+    """Return True for the classes whose messages have a type: models, dataclasses, TypedDicts."""
+    if not isinstance(annotation, type):
+        return False
+
+    is_typed_dict = hasattr(annotation, "__required_keys__")  # of typing or typing_extensions
+    return is_typed_dict or issubclass(annotation, BaseModel) or is_dataclass(annotation)
 
 
 def create_decoder(annotation: Any) -> Decoder | None:
@@ -38,24 +104,26 @@ def create_decoder(annotation: Any) -> Decoder | None:
     if annotation is str:
         return _decode_text
 
-    if find_types(annotation):
-        return _TypedDecoder(annotation)
+    members = _find_members(annotation)
+    if len(members) > 1 and (str in members or bytes in members):
+        raise TypeError("only the annotation says whether a body is JSON")
 
-    _check_members(_find_members(annotation))
+    if find_types(annotation) and _needs_type(members):
+        return _UnionDecoder(annotation)
     return _Decoder(annotation)
 
 
 def find_types(annotation: Any) -> dict[str, type]:
-    """Return the class for each message type that an annotation takes, aliases included.
+    """Return the class for each message type that an annotation takes.
 
     Raises ConfigError if two classes have one name.
     """
     by_name: dict[str, type] = {}
     for record in filter(is_record, _find_members(annotation)):
-        for name in names_of(record):
-            other = by_name.setdefault(name, record)
-            if other is not record:
-                raise ConfigError(describe_namesakes(name, other, record))
+        name = type_of(record)
+        other = by_name.setdefault(name, record)
+        if other is not record:
+            raise ConfigError(describe_namesakes(name, other, record))
     return by_name
 
 
@@ -63,6 +131,11 @@ def describe_namesakes(name: str, *records: type) -> str:
     """Explain that these classes have one name."""
     classes = " and ".join(f"{record.__module__}.{record.__qualname__}" for record in records)
     return f"{classes} both have the type {name!r}; rename one, or name it with @message_type"
+
+
+def describe_type(message: Message) -> str:
+    """Return "the type 'Order'" or "no type"."""
+    return f"the type {message.type!r}" if message.type else "no type"
 
 
 def unalias(annotation: Any) -> Any:
@@ -107,7 +180,7 @@ class _Decoder:
     def __call__(self, message: Message) -> object:
         try:
             if self._is_json:
-                return self._adapter.validate_json(message.body)
+                return self._adapter.validate_json(message.body.removeprefix(BOM_UTF8))
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
@@ -115,47 +188,30 @@ class _Decoder:
             raise kind(f"the body is not {self._name}: {format_errors(error)}") from None
 
 
-class _TypedDecoder:
-    """Takes the class that the message's type names, or without one the class that fits best."""
+class _UnionDecoder:
+    """Takes the member that the message's type names. A body could fit the wrong one."""
 
     def __init__(self, annotation: Any) -> None:
+        TypeAdapter(annotation)  # Refuses a member that can't be read from a body.
+
         members = _find_members(annotation)
-        _check_members(members)
-
-        self._name = type_name(annotation)
-        self._decode_any = _Decoder(annotation)
-
-        decoders = {
-            record: self._decode_any if len(members) == 1 else _Decoder(member)
-            for record, member in members.items()
-            if is_record(record)
-        }
-        self._by_type = {name: decoders[record] for name, record in find_types(annotation).items()}
-
-        # A discriminator tells its members apart.
-        plain = [record for record in decoders if not _has_discriminator(members[record])]
-        self._twins = {record: _find_twins(record, plain) for record in plain}
+        records = find_types(annotation)
+        self._by_type = {name: _Decoder(members[record]) for name, record in records.items()}
 
     def __call__(self, message: Message) -> object:
-        if kind := message.type:
-            # Never guess: a DeleteAccount(user) would fit Welcome(user).
-            if kind not in self._by_type:
-                raise UnknownTypeError(f"the message's type is {kind!r}; expected {self._name}")
-            return self._by_type[kind](message)
+        if decode := self._by_type.get(message.type or ""):
+            return decode(message)
 
-        payload = self._decode_any(message)
-        if twins := self._twins.get(type(payload)):
-            names = " and ".join(names_of(record)[0] for record in (type(payload), *twins))
-            raise UnknownTypeError(
-                f"the body fits {names}; set the message's type to one of these names, or give"
-                " each class a Literal field"
-            )
-        return payload
+        raise UnknownTypeError(
+            f"the message has {describe_type(message)}; expected {' or '.join(self._by_type)}."
+            " Publish it with such a type, or give the union a pydantic discriminator"
+        )
 
 
-def _check_members(members: dict[Any, Any]) -> None:
-    if len(members) > 1 and (str in members or bytes in members):
-        raise TypeError("only the annotation says whether a body is JSON")
+def _needs_type(members: dict[Any, Any]) -> bool:
+    """Return True if there is a choice. Members under one discriminator share their annotation."""
+    choices = [annotation for member, annotation in members.items() if member is not NoneType]
+    return any(choice is not choices[0] for choice in choices)
 
 
 def _decode_text(message: Message) -> str:
@@ -218,19 +274,3 @@ def _has_discriminator(annotation: Any) -> bool:
 
 def _is_discriminator(metadata: object) -> bool:
     return isinstance(metadata, Discriminator) or bool(getattr(metadata, "discriminator", None))
-
-
-def _find_twins(record: type, records: list[type]) -> list[type]:
-    """Return the other classes with the same fields. pydantic would always take the first."""
-    with suppress(NameError):  # Only pydantic may be able to resolve a name.
-        return [
-            other for other in records if other is not record and _shape(other) == _shape(record)
-        ]
-    return []
-
-
-def _shape(record: type) -> object:
-    if issubclass(record, BaseModel):
-        fields = record.model_fields.items()
-        return {field.alias or name: field.annotation for name, field in fields}
-    return get_type_hints(record)

@@ -13,8 +13,7 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 from pydantic_core import PydanticSerializationError, from_json, to_json
 
 from rabbitmq_workers.errors import BadMessageError
-from rabbitmq_workers.message_types import is_record
-from rabbitmq_workers.payloads import format_errors
+from rabbitmq_workers.payloads import format_errors, is_record
 
 SCALARS = {str, int, float, bool, type(None)}
 ARRAYS = (list, tuple, deque)

@@ -14,7 +14,7 @@ from devcluster.node.cluster import NodeCluster
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end, wait_for, worker_image
 from tests.docs.guide import read_files
-from tests.rabbitmq_workers.test_cron import ACCEPTED, REFUSED, USELESS
+from tests.rabbitmq_workers.test_periodic import ACCEPTED, REFUSED, USELESS
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 

@@ -39,7 +39,7 @@ def with_star_async(function: Function) -> Function:
 
 
 def with_no_annotation(function: Function) -> Function:
-    return lambda message: function(message)
+    return lambda job: function(job)
 
 
 def with_any(function: Function) -> Function:
@@ -92,7 +92,7 @@ def with_own_parser(function: Function) -> Function:
 def test_decorator_without_wraps_is_refused_at_start_up(decorator: Function) -> None:
     def book(_order: Order) -> None: ...
 
-    error = r"put @functools\.wraps on the decorator's wrapper.*test_annotations\.py:\d+"
+    error = r"put @functools\.wraps on a decorator's wrapper.*test_annotations\.py:\d+"
     with pytest.raises(ConfigError, match=error):
         consume(decorator(book), [])
     with pytest.raises(ConfigError, match=error):

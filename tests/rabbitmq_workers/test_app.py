@@ -49,8 +49,8 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
     [
         (
             "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
-            "queue 'a': no type tells one (shop.py:3) from two (shop.py:5); annotate each with a"
-            " model or dataclass of its own, or set type= in its decorator",
+            "queue 'a': one (shop.py:3) has no type or key that tells it from two (shop.py:5);"
+            " annotate it with a model or dataclass, or set type=, or exchange= and routing_key=",
         ),
         (
             "@app.consumer('a', batch=5)\ndef one(body: str): ...",
@@ -59,7 +59,8 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
         ),
         (
             "@app.consumer('a')\ndef one(order): ...",
-            f"one: its parameter 'order' has no annotation; {TYPES} (shop.py:3)",
+            f"one: its parameter 'order' doesn't say what it takes; {TYPES}. Annotate it, or put"
+            " @functools.wraps on a decorator's wrapper (shop.py:3)",
         ),
         ("", "it has no consumer; add one with @app.consumer, and import the module that does"),
     ],

@@ -12,13 +12,14 @@ from pydantic import BaseModel, Field
 from typing_extensions import TypedDict
 
 from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
+from rabbitmq_workers.app import check_app
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
+from rabbitmq_workers.periodic import create_manual_tick, create_tick
 from rabbitmq_workers.testing import MemoryBroker
-from rabbitmq_workers.ticks import create_tick
 
 Item = TypeVar("Item")
 
-TOMORROW = datetime.now(UTC) + timedelta(days=1)
+YESTERDAY = datetime.now(UTC) - timedelta(days=1)
 
 
 @dataclass
@@ -36,7 +37,7 @@ class UrgentWelcome(Welcome):
     minutes: int
 
 
-@message_type("user.remind", aliases=["Nag"])
+@message_type("user.remind")
 class Remind(BaseModel):
     text: str
 
@@ -63,6 +64,7 @@ class Box(Generic[Item]):
 Pet = Annotated[Cat | Dog, Field(discriminator="kind")]
 NewWelcome = NewType("NewWelcome", Welcome)
 OtherWelcome = make_dataclass("Welcome", [("user", int)])
+ViewOfRemind = message_type("user.remind")(make_dataclass("View", []))
 
 
 class Mail:
@@ -89,6 +91,16 @@ class Mail:
         with MemoryBroker(self.app, raise_errors=False) as broker:
             results = broker.deliver("mail", bodies).results
         return [dict(result.dead.headers) for result in results if result.dead]
+
+    def choose(self, kind: str | None, route: str | None) -> str | None:
+        """Return the handler of a message that came by "EXCHANGE:KEY", or straight to the queue."""
+        message = Message(b"")
+        message.properties.type = kind
+        message.exchange, message.routing_key = (route or ":mail").split(":")
+
+        check_app(self.app)
+        handler = self.app.consumers["mail"].create_table().find(message)
+        return handler.name if handler else None
 
     def refusal(self) -> str:
         with pytest.raises(ConfigError) as caught:
@@ -151,7 +163,8 @@ def test_unknown_type_has_the_queues_retries_and_not_a_handlers() -> None:
 
     assert (letter["x-attempts"], letter["x-failed-handler"]) == (11, "")
     assert letter["x-exception-message"].startswith(
-        "no handler takes the type 'DeleteAccount'; expected Welcome. Deploy its handler"
+        "the message has the type 'DeleteAccount', which selects no single handler; expected the"
+        " type Welcome. Deploy its handler"
     )
 
 
@@ -191,79 +204,215 @@ def test_named_class_is_published_by_its_name_which_a_subclass_does_not_inherit(
     assert [name for name, _ in mail.got] == ["remind", "twice"]
 
 
-@pytest.mark.parametrize(("kind", "is_handled"), [("Nag", True), ("Remind", False)])
-def test_named_class_is_taken_by_its_alias_but_not_by_its_own_name(
-    kind: str, is_handled: bool
+def test_named_class_is_not_taken_by_its_own_name() -> None:
+    assert Mail(remind=Remind).choose("Remind", None) is None
+
+
+def test_type_of_another_language_fails_with_an_error_that_names_the_option_type() -> None:
+    [letter] = Mail(welcome=Welcome).deliver(Publishing({"user": 1}, type="Shop.Welcome, Shop"))
+
+    assert "the type 'Shop.Welcome, Shop'" in letter["x-exception-message"]
+    assert "type=" in letter["x-exception-message"]
+
+
+@pytest.mark.parametrize("option", ["Shop.Job, Shop", ["Welcome", "Shop.Job, Shop"], "*"])
+@pytest.mark.parametrize(
+    ("annotation", "payload"),
+    [
+        (Welcome, Welcome(1)),
+        (Welcome | None, Welcome(1)),
+        (list[Welcome], [Welcome(1)]),
+        (Pet, Dog("dog")),
+    ],
+)
+def test_option_type_admits_the_type_of_another_language(
+    option: Any, annotation: Any, payload: object
 ) -> None:
-    mail = Mail(welcome=Welcome, remind=Remind)
-    mail.deliver(Publishing({"text": "a"}, type=kind))
-    assert mail.got == ([("remind", Remind(text="a"))] if is_handled else [])
+    mail = Mail()
+    mail.add("job", annotation, type=option)
+
+    assert not mail.deliver(Publishing({"user": 1, "kind": "dog"}, type="Shop.Job, Shop"))
+    assert mail.got == [("job", payload)]
 
 
-def test_message_without_a_type_goes_to_the_only_handler_that_fits() -> None:
+def test_option_type_replaces_the_name_of_the_class() -> None:
+    mail = Mail(welcome=Welcome)
+    mail.add("again", Welcome, type="WelcomeBack")
+
+    assert mail.choose("Welcome", None) == "welcome"
+    assert mail.choose("WelcomeBack", None) == "again"
+
+
+def test_union_with_a_discriminator_needs_no_type() -> None:
+    mail = Mail(pet=Pet)
+
+    assert not mail.deliver({"kind": "dog"})
+    assert mail.got == [("pet", Dog("dog"))]
+
+
+def test_message_without_type_and_key_fails_although_its_body_fits_only_one_sibling() -> None:
     mail = Mail(welcome=Welcome, remind=Remind)
-    assert not mail.deliver({"text": "a"}, {"user": 1})
-    assert mail.got == [("remind", Remind(text="a")), ("welcome", Welcome(1))]
+    [letter] = mail.deliver({"user": 1})
+
+    assert not mail.got
+    assert letter["x-exception-message"].startswith("the message has no type, which selects no")
+
+
+@pytest.mark.parametrize("rest", [None, "rest"])
+@pytest.mark.parametrize(
+    ("kind", "route", "expected"),
+    [
+        ("DeleteAccount", None, "delete"),
+        ("DeleteAccount", "users:new", "delete"),
+        (None, "users:gone", "delete"),
+        (None, "users:new", "welcome"),
+        ("Welcome", "users:new", "welcome"),
+        ("Welcome", "users:back", "again"),
+        ("Welcome", "users:log.in", "log"),
+        ("Unknown", "users:log.in", "log"),
+        (None, "users:log", "log"),
+        ("Welcome", None, None),
+        ("Welcome", "users:gone", None),
+        ("Unknown", "users:gone", None),
+        ("Unknown", None, None),
+        (None, "users:other", None),
+        (None, "admins:gone", None),
+        (None, None, None),
+    ],
+)
+def test_siblings_are_chosen_by_type_then_by_key_and_a_catch_all_gets_the_rest(
+    kind: str | None, route: str | None, expected: str | None, rest: str | None
+) -> None:
+    mail = Mail()
+    if rest:
+        mail.add(rest, Message, type="*")
+    mail.add("welcome", Welcome, exchange="users", routing_key="new")
+    mail.add("again", Welcome, exchange="users", routing_key="back")
+    mail.add("delete", DeleteAccount, exchange="users", routing_key=["left", "gone"])
+    mail.add("log", dict, exchange="users", routing_key="log.#")
+
+    assert mail.choose(kind, route) == (expected or rest)
+
+
+@pytest.mark.parametrize("rest", [None, "rest"])
+@pytest.mark.parametrize(
+    ("annotation", "kind", "route", "is_taken"),
+    [
+        (Welcome, None, None, True),
+        (Welcome, None, "users:new", True),
+        (Welcome, None, "users:gone", False),
+        (Welcome, None, "admins:new", False),
+        (Welcome, "Other", "users:new", False),
+        (dict, "Other", None, True),
+        (dict, "Other", "users:new", True),
+        (dict, "Other", "users:gone", False),
+    ],
+)
+def test_lone_handler_takes_what_contradicts_neither_its_type_nor_its_key(
+    annotation: Any, kind: str | None, route: str | None, is_taken: bool, rest: str | None
+) -> None:
+    mail = Mail()
+    mail.add("lone", annotation, exchange="users", routing_key="new")
+    if rest:
+        mail.add(rest, Message, type="*")
+
+    assert mail.choose(kind, route) == ("lone" if is_taken else rest)
+
+
+def test_lone_handler_without_type_and_key_takes_everything() -> None:
+    assert Mail(raw=dict).choose("Welcome", "users:new") == "raw"
+
+
+def test_key_that_two_siblings_match_selects_neither() -> None:
+    mail = Mail()
+    mail.add("welcome", Welcome, exchange="users")
+    mail.add("delete", DeleteAccount, exchange="users", routing_key="gone")
+
+    assert mail.choose(None, "users:gone") is None
+
+
+def test_handlers_of_any_type_take_only_their_own_keys() -> None:
+    mail = Mail()
+    mail.add("welcome", Welcome, type="*", exchange="users", routing_key="new")
+    assert mail.choose("Shop.Deleted", "users:gone") is None
+
+    mail.add("delete", DeleteAccount, type="*", exchange="users", routing_key="gone")
+    mail.add("rest", Message, type="*")
+    assert mail.choose("Shop.Deleted", "users:gone") == "delete"
+    assert mail.choose("Shop.Deleted", None) == "rest"
 
 
 @pytest.mark.parametrize(
-    ("annotations", "body", "attempts", "cause"),
+    ("route", "expected"),
     [
-        ({"a": Welcome, "b": DeleteAccount}, {"user": 1}, 11, "its body fits a, b; publish it"),
-        ({"a": Welcome | DeleteAccount, "b": Box[int]}, {"user": 1}, 11, "its body fits a, b;"),
-        ({"a": Welcome, "b": Remind}, {}, 11, "fits no handler; publish it with one of the types"),
-        ({"a": Welcome, "b": Remind}, "{", 1, "Invalid JSON"),
+        ("direct:*", "direct"),
+        ("direct:word", None),
+        ("fanout:other", "fanout"),
+        ("amq.direct:mail", "built_in"),
+        ("amq.direct:other", None),
     ],
 )
-def test_message_without_a_type_fails_unless_exactly_one_handler_fits(
-    annotations: dict[str, Any], body: Any, attempts: int, cause: str
+def test_keys_match_as_on_their_exchange_even_if_it_is_declared_later(
+    route: str, expected: str | None
 ) -> None:
-    mail = Mail(**annotations)
-    [letter] = mail.deliver(body)
+    mail = Mail()
+    mail.add("direct", dict, exchange="direct", routing_key="*")
+    mail.add("fanout", dict, exchange="fanout", routing_key="ignored")
+    mail.add("built_in", dict, exchange="amq.direct")
+    mail.app.declare_exchange("direct", "direct")
+    mail.app.declare_exchange("fanout", "fanout")
 
-    assert not mail.got
-    assert letter["x-attempts"] == attempts
-    assert cause in letter["x-exception-message"]
-
-
-def test_handler_without_a_class_takes_every_type_only_if_it_is_alone() -> None:
-    alone, shared = Mail(raw=dict), Mail(raw=dict, remind=Remind)
-
-    assert not alone.deliver(Welcome(1), {"user": 2})
-    assert len(shared.deliver(Welcome(1), {"user": 2})) == 1
-    assert shared.got == [("raw", {"user": 2})]
+    assert mail.choose(None, route) == expected
 
 
-@pytest.mark.parametrize("next_at", [TOMORROW, None], ids=["scheduled", "triggered"])
-@pytest.mark.parametrize(("annotation", "has_schedule"), [(dict, False), (Message, True)])
-def test_handler_without_a_class_does_not_get_the_tick_of_an_unknown_schedule(
-    annotation: Any, has_schedule: bool, next_at: datetime | None
+def test_handlers_of_one_name_and_type_are_told_apart_by_their_keys() -> None:
+    mail = Mail()
+    mail.add("handle", Welcome, exchange="users", routing_key="new")
+    mail.add("handle", Welcome, exchange="users", routing_key="back")
+
+    assert mail.choose("Welcome", "users:back") == "handle[Welcome users:back]"
+
+
+@pytest.mark.parametrize("annotation", [dict, str, bytes, Message])
+def test_sibling_without_type_and_key_is_refused(annotation: Any) -> None:
+    refusal = Mail(ship=annotation, cancel=DeleteAccount).refusal()
+    assert "has no type or key that tells it from cancel" in refusal
+
+
+@pytest.mark.parametrize("annotation", [dict, Welcome])
+@pytest.mark.parametrize("key", ["user.new", "user.*", ()])
+def test_siblings_of_the_same_type_or_none_are_refused_if_their_keys_overlap(
+    annotation: Any, key: Any
 ) -> None:
-    mail = Mail(raw=annotation)
-    if has_schedule:
-        mail.app.periodic("@daily", queue="mail", name="cleanup")(lambda: None)
+    mail = Mail()
+    mail.add("one", annotation, exchange="users", routing_key="user.new")
+    mail.add("other", annotation, exchange="users", routing_key=key)
 
-    [letter] = mail.deliver(create_tick("digest", "job-1", datetime.now(UTC), next_at))
-
-    assert not mail.got
-    assert "no periodic handler is named 'digest'" in letter["x-exception-message"]
+    assert "overlap; give each its own type= or routing_key=" in mail.refusal()
 
 
-def test_only_handler_of_messages_gets_ticks_as_a_reader_of_dead_letters_must() -> None:
+def test_schedule_on_the_queue_of_an_ordinary_handler_is_refused() -> None:
+    mail = Mail(welcome=Welcome)
+    mail.app.periodic("@daily", queue="mail", name="digest")(lambda: None)
+
+    assert "give periodic handlers their own queue" in mail.refusal()
+
+
+def test_lone_periodic_handler_runs_neither_on_another_tick_nor_on_a_stray_message() -> None:
+    mail = Mail()
+    mail.app.periodic("@daily", queue="mail", name="cleanup")(lambda: None)
+
+    tick, stray = mail.deliver(create_manual_tick("digest"), {})
+
+    assert "no periodic handler is named 'digest'" in tick["x-exception-message"]
+    assert "the message has no type" in stray["x-exception-message"]
+
+
+def test_only_handler_of_messages_gets_stale_ticks_as_a_reader_of_dead_letters_must() -> None:
     mail = Mail(raw=Message)
 
-    assert not mail.deliver(create_tick("digest", "job-1", datetime.now(UTC)))
+    assert not mail.deliver(create_tick("digest", "job-1", YESTERDAY, YESTERDAY))
     assert len(mail.got) == 1
-
-
-def test_handler_without_a_class_keeps_its_messages_when_a_schedule_joins_its_queue() -> None:
-    mail = Mail(raw=dict)
-    mail.app.periodic("@daily", queue="mail", name="digest")(lambda: mail.got.append(("ran", None)))
-    tick = create_tick("digest", "job-1", datetime.now(UTC), TOMORROW)
-    forwarded = Publishing(Welcome(3), headers=tick.headers)
-
-    assert not mail.deliver(Welcome(1), {"user": 2}, forwarded, tick)
-    assert mail.got == [*(("raw", {"user": user}) for user in (1, 2, 3)), ("ran", None)]
 
 
 def test_periodic_handler_keeps_the_defaults_of_its_parameters() -> None:
@@ -344,11 +493,11 @@ def test_handlers_that_disagree_on_an_option_of_the_queue_are_refused(
     [
         ({"a": Welcome, "b": Welcome | Remind}, "both take the type 'Welcome'"),
         ({"a": Welcome, "b": OtherWelcome}, "both take the type 'Welcome'"),
-        ({"a": Remind, "b": make_dataclass("Nag", [])}, "both take the type 'Nag'"),
+        ({"a": Remind, "b": ViewOfRemind}, "both take the type 'user.remind'"),
         ({"a": Welcome | OtherWelcome}, "both have the type 'Welcome'; rename one"),
         ({"a": list[Welcome], "b": Remind}, "takes batches, so b ("),
         ({"a": Remind, "b": list[Welcome]}, "takes batches, so a ("),
-        ({"a": dict, "b": Message}, "no type tells a ("),
+        ({"a": Welcome, "b": Message}, "no type or key that tells it from a ("),
     ],
 )
 def test_handlers_that_cannot_share_a_queue_are_refused_with_their_place(
@@ -374,29 +523,23 @@ def test_two_classes_of_one_name_are_refused_on_different_queues_unless_both_are
     assert "both have the type 'Welcome'" in mail.refusal()
 
     mail = Mail(remind=Remind)
-    mail.add("view", message_type("user.remind")(make_dataclass("View", [])), queue="billing")
+    mail.add("view", ViewOfRemind, queue="billing")
     assert not mail.deliver(Remind(text="a"))
 
 
-def test_option_type_on_a_handler_of_a_class_is_refused() -> None:
-    mail = Mail()
-    mail.add("welcome", Welcome, type="user.welcome")
-    assert "remove type=, and put @message_type on the class" in mail.refusal()
-
-
 @pytest.mark.parametrize(
-    ("name", "aliases", "target", "error"),
+    ("name", "target", "error"),
     [
-        (Welcome, (), Welcome, "@message_type has no name"),
-        ("", (), Welcome, "the type '': expected text of 1 to 255 bytes"),
-        ("a", ["é" * 128], Welcome, "expected text of 1 to 255 bytes"),
-        ("a", [Welcome], Welcome, "expected text of 1 to 255 bytes"),
-        ("a", (), Mail, "expected a pydantic model or a dataclass below it"),
+        (Welcome, Welcome, "@message_type has no name"),
+        ("", Welcome, "the type '': expected text of 1 to 255 bytes"),
+        ("é" * 128, Welcome, "expected text of 1 to 255 bytes"),
+        (["a"], Welcome, "expected text of 1 to 255 bytes"),
+        ("a", Mail, "expected a pydantic model or a dataclass below it"),
     ],
 )
-def test_invalid_message_type_is_refused(name: Any, aliases: Any, target: type, error: str) -> None:
+def test_invalid_message_type_is_refused(name: Any, target: type, error: str) -> None:
     with pytest.raises(ConfigError, match=error):
-        message_type(name, aliases=aliases)(target)
+        message_type(name)(target)
 
 
 def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:

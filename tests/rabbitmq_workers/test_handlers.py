@@ -52,27 +52,31 @@ def test_handler_is_loaded_by_module_and_name() -> None:
         ),
         (
             "trial:generated",
-            "it is a generator, so its body would never run"
+            "generated: it is a generator, so its body would never run"
             " (trial.py: def generated(_message: Message) -> Iterator[None]:)",
         ),
         (
             "trial:Shop",
-            "it is a class; expected a function (trial.py: class Shop:)",
+            "Shop: it is a class; expected a function (trial.py: class Shop:)",
         ),
-        ("trial:takes_nothing", f"it takes (); {SHAPE} (trial.py: def takes_nothing() -> None:)"),
+        (
+            "trial:takes_nothing",
+            f"takes_nothing: it takes (); {SHAPE} (trial.py: def takes_nothing() -> None:)",
+        ),
         (
             "trial:two_of_them",
-            f"it takes (message, count); {SHAPE}"
+            f"two_of_them: it takes (message, count); {SHAPE}"
             " (trial.py: def two_of_them(message: Message, count: int) -> None:)",
         ),
         (
             "trial:named_only",
-            f"it takes (message); {SHAPE} (trial.py: def named_only(*, message: Message) -> None:)",
+            f"named_only: it takes (message); {SHAPE}"
+            " (trial.py: def named_only(*, message: Message) -> None:)",
         ),
         (
             "trial:takes_a_tuple",
-            "its parameter 'messages' is annotated tuple[Message, ...], which can't be read from a"
-            f" body; {handlers.TYPES}"
+            "takes_a_tuple: its parameter 'messages' is annotated tuple[Message, ...], which"
+            f" can't be read from a body; {handlers.TYPES}"
             " (trial.py: def takes_a_tuple(messages: tuple[Message, ...]) -> None:)",
         ),
     ],
@@ -81,6 +85,22 @@ def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, problem:
     with pytest.raises(ConfigError) as caught:
         load(spec)
     assert with_source_line(caught.value) == f"MQ_HANDLER={spec}: {problem}"
+
+
+def test_unannotated_function_is_refused_alike_with_and_without_an_app(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "unannotated.py").write_text(
+        "from rabbitmq_workers import App\n"
+        "def book(order): ...\n"
+        "app = App()\n"
+        "app.consumer('queue')(book)\n"
+    )
+    monkeypatch.syspath_prepend(tmp_path)
+
+    for name in ("unannotated:book", "unannotated:app"):
+        with pytest.raises(ConfigError, match="book: its parameter 'order' doesn't say what"):
+            load(name)
 
 
 def test_module_syntax_error_is_reported_with_location(
@@ -146,7 +166,7 @@ def takes_an_object(message: object) -> None:
     ],
 )
 def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
-    assert handlers.find_problem(handlers.HandlerSpec(handler)) is None
+    handlers.HandlerSpec(handler).check()
 
 
 def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from decimal import Decimal
@@ -104,9 +105,24 @@ def test_union_runs_its_validators() -> None:
     assert received(annotation, Cancelled(7)) == [Cancelled(7)]
 
 
-def test_union_without_a_type_takes_the_member_that_fits() -> None:
-    body = '{"kind": "shipped", "at": "2026-01-01T00:00:00Z"}'
-    assert received(Placed | Shipped, body) == SHIPPED
+def test_optional_class_needs_no_type() -> None:
+    assert received(Placed | None, {"id": 1}) == Placed(1)
+
+
+@pytest.mark.parametrize(
+    ("annotation", "kind", "expected"),
+    [
+        (Order, None, Order(id=1)),
+        (dict, None, {"id": 1}),
+        (Placed | Cancelled, "Cancelled", Cancelled(1)),
+        (list[Placed], None, [Placed(1)]),
+        (bytes, None, BOM_UTF8 + b'{"id": 1}'),
+    ],
+)
+def test_json_may_begin_with_a_byte_order_mark(
+    annotation: Any, kind: str | None, expected: object
+) -> None:
+    assert received(annotation, Publishing(BOM_UTF8 + b'{"id": 1}', type=kind)) == expected
 
 
 @pytest.mark.parametrize(
@@ -122,11 +138,11 @@ def test_union_without_a_type_takes_the_member_that_fits() -> None:
         (
             Placed | Shipped,
             Cancelled(1),
-            "no handler takes the type 'Cancelled'; expected Placed, Shipped. Deploy",
+            "the message has the type 'Cancelled', which selects no single handler; expected the",
         ),
         (dict, "[]", "the body is not dict: Input should be an object"),
         (str, b"a\xff", "the body is not str: byte 1 is not UTF-8"),
-        (Placed | Cancelled, '{"id": 1}', "the body fits Placed and Cancelled; set the message's"),
+        (Placed | Shipped, '{"id": 1}', "the message has no type; expected Placed or Shipped."),
         (
             Placed | Shipped,
             Publishing('{"id": 1}', type="Shipped"),
@@ -160,7 +176,7 @@ def test_dead_letter_of_invalid_payload_does_not_quote_body() -> None:
 @settings(max_examples=25, deadline=None)
 @given(st.binary(max_size=30) | st.sampled_from([b"[" * 100_000, b'{"id": 1e999}', b"null"]))
 def test_any_body_is_handled_or_dead_lettered(body: bytes) -> None:
-    assert isinstance(received(Order | Shipped, body), Order | str)
+    assert isinstance(received(Order | Shipped, Publishing(body, type="Order")), Order | str)
 
 
 class Looked(BaseModel):

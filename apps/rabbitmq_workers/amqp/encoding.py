@@ -14,15 +14,19 @@ from pydantic import BaseModel
 from rabbitmq_workers.delays import encode_due_time, to_seconds
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
-from rabbitmq_workers.message import Message, Outgoing, Publishing, decode_short_string
-from rabbitmq_workers.message_types import names_of
+from rabbitmq_workers.message import (
+    LONGEST_SHORT_STRING,
+    Message,
+    Outgoing,
+    Publishing,
+    decode_short_string,
+)
+from rabbitmq_workers.payloads import type_of
 from rabbitmq_workers.serialization import serialize
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for several."""
 TEXT, JSON, BINARY = "text/plain", "application/json", "application/octet-stream"
-LONGEST_SHORT_STRING = 255
-"""Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
 FRAME_RESERVE = 2048
 """Bytes of a frame to leave for the other properties, and for what the broker adds."""
 MAX_HEADERS_BYTES = spec.FRAME_MAX_SIZE - FRAME_RESERVE
@@ -121,7 +125,7 @@ def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
-        return _Encoded(serialize(payload), JSON, names_of(type(payload))[0])
+        return _Encoded(serialize(payload), JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
         return _Encoded(serialize(dict(payload)), JSON)
     if isinstance(payload, list):

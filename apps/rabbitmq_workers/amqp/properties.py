@@ -111,17 +111,13 @@ class VerbatimProperties(BasicProperties):
             self.set_header(name, text)
 
 
-def copy_for_forwarding(method: Any, encoded: bytes) -> VerbatimProperties:
+def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
     """Return the properties for sending a delivered message on to one queue."""
     copy = VerbatimProperties(encoded)
     copy.drop_headers(*headers.COUNTS)
 
     if "CC" in copy.raw_headers:  # These queues would get the message a second time.
         copy.raw_headers[headers.ORIGINAL_CC] = copy.raw_headers.pop("CC")
-
-    if method.exchange:
-        copy.add_header(headers.ORIGINAL_EXCHANGE, method.exchange)
-        copy.add_header(headers.ORIGINAL_ROUTING_KEY, method.routing_key)
     return copy
 
 
@@ -130,10 +126,14 @@ def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
 
     The copy must not expire, and the broker refuses a `user_id` that isn't the publisher's.
     """
-    copy = copy_for_forwarding(method, encoded)
+    copy = copy_for_forwarding(encoded)
     copy.drop_headers(headers.RETRIES, *headers.DEATHS, *headers.CAUSE)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)
+
+    if method.exchange:  # The copy must reach the same handler, whatever these headers claimed.
+        copy.set_header(headers.ORIGINAL_EXCHANGE, method.exchange)
+        copy.set_header(headers.ORIGINAL_ROUTING_KEY, method.routing_key)
     return copy
 
 

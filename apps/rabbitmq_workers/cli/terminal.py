@@ -12,10 +12,10 @@ from contextlib import suppress
 from math import inf
 from threading import Thread
 
-from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import ProcessSettings
 from rabbitmq_workers.telemetry import logs

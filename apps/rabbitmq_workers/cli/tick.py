@@ -8,9 +8,8 @@ from datetime import UTC, datetime, timedelta
 
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.publish import publish_one
-from rabbitmq_workers.cron import DEFAULT_TIME_ZONE, Schedule
+from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule, create_tick
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.ticks import create_tick
 
 TIMEOUT_SECONDS = 30.0
 LONGEST_WAIT = timedelta(days=30)

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import argparse
 import os
-from datetime import UTC, datetime
-from uuid import uuid4
 
 from rabbitmq_workers.app import App
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.cli.publish import publish_one
+from rabbitmq_workers.periodic import create_manual_tick
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.ticks import create_tick
 
 TIMEOUT_SECONDS = 5.0
 
@@ -33,7 +31,7 @@ def trigger(arguments: argparse.Namespace) -> Exit:
         reason = f"it has no periodic handler {arguments.name!r}; expected {known}"
         raise loader.config_error("", arguments.app, reason)
 
-    message = create_tick(arguments.name, f"{arguments.name}-{uuid4().hex}", datetime.now(UTC))
+    message = create_manual_tick(arguments.name)
     return publish_one(message, periodic.queue, timeout=TIMEOUT_SECONDS)
 
 

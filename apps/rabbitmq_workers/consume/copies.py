@@ -7,12 +7,12 @@ from functools import partial
 from time import monotonic
 from typing import NamedTuple
 
-from rabbitmq_workers.amqp.encoding import FRAME_RESERVE, LONGEST_SHORT_STRING
+from rabbitmq_workers.amqp.encoding import FRAME_RESERVE
 from rabbitmq_workers.amqp.properties import VerbatimProperties
 from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.results import Delivery
-from rabbitmq_workers.message import Outgoing
+from rabbitmq_workers.message import LONGEST_SHORT_STRING, Outgoing
 
 CONFIRM_WITHIN = 5.0
 """Seconds after which a copy counts as stalled."""

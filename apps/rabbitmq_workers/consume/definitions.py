@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import LONGEST_SHORT_STRING
 
 Entry = dict[str, Any]
 Definitions = dict[str, list[Entry]]

@@ -6,19 +6,19 @@ import asyncio
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import ExitStack, suppress
 from contextvars import copy_context
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from functools import partial
 from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
-from uuid import uuid4
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.app import App, FunctionApp, check_app
+from rabbitmq_workers.app import App, check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, MalformedPayloadError, Reject
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
+from rabbitmq_workers.periodic import create_manual_tick
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.testing.caller import (
     BorrowedLoop,
@@ -30,7 +30,6 @@ from rabbitmq_workers.testing.caller import (
 from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
-from rabbitmq_workers.ticks import create_tick
 
 Model = TypeVar("Model")
 Work = Callable[[Caller], None]
@@ -303,7 +302,7 @@ class MemoryBroker:
             known = ", ".join(self._app.schedules) or "none"
             raise KeyError(f"no periodic handler {name!r}; the app has {known}")
 
-        tick = create_tick(name, f"{name}-{uuid4().hex}", datetime.now(UTC))
+        tick = create_manual_tick(name)
         return self._app.schedules[name].queue, [tick]
 
     @property
@@ -441,6 +440,6 @@ def _as_app(app: App | Mapping[str, Callable[..., object]] | None) -> App:
         raise ConfigError(
             f'MemoryBroker got {app!r}; expected an App, or functions by queue: {{"orders": book}}'
         )
-    functions = FunctionApp(app)
+    functions = wrap_functions(app)
     check_app(functions, name="MemoryBroker")
     return functions

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 from typing import TypeAlias
 
@@ -10,6 +9,7 @@ from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
 from rabbitmq_workers.consume.definitions import app_definitions
+from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
 
 OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
@@ -75,17 +75,9 @@ class Topology:
         if not exchange:
             return [key] if key in self._queues else []
 
+        kind = self._exchanges[exchange]
         bindings = [binding for binding in self._bindings if binding.exchange == exchange]
-        return [binding.queue for binding in bindings if self._matches(binding, key)]
-
-    def _matches(self, binding: Binding, key: str) -> bool:
-        match self._exchanges[binding.exchange]:
-            case "direct":
-                return binding.routing_key == key
-            case "topic":
-                return topic_matches(binding.routing_key, key)
-            case _:
-                return True
+        return [each.queue for each in bindings if key_matches(kind, each.routing_key, key)]
 
     def _add_hint(self, error: PublishError) -> PublishError:
         error.add_note(
@@ -127,16 +119,3 @@ def _read_keys(publication: Publication) -> list[str]:
             raise RefusedError(f"PRECONDITION_FAILED - invalid message: {name} is not a list")
         keys += [key for key in more if isinstance(key, str)]
     return keys
-
-
-def topic_matches(pattern: str, routing_key: str) -> bool:
-    """Match as a topic exchange does: `*` stands for one word, and `#` for any number."""
-    # With a dot before every word, `#` can also match none.
-    wildcards = {"*": r"\.[^.]*", "#": r"(\.[^.]*)*"}
-    expression = "".join(wildcards.get(word) or re.escape(f".{word}") for word in _words(pattern))
-    dotted_key = "".join(f".{word}" for word in _words(routing_key))
-    return re.fullmatch(expression, dotted_key) is not None
-
-
-def _words(key: str) -> list[str]:
-    return key.split(".") if key else []

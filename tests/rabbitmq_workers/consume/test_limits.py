@@ -125,4 +125,4 @@ def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
     method = spec.Basic.Deliver(exchange="shop", routing_key="order")
     message = Message.delivered(method, BasicProperties(headers=forged), b"")
     assert (message.exchange, message.routing_key) == ("shop", "order")
-    assert (message.original_exchange, message.original_routing_key) == ("admin", "user.delete")
+    assert (message.original_exchange, message.original_routing_key) == ("shop", "order")

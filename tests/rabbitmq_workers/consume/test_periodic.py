@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from rabbitmq_workers import Publisher, Publishing
-from rabbitmq_workers.ticks import create_tick
+from rabbitmq_workers.periodic import create_tick
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 
@@ -67,20 +67,18 @@ def test_job_created_by_hand_runs_whatever_the_schedule(shop: AppHarness) -> Non
 @pytest.mark.needs("broker")
 def test_tick_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
     source = f"""{APP}
-@app.consumer(FIRST, type="long")
+@app.periodic("@yearly", queue=FIRST, concurrency=1)
 def long(message: Message) -> None:
     time.sleep(max(0, message.headers["x-stale-at"] / 1000 + 0.1 - time.time()))
     say("waited")
 """
     worker = shop.run(source)
     worker.wait_for("connected")
-    publish(shop, stale_after(-1, "long"))  # Only a periodic handler's message is skipped.
-    worker.wait_for("waited")
 
     publish(shop, stale_after(1, "long"), stale_after(1))
 
     worker.until(lambda: worker.find("skipped"), "a skip")
-    assert events(worker, "waited", "ran", "skipped") == ["waited", "waited", "skipped"]
+    assert events(worker, "waited", "ran", "skipped") == ["waited", "skipped"]
     worker.until(lambda: worker.metric("consumed_total", result="skipped") == 1, "its count")
 
 

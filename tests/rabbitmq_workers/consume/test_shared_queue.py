@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
 from pika import BasicProperties
 
-from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.rabbitmq_workers import program
+from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -54,6 +56,30 @@ KINDS = """
     for number in range(%d):
         add(number)
 """
+USERS = """
+    from pydantic import BaseModel
+
+    class Created(BaseModel):
+        id: int
+        email: str
+
+    class Deleted(BaseModel):
+        id: int
+
+    app = App()
+
+    @app.consumer(FIRST, exchange="amq.topic", routing_key=f"{FIRST}.created")
+    def create(user: Created) -> None:
+        say("created", user=user.id)
+
+    @app.consumer(FIRST, exchange="amq.topic", routing_key=f"{FIRST}.deleted")
+    def delete(user: Deleted) -> None:
+        say("deleted", user=user.id)
+
+    @app.consumer(FIRST, type="*")
+    def ignore() -> None:
+        say("ignored")
+"""
 
 
 def publish(shop: AppHarness, kind: str | None, **fields: float) -> None:
@@ -69,7 +95,7 @@ def test_timeout_and_retries_belong_to_the_handler_that_logs_and_metrics_name(
     shop: AppHarness, source: str, pool: str
 ) -> None:
     publish(shop, "Quick", quick=600)
-    publish(shop, None, slow=0.8)
+    publish(shop, "Slow", slow=0.8)
     publish(shop, "Later")
     worker = shop.run(source, pool=pool, retries=2)
 
@@ -77,7 +103,7 @@ def test_timeout_and_retries_belong_to_the_handler_that_logs_and_metrics_name(
     worker.wait_for("dead_lettered", handler="quick", attempts=2)
     unknown = worker.wait_for("dead_lettered", handler=None, attempts=3)
 
-    assert "no handler takes the type 'Later'" in unknown["detail"]
+    assert "the message has the type 'Later'" in unknown["detail"]
     assert worker.find("timeout", handler="quick", retry="1 of 1 at once")
     assert worker.metric("consumed_total", handler="quick", result="timeout") == 2
     assert worker.metric("consumed_total", handler="slow", result="handled") == 1
@@ -110,6 +136,68 @@ def test_type_that_the_worker_does_not_know_waits_for_the_next_version(shop: App
     shop.run(KINDS % 2).wait_for("got", kind="Job1")
     assert [line["kind"] for line in old.find("got")] == ["Job0"]
     assert shop.first.dead_letters == 0
+
+
+def publish_event(shop: AppHarness, event: str, body: object, **properties: Any) -> None:
+    """Publish through a topic exchange, with the key QUEUE.EVENT."""
+    queue = shop.first.queue
+    with shop.first.broker.channel() as channel:
+        channel.queue_bind(queue, "amq.topic", f"{queue}.*")
+        channel.confirm_delivery()
+        channel.basic_publish(
+            "amq.topic", f"{queue}.{event}", json.dumps(body), BasicProperties(**properties)
+        )
+
+
+def test_key_selects_the_handler_and_a_catch_all_drops_the_rest_at_once(shop: AppHarness) -> None:
+    publish_event(shop, "viewed", {"id": 1})
+    publish_event(shop, "renamed", {"id": 2}, type="Renamed")
+    publish_event(shop, "created", {"id": 3, "email": "ann@example.com"})
+    publish_event(shop, "deleted", {"id": 4})
+
+    worker = shop.run(USERS)
+
+    worker.wait_for("deleted", user=4)
+    seen = events(worker, "created", "deleted", "ignored", "failed")
+    assert seen == ["ignored", "ignored", "created", "deleted"]
+
+
+def test_retry_and_redrive_keep_the_handler_whatever_the_body_and_the_headers_suggest(
+    shop: AppHarness,
+) -> None:
+    shop.first.declare_delay_queues()
+    forged = {
+        "x-original-exchange": "amq.topic",
+        "x-original-routing-key": f"{shop.first.queue}.deleted",
+    }
+    publish_event(shop, "created", {"id": 1, "email": None}, headers=forged)
+
+    strict = shop.run(USERS, retries=2, backoff=0.05)
+    strict.wait_for("dead_lettered", handler="create", attempts=3)
+    assert strict.stop() == 0
+
+    program.run("dead", "redrive", shop.first.queue, MQ_URL=shop.first.broker.url())
+    shop.run(USERS.replace("email: str", "email: str | None")).wait_for("created", user=1)
+
+
+def test_message_sent_straight_to_the_queue_contradicts_no_key_nor_do_its_retry_and_redrive(
+    shop: AppHarness,
+) -> None:
+    source = """
+    app = App()
+
+    @app.consumer(FIRST, exchange="amq.topic", routing_key="order.*", retries=1, backoff=0.05)
+    def book(order: dict, message: Message) -> None:
+        say("booked", redrives=message.headers["x-redrives"])
+    """
+    shop.first.declare_delay_queues()
+    publish(shop, None, id=1)
+
+    worker = shop.run(source)
+    worker.wait_for("dead_lettered", handler="book", attempts=2)
+
+    program.run("dead", "redrive", shop.first.queue, MQ_URL=shop.first.broker.url())
+    worker.wait_for("booked")
 
 
 def count_threads_and_connections(shop: AppHarness, kinds: int) -> tuple[int, int]:

@@ -11,8 +11,9 @@ import pytest
 from rabbitmq_workers import App, ConfigError, Message, Publisher, PublishError, Reject, publish
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.delays import find_owner
+from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.testing import MemoryBroker
-from rabbitmq_workers.testing.topology import MAX_BODY_BYTES, topic_matches
+from rabbitmq_workers.testing.topology import MAX_BODY_BYTES
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 if TYPE_CHECKING:
@@ -205,4 +206,6 @@ def test_topic_matching_agrees_with_rabbitmq(broker: Broker, harness: WorkerHarn
                 channel.basic_publish("amq.topic", key, f"{pattern} {key}".encode())
             channel.queue_unbind(harness.queue, "amq.topic", pattern)
     routed = {body.decode() for _, body in harness.fetch(harness.queue)}
-    assert routed == {f"{it} {key}" for it in patterns for key in keys if topic_matches(it, key)}
+    assert routed == {
+        f"{it} {key}" for it in patterns for key in keys if key_matches("topic", it, key)
+    }

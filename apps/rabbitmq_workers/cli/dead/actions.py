@@ -16,7 +16,6 @@ from typing import Any
 from pika import spec
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.link import Received
 from rabbitmq_workers.amqp.properties import copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Publication
@@ -24,7 +23,7 @@ from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
 from rabbitmq_workers.cli.dead.report import UNKNOWN, DeadLetter
 from rabbitmq_workers.cli.dead.scan import Scan, fingerprint
-from rabbitmq_workers.message import Message, Outgoing
+from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 
 Batch = list[tuple[Received, DeadLetter]]

@@ -16,7 +16,6 @@ from pika.exceptions import ChannelClosedByBroker
 
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.amqp.encoding import LONGEST_SHORT_STRING
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli import terminal
@@ -34,6 +33,7 @@ from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
+from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.options import resolve
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import (

@@ -217,8 +217,8 @@ class Scan:
     def _restore(self, dropped: list[Received], missing: int) -> None:
         """Publish again what a delivery limit dropped: a dead letter keeps its delivery count."""
         copies = []
-        for method, properties, body in dropped:
-            copy = copy_for_forwarding(method, properties.encoded)
+        for _, properties, body in dropped:
+            copy = copy_for_forwarding(properties.encoded)
             copy.move_to_header(copy.FLAG_USER_ID, ORIGINAL_USER_ID)
             copy.add_header(REPUBLISHED, True)
             copies.append(Publication(Outgoing(body, copy), self.queue))

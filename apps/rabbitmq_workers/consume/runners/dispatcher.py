@@ -9,7 +9,7 @@ from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
-from rabbitmq_workers.dispatch import NO_HANDLER, HandlerTable
+from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.settings import ConsumerSettings
 
@@ -28,7 +28,7 @@ class Dispatcher:
     """The invocations of a queue's handlers, each with its own retries and timeout."""
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
-        self.table = HandlerTable(spec.handlers)
+        self.table = spec.create_table()
         self.invocations: dict[str, Invocation] = {}
         """By the handler's name."""
         for handler in self.table.handlers:
@@ -46,25 +46,21 @@ class Dispatcher:
         return {NO_HANDLER: self._unclaimed, **own}
 
     def route(self, messages: list[Message]) -> Route:
-        """Choose the handler, and fail the messages that have none. Never raises.
-
-        It may run validators, so keep it off the I/O thread.
-        """
+        """Choose the handler, and fail the messages that have none."""
         invocation = self._first
         taken: list[Message] = []
         refused: Failures = {}
 
         for message in messages:
-            try:
-                invocation = self.invocations[self.table.choose(message).name]
-            except BaseException as error:  # A validator may raise anything.
-                refused |= self._unclaimed.report([message], error)
-            else:
+            if handler := self.table.find(message):
+                invocation = self.invocations[handler.name]
                 taken.append(message)
+            else:
+                refused |= self._unclaimed.report([message], self.table.explain(message))
         return Route(invocation, taken, refused)
 
     def find_name(self, message: Message) -> str:
-        """Return the name of the handler that the message's type selects, or NO_HANDLER."""
+        """Return the name of a message's handler, or NO_HANDLER."""
         handler = self.table.find(message)
         return handler.name if handler else NO_HANDLER
 

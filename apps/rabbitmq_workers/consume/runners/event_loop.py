@@ -1,4 +1,4 @@
-"""The event loop that awaits async handlers, and whatever else a handler returns."""
+"""The event loop that awaits async handlers."""
 
 from __future__ import annotations
 
@@ -20,42 +20,42 @@ from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.watch import Watch, current_watch
 from rabbitmq_workers.telemetry import logs
 
-COLLECTIONS = (list, tuple, set)
-LAZY_ITERATORS = (GeneratorType, AsyncGeneratorType, map, filter, starmap)
-"""Lazy iterators, which do nothing until they are consumed."""
+UNFINISHED = (
+    Awaitable,
+    Future,
+    AsyncResult,
+    GeneratorType,
+    AsyncGeneratorType,
+    map,
+    filter,
+    starmap,
+)
+"""Work that may still run, or that does nothing until somebody consumes it."""
 BLOCKED_SECONDS = 0.5
 """How long the loop may leave a callback waiting, before it counts as blocked."""
 CLEANUP_SECONDS = 3.0
 """How long cancelled background tasks have for their `finally` blocks."""
 
 
-def _is_pending(returned: object) -> bool:
-    """Return True if there is something to await. Raises TypeError for a lazy iterator."""
-    if isinstance(returned, LAZY_ITERATORS):
-        kind = type(returned).__name__
-        raise TypeError(f"the handler returned a {kind}, which does nothing by itself")
-    if isinstance(returned, COLLECTIONS):
-        return any(map(_is_pending, returned))
-    return inspect.isawaitable(returned) or isinstance(returned, Future | AsyncResult)
-
-
-async def await_all(returned: Any) -> Any:
-    """Await everything in a handler's return value, recursively."""
-    if inspect.iscoroutine(returned):  # The usual case, without the checks below.
+async def finish(returned: object) -> None:
+    """Await what a handler has returned, if that is awaitable. Raises like `_check_finished`."""
+    if inspect.isawaitable(returned):
         returned = await returned
+    if returned is not None:
+        _check_finished(returned)
 
-    # An `async def` may have left out an `await`.
-    while returned is not None and _is_pending(returned):
-        if isinstance(returned, COLLECTIONS):
-            returned = await asyncio.gather(*map(await_all, returned))
-        elif isinstance(returned, AsyncResult):
-            returned = await asyncio.to_thread(returned.get)
-        elif isinstance(returned, Future):
-            returned = await asyncio.wrap_future(returned)
-        else:
-            returned = await returned
 
-    return returned
+def _check_finished(result: object) -> None:
+    """Raise TypeError if a handler's result is or holds work, which must not be acknowledged."""
+    if isinstance(result, UNFINISHED):
+        kind = type(result).__name__
+        raise TypeError(
+            f"the handler returned unfinished work ({kind}); wait for it, and return None"
+        )
+
+    if isinstance(result, list | tuple | set):
+        for item in result:
+            _check_finished(item)
 
 
 class EventLoop:
@@ -185,13 +185,18 @@ class Awaiter:
     def complete(self, returned: object) -> Awaitable[object]:
         """Await a handler's return value. Raises its error, or HandlerTimeout."""
         if self._timeout is None and current_watch.get() is None:
-            return await_all(returned)
+            return finish(returned)
         return self._complete_in_time(returned)
 
     def wait_for(self, returned: object) -> None:
         """Like `complete`, but block the calling thread."""
-        if returned is not None and _is_pending(returned):
+        if returned is None:
+            return
+
+        if inspect.isawaitable(returned):  # A plain decorator may wrap an async handler.
             self._loop.run(self.complete(returned))
+        else:
+            _check_finished(returned)
 
     async def _complete_in_time(self, returned: object) -> None:
         limit = asyncio.timeout(self._timeout)
@@ -200,7 +205,7 @@ class Awaiter:
 
         try:
             async with limit:
-                await await_all(returned)
+                await finish(returned)
         except BaseException as error:
             if limit.expired():
                 # The cancellation knows the handler's line. Before 3.11.3 it isn't the cause.

@@ -13,16 +13,15 @@ from typing import Any, NamedTuple
 
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, await_all
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, finish
 from rabbitmq_workers.consume.runners.watch import current_watch
 from rabbitmq_workers.dispatch import Handler
-from rabbitmq_workers.handlers import is_async
+from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
-from rabbitmq_workers.runtime.contexts import ManagerFactory
+from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import end_fork
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.tracing import Spans
-from rabbitmq_workers.ticks import is_stale
 
 NO_SPAN = nullcontext()
 
@@ -44,7 +43,7 @@ class Invocation:
         self.name = handler.name
         self.timeout = spec.options["timeout"]
         self._handler = spec.function
-        self._signature = handler.signature
+        self._signature = spec.signature
         self._is_async = is_async(spec.function)
         self._is_periodic = spec.is_periodic
         self._context = None if spec.context is None else ManagerFactory(spec.context)
@@ -175,7 +174,7 @@ class Invocation:
             else:
                 stack.enter_context(manager)
             with guard:
-                await await_all(self._call_handler(call))
+                await finish(self._call_handler(call))
         guard.raise_error()
 
 

@@ -32,7 +32,7 @@ from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.consume.runners.watch import Watch, current_watch
-from rabbitmq_workers.dispatch import NO_HANDLER, HandlerTable
+from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import ConfigError, HandlerTimeout, LifespanError, WorkersError
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
@@ -121,7 +121,7 @@ class Process:
         self._settings = settings
         self._spec = spec
         self._by_handler = {
-            handler.name: handler.spec.options for handler in HandlerTable(spec.handlers).handlers
+            handler.name: handler.spec.options for handler in spec.create_table().handlers
         }
         self._has_lost_lifespan = False
         self.inspector = Inspector()
@@ -368,7 +368,7 @@ class Child:
         self, settings: ConsumerSettings, spec: ConsumerSpec, by_handler: Mapping[str, QueueOptions]
     ) -> dict[str, Invocation]:
         """Return the invocations of the worker's handlers. Raises ConfigError if one is missing."""
-        found = {handler.name: handler for handler in HandlerTable(spec.handlers).handlers}
+        found = {handler.name: handler for handler in spec.create_table().handlers}
         if missing := sorted(by_handler.keys() - found.keys()):
             raise ConfigError(f"a handler's process lacks {missing[0]}; define it on every import")
 

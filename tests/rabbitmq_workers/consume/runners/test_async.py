@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import gc
 import sys
 import threading
 import time
@@ -55,10 +56,9 @@ async def with_more(_more: int, message: Message) -> None:
     await handle(message)
 
 
-def slowly(message: Message) -> None:
+def slowly(_message: Message) -> None:
     """Take a moment."""
     time.sleep(0.05)
-    ran.append(message.body)
 
 
 def submit(message: Message) -> Future[None]:
@@ -88,12 +88,6 @@ async def forgetful(message: Message) -> Awaitable[None]:
         Called(),
         functools.partial(with_more, 1),
         lambda message: handle(message),
-        submit,
-        forgetful,
-        lambda message: [handle(message)],
-        lambda message: (submit(message), None)[:1],
-        lambda message: ["booked", (None, handle(message))],
-        apply_async,
     ],
 )
 def test_awaitable_completes_before_message_is_acked(handler: Any) -> None:
@@ -199,13 +193,36 @@ def generated(_message: Message) -> Iterator[int]:
     yield 1
 
 
+@pytest.mark.filterwarnings("ignore:coroutine 'handle' was never awaited")
 @pytest.mark.parametrize(
-    ("handler", "kind"),
+    "handler",
     [
-        (lambda message: generated(message), "generator"),
-        (lambda message: map(slowly, [message]), "map"),
+        submit,
+        forgetful,
+        lambda message: [handle(message)],
+        lambda message: (submit(message), None)[:1],
+        lambda message: ["booked", (None, handle(message))],
+        apply_async,
+        lambda message: generated(message),
+        lambda message: map(slowly, [message]),
     ],
 )
-def test_handler_returning_lazy_iterator_fails_message(handler: Any, kind: str) -> None:
-    [history] = consume(handler, ["x"], retries=0).results
-    assert f"returned a {kind}" in str(history.attempts[0].error)
+def test_handler_that_returns_unfinished_work_is_rolled_back_and_fails(handler: Any) -> None:
+    commits = []
+
+    def transaction() -> Iterator[None]:
+        yield
+        commits.append(True)
+
+    for context in (None, transaction):
+        [history] = consume(handler, ["x"], retries=0, message_context=context).results
+        assert "returned unfinished work" in str(history.attempts[0].error)
+        assert not history.acked
+    assert not commits
+
+    gc.collect()  # Python warns of a coroutine when it frees it.
+
+
+@pytest.mark.parametrize("result", ["booked", [1, (2, None)], {"id": 1}, iter([1])])
+def test_handler_that_returns_plain_data_is_acked(result: object) -> None:
+    assert consume(lambda _message: result, ["x"]).acked

@@ -1,14 +1,22 @@
-"""A cron schedule, read as Kubernetes reads it: with github.com/robfig/cron/v3."""
+"""Cron schedules, and ticks: the messages that each start one run of a periodic handler.
+
+A schedule is read as Kubernetes reads it, which uses github.com/robfig/cron/v3.
+"""
 
 from __future__ import annotations
 
 import re
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta, tzinfo
-from typing import NamedTuple
+from time import time
+from typing import Any, NamedTuple
+from uuid import uuid4
 from zoneinfo import ZoneInfo
 
+from rabbitmq_workers.delays import encode_due_time, read_time
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.headers import DUE_AT, REDRIVES, STALE_AT
+from rabbitmq_workers.message import Message, Publishing
 
 DEFAULT_TIME_ZONE = "Etc/UTC"
 MACROS = {
@@ -147,6 +155,33 @@ class Schedule:
     def _has_a_day(self) -> bool:
         longest = max(LONGEST_MONTHS[month - 1] for month in self.months.numbers)
         return min(self.days.numbers) <= longest or not self.weekdays.has_star
+
+
+def create_tick(
+    name: str, message_id: str, scheduled_at: datetime, next_at: datetime | None = None
+) -> Publishing:
+    """Return the tick of the handler `name`. With `next_at`, workers skip it from then on."""
+    headers: dict[str, Any] = {}
+    if next_at:
+        headers[STALE_AT] = encode_due_time(next_at.timestamp())
+        # Kubernetes may run a Job twice. A due time makes `Message.repeated` true.
+        headers[DUE_AT] = encode_due_time(scheduled_at.timestamp())
+
+    timestamp = int(scheduled_at.timestamp())
+    return Publishing({}, id=message_id, type=name, timestamp=timestamp, headers=headers)
+
+
+def create_manual_tick(name: str) -> Publishing:
+    """Return a tick that runs the handler `name` now, and is never skipped."""
+    return create_tick(name, f"{name}-{uuid4().hex}", datetime.now(UTC))
+
+
+def is_stale(message: Message) -> bool:
+    """Return True for a tick whose successor is due, unless somebody has redriven it."""
+    headers = message.headers
+    if STALE_AT not in headers or REDRIVES in headers:
+        return False
+    return 0 < read_time(headers, STALE_AT) <= time()
 
 
 def _parse_fields(text: object) -> list[Allowed]:
