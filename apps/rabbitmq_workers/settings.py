@@ -360,7 +360,7 @@ def _describe_error(model: type[BaseModel], details: ErrorDetails) -> str:
         return f"{name} is not set; expected {model.model_fields[field].description}"
 
     place = f"queue {parents[1]!r}: " if "queues" in parents else ""
-    found = "" if name in SECRETS or field == "queues" else f"={details['input']}"
+    found = "" if name in SECRETS else f"={details['input']}"
     return f"{place}{name}{found}: {explain(details)}"
 
 

@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 from chartproof import Release
+from rabbitmq_workers.settings import as_text
 
 
 def pod(release: Release, worker: str) -> dict[str, Any]:
@@ -25,5 +26,5 @@ def queue_settings(release: Release, worker: str) -> dict[str, str]:
     variables = settings(release, worker)
     entry = json.loads(variables.get("MQ_QUEUES", "{}")).get(variables["MQ_QUEUE"], {})
     for name, value in entry.items():
-        variables = variables | {name: value if isinstance(value, str) else json.dumps(value)}
+        variables = variables | {name: as_text(value)}
     return variables

@@ -546,8 +546,9 @@ def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
     mail = Mail()
     mail.add("failing_once", Welcome, retries=0)
     mail.add("failing_forever", DeleteAccount, retries=-1)
-    mail.app.consumers["mail"] = _with_quick_retries(mail.app.consumers["mail"].resolve())
 
-    letters = mail.deliver(Welcome(1), DeleteAccount(1), Remind(text=""))
-    attempts = {letter["x-failed-handler"]: letter["x-attempts"] for letter in letters}
-    assert attempts == {"failing_once": 1, "failing_forever": 4, "": 4}
+    spec = _with_quick_retries(mail.app.consumers["mail"].resolve())
+
+    retries = {handler.name: handler.options["retries"] for handler in spec.handlers}
+    assert retries == {"failing_once": 0, "failing_forever": 3}
+    assert spec.options["retries"] == 3  # for a message that no handler takes

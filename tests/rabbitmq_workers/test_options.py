@@ -116,8 +116,8 @@ def test_periodic_handlers_get_a_slot_each_and_a_consumer_timeout_that_outlasts_
         (batched, {"batch": 11, "prefetch": 10}, "batch=11 could never fill with prefetch=10"),
         (plain, {"dead_letter_routing_key": "jobs"}, "^MQ_DEAD_LETTER_ROUTING_KEY=jobs: "),
         (plain, {"queues": entry(MQ_PREFETCH=0)}, "^queue 'jobs': MQ_PREFETCH=0: it should be"),
-        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES: .*did you mean MQ_RETRIES"),
-        (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES: expected {"orders"'),
+        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES=.*: .*did you mean MQ_RETRIES"),
+        (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES=.*: expected {"orders"'),
         (plain, {"decorator": {"retrys": 1}}, "^retrys: .*did you mean retries"),
     ],
 )

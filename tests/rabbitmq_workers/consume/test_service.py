@@ -119,7 +119,7 @@ def test_queue_entry_overrides_decorator_which_overrides_worker_wide_variable(
     shop: AppHarness, entry: dict[str, int], concurrency: int
 ) -> None:
     queues = {shop.first.queue: entry, shop.second.queue: {}}
-    worker = shop.run(TWO, queues=json.dumps(queues), concurrency=7, batch_wait=0.1, retries=1)
+    worker = shop.run(TWO, queues=json.dumps(queues), concurrency=7, retries=1)
     worker.wait_for("connected")
 
     assert worker.metric("concurrency", queue=shop.first.queue) == concurrency
