@@ -68,11 +68,6 @@ class ConsumerSpec:
     exchange_types: Mapping[str, ExchangeType] = field(default_factory=dict)
     """The app's own mapping, since it may declare an exchange after its handlers."""
 
-    @classmethod
-    def from_function(cls, queue: str, function: Callable[..., Any]) -> ConsumerSpec:
-        """Describe a queue with one handler and no options."""
-        return cls(queue, (HandlerSpec(function),))
-
     @property
     def takes_batches(self) -> bool:
         """True if its valid handler takes batches. Such a handler has no siblings."""

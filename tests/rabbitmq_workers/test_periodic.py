@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from chartproof.kubernetes.cron import schedule_problem
 from rabbitmq_workers import ConfigError
-from rabbitmq_workers.cli.tick import read_scheduled_time
+from rabbitmq_workers.cli.periodic import read_scheduled_time
 from rabbitmq_workers.periodic import MACROS, Schedule
 
 ACCEPTED = [

@@ -11,7 +11,7 @@ from importlib import metadata, util
 
 from pydantic import BaseModel, TypeAdapter
 
-from rabbitmq_workers.cli import definitions, produce, publish, run, tick, trigger, wait
+from rabbitmq_workers.cli import definitions, periodic, produce, publish, run, wait
 from rabbitmq_workers.cli.dead import command as dead
 from rabbitmq_workers.cli.dev import command as dev
 from rabbitmq_workers.cli.process import run_and_exit
@@ -83,7 +83,7 @@ def _create_parser() -> argparse.ArgumentParser:
     )
     run.add_arguments(add(run.run, partial(_worker_epilog, ConsumerSettings)))
     publish.add_arguments(add(publish.publish, _client_epilog))
-    trigger.add_arguments(add(trigger.trigger, _client_epilog))
+    periodic.add_trigger_arguments(add(periodic.trigger, _client_epilog))
     # The chart's copy lacks this command, which would only fill Helm's release Secret.
     if util.find_spec("rabbitmq_workers.cli.values"):
         from rabbitmq_workers.cli.values import command as values
@@ -92,7 +92,7 @@ def _create_parser() -> argparse.ArgumentParser:
     definitions.add_arguments(add(definitions.definitions))
     add(produce.produce, partial(_worker_epilog, ProducerSettings))
     add(wait.wait, partial(_worker_epilog, ProcessSettings))
-    tick.add_arguments(add(tick.tick, _client_epilog))
+    periodic.add_tick_arguments(add(periodic.tick, _client_epilog))
     dead.add_arguments(add(dead.dead, _client_epilog))
     return parser
 

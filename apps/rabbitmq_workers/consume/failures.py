@@ -18,7 +18,7 @@ from rabbitmq_workers.consume.copies import Copies, room_in_frame
 from rabbitmq_workers.consume.parking import REMEMBERED, Parking, Turn
 from rabbitmq_workers.consume.results import Delivery, Failure, identity
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
+from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import ConsumerSettings

@@ -18,8 +18,8 @@ from rabbitmq_workers.consume.failures import annotate
 from rabbitmq_workers.consume.parking import Turn, copy_for_turn
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.testing.caller import Caller

@@ -1,4 +1,4 @@
-"""One call of a handler: decode the payloads, enter the message context, call, and report."""
+"""From messages to results: choose the handler, decode, enter the context, call, and report."""
 
 from __future__ import annotations
 
@@ -11,11 +11,12 @@ from contextlib import (
 )
 from typing import Any, NamedTuple
 
+from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.reports import Reporter
 from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.event_loop import Awaiter, finish
+from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop, finish
 from rabbitmq_workers.consume.runners.watch import current_watch
-from rabbitmq_workers.dispatch import Handler
+from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.periodic import is_stale
@@ -24,6 +25,62 @@ from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.tracing import Spans
 
 NO_SPAN = nullcontext()
+
+
+class Route(NamedTuple):
+    """Where a job goes. It has one handler: only one without siblings takes batches."""
+
+    invocation: Invocation
+    messages: list[Message]
+    """Those that the handler takes; perhaps none."""
+    refused: Failures
+    """Those that no handler takes."""
+
+
+class Dispatcher:
+    """The invocations of a queue's handlers, each with its own retries and timeout."""
+
+    def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
+        self._table = spec.create_table()
+        self.invocations: dict[str, Invocation] = {}
+        """By the handler's name."""
+        for handler in self._table.handlers:
+            awaiter = Awaiter(loop, handler.spec.options["timeout"])
+            self.invocations[handler.name] = Invocation(settings, spec.queue, handler, awaiter)
+
+        # A handler's `retries=0` must not dead-letter a type that a rollout is about to add.
+        self._unclaimed = Reporter(settings, spec.queue, spec.options, in_batches=False)
+        self._first = self.invocations[self._table.handlers[0].name]
+
+    @property
+    def reporters(self) -> dict[str, Reporter]:
+        """Each handler's reporter by its name, and that of NO_HANDLER."""
+        own = {name: invocation.reporter for name, invocation in self.invocations.items()}
+        return {NO_HANDLER: self._unclaimed, **own}
+
+    def route(self, messages: list[Message]) -> Route:
+        """Choose the handler, and fail the messages that have none."""
+        invocation = self._first
+        taken: list[Message] = []
+        refused: Failures = {}
+
+        for message in messages:
+            if handler := self._table.find(message):
+                invocation = self.invocations[handler.name]
+                taken.append(message)
+            else:
+                refused |= self._unclaimed.report([message], self._table.explain(message))
+        return Route(invocation, taken, refused)
+
+    def find_name(self, message: Message) -> str:
+        """Return the name of a message's handler, or NO_HANDLER."""
+        handler = self._table.find(message)
+        return handler.name if handler else NO_HANDLER
+
+    def mute(self) -> None:
+        """Log no more failures: the worker has given up on its handlers, and cancels them."""
+        for reporter in self.reporters.values():
+            reporter.is_muted = True
 
 
 class Call(NamedTuple):

@@ -8,8 +8,8 @@ import pytest
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.runners.dispatcher import Dispatcher
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
 from rabbitmq_workers.settings import (
     ConsumerSettings,
