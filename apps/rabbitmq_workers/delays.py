@@ -92,6 +92,15 @@ def to_seconds(delay: object) -> float:
     return float(delay)
 
 
+def seconds_left(delay: object) -> float:
+    """Like `to_seconds`, but a negative delay is none: `when - now()` can be a moment late."""
+    if isinstance(delay, timedelta):
+        delay = delay.total_seconds()
+
+    is_past = isinstance(delay, int | float) and delay < 0
+    return 0.0 if is_past else to_seconds(delay)
+
+
 def encode_due_time(timestamp: float) -> int:
     """Return the header's value for a time in seconds since 1970. It is never earlier."""
     return ceil(timestamp * 1000)

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from rabbitmq_workers.delays import Duration, to_seconds
+from rabbitmq_workers.delays import Duration, seconds_left
 from rabbitmq_workers.message import Message, Publishing
 
 
@@ -98,7 +98,7 @@ class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
         super().__init__(reason)
 
         try:
-            self.after = None if after is None else to_seconds(after)
+            self.after = None if after is None else seconds_left(after)
             """Seconds, or None for the backoff."""
         except ValueError as error:
             raise ValueError(f"Retry(after={after!r}): {error}") from None

@@ -168,8 +168,7 @@ class Dataclass(Protocol):
 
 
 Payload: TypeAlias = bytes | str | BaseModel | Dataclass | Mapping[str, Any] | list[Any] | Message
-"""What can be published. Models, dataclasses, dicts and lists become JSON, unless a handler
-would not get them back unchanged: that raises BadMessageError.
+"""What can be published. Models, dataclasses, dicts and lists become JSON, as pydantic writes it.
 
 A Message is forwarded with its body, content type, content encoding and type.
 """
@@ -236,7 +235,7 @@ class Publishing:
     """False lets a classic queue lose it when the broker restarts."""
     delay: Duration | None = None
     """Seconds or a timedelta before a worker may handle it. It needs a queue with delay queues,
-    and excludes an exchange and `expiration`."""
+    and excludes an exchange and `expiration`. A negative one is none."""
 
 
 Body: TypeAlias = Payload | Publishing

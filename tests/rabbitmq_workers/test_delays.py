@@ -6,10 +6,12 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
+from tests.rabbitmq_workers.in_memory import consume
 
-from rabbitmq_workers import App, BadMessageError, ConfigError, Message, Retry, publish
-from rabbitmq_workers.delays import Hop, next_hop
+from rabbitmq_workers import App, BadMessageError, ConfigError, Message, Publisher, Retry, publish
+from rabbitmq_workers.delays import Duration, Hop, next_hop
 from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
 
 
@@ -29,7 +31,7 @@ def test_next_hop_is_the_longest_delay_queue_that_fits(seconds: float, hop: Hop)
     assert next_hop("q", seconds) == hop
 
 
-@pytest.mark.parametrize("delay", [-1, float("nan"), float("inf"), True, "soon", 1.8e9])
+@pytest.mark.parametrize("delay", [float("nan"), float("inf"), True, "soon", 1.8e9])
 def test_invalid_delay_is_refused_everywhere(delay: Any) -> None:
     with MemoryBroker(), pytest.raises(BadMessageError, match="the delay is"):
         publish("job", "q", delay=delay)
@@ -37,6 +39,22 @@ def test_invalid_delay_is_refused_everywhere(delay: Any) -> None:
         Retry(after=delay)
     with pytest.raises(ConfigError, match="backoff="):
         App().consumer("q", backoff=[5, delay])
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("delay", [0, -0.001, timedelta(days=-1)], ids=str)
+def test_delay_that_is_over_is_none(harness: WorkerHarness, delay: Duration) -> None:
+    with Publisher(harness.broker.url()) as publisher:
+        publisher.publish("job", harness.queue, delay=delay)
+
+    [(properties, body)] = harness.fetch(harness.queue)
+    assert (body, properties.headers) == (b"job", None)
+    assert Retry(after=delay).after == 0
+
+
+def test_negative_backoff_is_refused() -> None:
+    with pytest.raises(ConfigError, match="backoff="):
+        App().consumer("q", backoff=[5, -1])
 
 
 @pytest.mark.parametrize(

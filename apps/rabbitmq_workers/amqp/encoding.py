@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import deque
+from collections.abc import Iterator, Mapping
 from dataclasses import is_dataclass
 from time import time
 from typing import Any, NamedTuple
 
 from pika import BasicProperties, spec
 from pika.exceptions import UnsupportedAMQPFieldException
-from pydantic import BaseModel
+from pydantic import BaseModel, TypeAdapter
+from pydantic_core import from_json, to_json
 
-from rabbitmq_workers.delays import encode_due_time, to_seconds
+from rabbitmq_workers.delays import encode_due_time, seconds_left
 from rabbitmq_workers.errors import BadMessageError
 from rabbitmq_workers.headers import COUNTS, DEATHS, DUE_AT, RETRIES
 from rabbitmq_workers.message import (
@@ -22,7 +24,6 @@ from rabbitmq_workers.message import (
     decode_short_string,
 )
 from rabbitmq_workers.payloads import type_of
-from rabbitmq_workers.serialization import serialize
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
 """Payloads that are iterable, and so could be mistaken for several."""
@@ -50,6 +51,8 @@ SHORT_STRING_FIELDS = (
 DEFAULTS = Publishing(b"")
 """The properties of a bare payload."""
 BINARY_PAYLOADS = (bytes, bytearray, memoryview)
+MASK = "**********"
+"""What pydantic writes in place of a secret."""
 
 
 def encode_message(
@@ -92,7 +95,7 @@ def _encode_headers(message: Publishing) -> dict[str, Any] | None:
         return headers or None
 
     try:
-        seconds = to_seconds(message.delay)
+        seconds = seconds_left(message.delay)
     except ValueError as error:
         raise BadMessageError(f"the delay is {message.delay!r}; {error}") from None
 
@@ -100,6 +103,9 @@ def _encode_headers(message: Publishing) -> dict[str, Any] | None:
         raise BadMessageError("a message can't have both a delay and an expiration; remove one")
     if headers.keys() & {"CC", "BCC"}:
         raise BadMessageError("a delay can't apply to the header CC or BCC; publish to each queue")
+
+    if not seconds:
+        return headers or None
 
     # With forwarded traces of an earlier delay, RabbitMQ 3.13 would see a cycle.
     for name in (*DEATHS, *COUNTS):
@@ -124,17 +130,66 @@ def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
-    if isinstance(payload, BaseModel) or is_dataclass(type(payload)):
-        return _Encoded(serialize(payload), JSON, type_of(type(payload)))
+    if _is_model(payload):
+        return _Encoded(_encode_json(payload), JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
-        return _Encoded(serialize(dict(payload)), JSON)
+        return _Encoded(_encode_json(dict(payload)), JSON)
     if isinstance(payload, list):
-        return _Encoded(serialize(payload), JSON)
+        _check_list(payload)
+        return _Encoded(_encode_json(payload), JSON)
 
     kind = type(payload).__name__
     raise BadMessageError(
         f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
     )
+
+
+def _is_model(payload: object) -> bool:
+    return isinstance(payload, BaseModel) or is_dataclass(type(payload))
+
+
+def _check_list(items: list[object]) -> None:
+    if items and _is_model(items[0]):
+        raise BadMessageError(
+            f"a list has no type, so its {type(items[0]).__name__} could reach another class's"
+            " handler; use publish_many() for a message each, or put the list in a class"
+        )
+
+
+def _encode_json(payload: object) -> bytes:
+    """Return what pydantic writes, unless it has masked a secret."""
+    try:
+        body = to_json(payload, by_alias=True)
+        if MASK.encode() not in body:
+            return body
+        values = TypeAdapter(object).dump_python(payload, by_alias=True)
+    except (TypeError, ValueError) as error:
+        raise BadMessageError(f"the body can't be written as JSON: {error}") from None
+
+    if path := next(_find_masked(values, from_json(body), type(payload).__name__), None):
+        raise BadMessageError(
+            f"{path} is a secret, and would arrive as asterisks; publish an id to look it up,"
+            " or a str"
+        )
+    return body
+
+
+def _find_masked(value: object, written: object, path: str) -> Iterator[str]:
+    """Yield the path of each secret, except where a serializer has `written` it out."""
+    if hasattr(value, "get_secret_value") and MASK in str(written):
+        yield path
+
+    written_items = dict(_items(written))
+    for key, item in _items(value):
+        yield from _find_masked(key, MASK, f"a key of {path}")
+        yield from _find_masked(item, written_items.get(key, MASK), f"{path}.{key}")
+
+
+def _items(value: object) -> Iterator[tuple[object, object]]:
+    if isinstance(value, Mapping):
+        yield from value.items()
+    elif isinstance(value, list | tuple | set | frozenset | deque):
+        yield from enumerate(value)
 
 
 def _check_properties(message: Publishing) -> None:

@@ -11,6 +11,7 @@ from uuid import uuid4
 from rabbitmq_workers.amqp.encoding import BINARY, JSON, TEXT
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.broker import DEFAULT_URL
+from rabbitmq_workers.delays import seconds_left
 from rabbitmq_workers.errors import BadMessageError, ConfigError, PublishError, UnconfirmedError
 from rabbitmq_workers.message import Publishing
 from rabbitmq_workers.publishing import Publisher
@@ -56,7 +57,7 @@ def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout:
         return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
 
     target = " on ".join(filter(None, [queue, exchange]))
-    due = f", due in {message.delay:g} s" if message.delay else ""
+    due = f", due in {message.delay:g} s" if seconds_left(message.delay or 0) else ""
     print(logs.printable(f"published {message.id} to {target}{due}"))
     return Exit.DRAINED
 

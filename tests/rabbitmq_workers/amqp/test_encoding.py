@@ -1,0 +1,208 @@
+"""`publish` sends what pydantic writes, and refuses secrets and what AMQP can't carry."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from enum import Enum, StrEnum
+from math import inf
+from pathlib import Path
+from typing import Annotated, Any
+from uuid import UUID
+
+import pytest
+from pydantic import (
+    AnyUrl,
+    BaseModel,
+    ConfigDict,
+    Field,
+    PlainSerializer,
+    Secret,
+    SecretBytes,
+    SecretStr,
+    computed_field,
+    create_model,
+)
+
+from rabbitmq_workers import BadMessageError, Publisher, Publishing, publish, publish_many
+from rabbitmq_workers.amqp.encoding import encode_message
+from rabbitmq_workers.testing import MemoryBroker
+from tests.rabbitmq_workers.conftest import WorkerHarness
+
+SECRET = "s3cret"
+NOON = datetime(2026, 1, 1, 12, tzinfo=UTC)
+Revealed = Annotated[SecretStr, PlainSerializer(SecretStr.get_secret_value, when_used="json")]
+RULER = "*" * 20
+ONE = str(UUID(int=1))
+
+
+class Color(Enum):
+    RED = 1
+
+
+class Size(StrEnum):
+    SMALL = "small"
+
+
+class Item(BaseModel):
+    id: int
+
+
+class Gift(Item):
+    note: str
+
+
+class Open(BaseModel):
+    model_config = ConfigDict(extra="allow")
+
+
+@dataclass
+class Placed:
+    id: int
+
+
+@dataclass
+class Measured:
+    value: float
+
+
+class Order(BaseModel):
+    id: UUID = UUID(int=1)
+    cents: int = 250
+
+    @computed_field
+    def euros(self) -> float:
+        return self.cents / 100
+
+
+def job(annotation: Any, value: object, info: Any = ...) -> BaseModel:
+    """Return a model with the one field `value`."""
+    return create_model("Job", value=(annotation, info)).model_validate(
+        {"value": value}, by_name=True
+    )
+
+
+def sent_and_read(payload: Any, annotation: Any = None) -> Any:
+    with MemoryBroker() as broker:
+        publish(payload, "jobs")
+    return broker.published("jobs", annotation or type(payload))[0]
+
+
+@pytest.mark.parametrize(
+    ("payload", "error"),
+    [
+        (job(SecretStr, SECRET), "Job.value is a secret, and would arrive as asterisks"),
+        (job(SecretBytes, SECRET), "Job.value is a secret"),
+        (job(dict[str, list[SecretStr]], {"a": [SECRET]}), "Job.value.a.0 is a secret"),
+        ({"login": job(SecretStr, SECRET)}, "dict.login.value is a secret"),
+        (job(list[SecretStr], [SECRET]), "Job.value.0 is a secret"),
+        (job(set[SecretStr], {SECRET}), "Job.value.0 is a secret"),
+        (job(dict[SecretStr, int], {SECRET: 1}), "a key of Job.value is a secret"),
+        (job(Secret[int], 7), "Job.value is a secret"),
+        (job(tuple[Revealed, SecretStr], (SECRET, SECRET)), "Job.value.1 is a secret"),
+        (job(SecretStr, SECRET).model_dump(), "dict.value is a secret"),
+        ({1: SecretStr(SECRET)}, "dict.1 is a secret"),
+        (Open.model_validate({"key": SecretStr(SECRET)}), "Open.key is a secret"),
+        (Placed(SecretStr(SECRET)), "Placed.id is a secret"),  # type: ignore[arg-type]
+        ([Placed(1), Placed(2)], "a list has no type, so its Placed could reach another class's"),
+    ],
+)
+def test_secret_or_list_of_models_is_refused_without_quoting_it(payload: Any, error: str) -> None:
+    with MemoryBroker() as broker, pytest.raises(BadMessageError) as caught:
+        publish(payload, "jobs")
+
+    assert error in str(caught.value)
+    assert SECRET not in str(caught.value)
+    assert not broker.published()
+
+
+@pytest.mark.parametrize(
+    "payload",
+    [
+        job(Revealed, SECRET),
+        job(tuple[Revealed, str], (SECRET, RULER)),
+        {"text": RULER},
+        job(tuple[UUID, Decimal, date, timedelta], (UUID(int=1), "0.10", "2026-01-01", 1.5)),
+        job(tuple[Color, Size, Path, AnyUrl, bytes], (1, "small", "/a", "https://a.b", b"a")),
+        job(dict[int, set[str]], {1: {"a", "b"}}),
+        job(list[Item | None], [Item(id=1), None]),
+        job(datetime, NOON),
+        job(str, "", Field("", exclude=True)),
+        job(int, 2**70, Field(alias="v")),
+        Open.model_validate({"more": [1]}),
+        Measured(inf),
+        Measured(1),
+        {"size": Size.SMALL, "nested": [{"a": None, "b": 0.1, "c": True}]},
+    ],
+)
+def test_payload_that_json_can_carry_arrives_equal(payload: Any) -> None:
+    assert sent_and_read(payload) == payload
+
+
+def test_tuple_and_list_are_both_a_json_array() -> None:
+    assert sent_and_read({"pair": (1, 2)}) == {"pair": [1, 2]}
+    assert sent_and_read([{"id": 1}], tuple[Placed, ...]) == (Placed(1),)
+
+
+@pytest.mark.needs("broker")
+def test_uuid_model_dump_and_computed_field_arrive(harness: WorkerHarness) -> None:
+    with Publisher(harness.broker.url()) as publisher:
+        publisher.publish({"id": UUID(int=1)}, harness.queue)
+        publisher.publish(Order().model_dump(), harness.queue)
+        publisher.publish(Order(), harness.queue)
+
+    bare, dumped, model = (json.loads(body) for _, body in harness.fetch(harness.queue))
+    assert bare == {"id": ONE}
+    assert dumped == model == {"id": ONE, "cents": 250, "euros": 2.5}
+
+
+@pytest.mark.parametrize(
+    ("payload", "written"),
+    [
+        ({"at": NOON, "price": Decimal("0.10")}, {"at": "2026-01-01T12:00:00Z", "price": "0.10"}),
+        ({"ids": {1}, 2: Color.RED}, {"ids": [1], "2": 1}),
+        ({"jobs": [Placed(1), Item(id=2)]}, {"jobs": [{"id": 1}, {"id": 2}]}),
+        (job(int, 1, Field(serialization_alias="v")), {"v": 1}),
+        (job(Item, Gift(id=1, note="lost")), {"value": {"id": 1}}),
+        ({RULER: job(SecretStr, SECRET, Field(exclude=True))}, {RULER: {}}),
+    ],
+)
+def test_payload_is_sent_as_pydantic_writes_it(payload: Any, written: object) -> None:
+    assert json.loads(encode_message(payload, "a-1").body) == written
+
+
+@pytest.mark.parametrize(
+    ("given", "detail"),
+    [
+        (3, "int is not a message; expected a pydantic model"),
+        (None, "NoneType is not a message; expected a pydantic model"),
+        (Publishing(3), "int is not a message; expected a pydantic model"),  # type: ignore[arg-type]
+        (
+            "\ud800",
+            "the body is not valid text: 'utf-8' codec can't encode character '\\ud800' in ",
+        ),
+        (Publishing("", ""), "the id takes 0 bytes; expected 1 to 255: ''"),
+        (Publishing("", "\u00e9" * 128), "the id takes 256 bytes; expected 1 to 255: '\u00e9"),
+        (Publishing("", 7), "the id is of type int; expected str"),  # type: ignore[arg-type]
+        (Publishing("", content_type=""), "the content_type takes 0 bytes; expected 1 to 255"),
+        (Publishing("", headers=[1]), "the headers are of type list; expected a dict"),  # type: ignore[arg-type]
+        (Publishing("", headers={1: 2}), "the header 1 is not a str"),  # type: ignore[dict-item]
+        (Publishing("", headers={"n" * 256: 2}), "the header name takes 256 bytes"),
+        (Publishing("", headers={"n": {1}}), "AMQP can't encode a header of type set: {1}"),
+        (Publishing("", headers={"n": 1 << 70}), "the headers cannot be encoded: "),
+        (Publishing("", headers={"n": "x" * 140_000}), "the headers take 140"),
+    ],
+)
+def test_invalid_message_is_refused_with_its_whole_list(given: Any, detail: str) -> None:
+    with MemoryBroker() as broker, pytest.raises(BadMessageError) as caught:
+        publish_many(["valid", given], "jobs")
+
+    assert str(caught.value).startswith(detail)
+    assert not broker.published()
+
+
+@pytest.mark.parametrize("body", [bytearray(b"a"), memoryview(b"a")])
+def test_bytearray_and_memoryview_are_accepted_as_body(body: object) -> None:
+    assert encode_message(body, "a-1").body == b"a"
