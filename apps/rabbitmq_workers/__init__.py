@@ -25,7 +25,6 @@ from rabbitmq_workers.errors import (
 from rabbitmq_workers.message import Body, Message, Payload, Publishing, TraceContext
 from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.payloads import message_type
-from rabbitmq_workers.produce.source import PositionedSource, Source
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 
@@ -43,14 +42,12 @@ __all__ = [
     "Message",
     "PartialBatchFailure",
     "Payload",
-    "PositionedSource",
     "PublishError",
     "Publisher",
     "Publishing",
     "RefusedError",
     "Reject",
     "Retry",
-    "Source",
     "TraceContext",
     "UnconfirmedError",
     "UnknownTypeError",

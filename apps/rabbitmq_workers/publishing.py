@@ -18,8 +18,10 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
 from rabbitmq_workers.amqp.publisher import Confirm, Publication, Sender, route_to_queue
 from rabbitmq_workers.errors import BadMessageError, PublishError, UnconfirmedError
-from rabbitmq_workers.message import Body, Payload, Properties, Publishing
-from rabbitmq_workers.settings import load_connection, publisher_app_id
+from rabbitmq_workers.message import Body, Outgoing, Payload, Properties, Publishing
+from rabbitmq_workers.settings import load_connection, publisher_app_id, publisher_traces
+from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS
+from rabbitmq_workers.telemetry.tracing import trace_publish
 
 TIMEOUT = 10.0
 """Seconds; less than a web server's usual 30."""
@@ -63,7 +65,7 @@ class Publisher:
         exchange: str = "",
         *,
         mandatory: bool = True,
-        timeout: float = TIMEOUT,
+        timeout: float | None = TIMEOUT,
         **properties: Unpack[Properties],
     ) -> None:
         """Publish a message, and return once the broker has confirmed it.
@@ -73,8 +75,8 @@ class Publisher:
         After a lost connection the message is resent with the same id and the x-republished header.
         With `mandatory=False`, a message that reaches no queue is dropped without an error.
 
-        Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds,
-        BadMessageError or ConfigError.
+        Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds (None:
+        never), BadMessageError or ConfigError.
 
         Example:
             ```python
@@ -96,7 +98,7 @@ class Publisher:
         exchange: str = "",
         *,
         mandatory: bool = True,
-        timeout: float = TIMEOUT,
+        timeout: float | None = TIMEOUT,
     ) -> None:
         """Publish many messages, and return once the broker has confirmed them all.
 
@@ -122,7 +124,7 @@ class Publisher:
         exchange: str = "",
         *,
         mandatory: bool = True,
-        timeout: float = TIMEOUT,
+        timeout: float | None = TIMEOUT,
         **properties: Unpack[Properties],
     ) -> None:
         """Like `publish`, without blocking the asyncio event loop.
@@ -137,7 +139,7 @@ class Publisher:
             ```
         """
         message = _with_properties(body, properties)
-        [publication] = _encode([message], routing_key, exchange, mandatory)
+        [publication] = self._encode([message], routing_key, exchange, mandatory)
         [confirm] = self._sender.send([publication])
         try:
             await self._wait_async(confirm, timeout)
@@ -162,15 +164,20 @@ class Publisher:
         """This process's connection. A thread or lock from before a fork or gevent would hang."""
         key = (os.getpid(), threading.Lock)
         if key not in self._by_process:
-            created = BackgroundPublisher(self._settings)
+            created = BackgroundPublisher(self._settings, PUBLISH_METRICS)
             if self._by_process.setdefault(key, created) is created:  # Threads may race here.
                 weakref.finalize(self, created.close)
         return self._by_process[key]
 
     def _publish(
-        self, bodies: list[Body], routing_key: str, exchange: str, mandatory: bool, timeout: float
+        self,
+        bodies: list[Body],
+        routing_key: str,
+        exchange: str,
+        mandatory: bool,
+        timeout: float | None,
     ) -> None:
-        publications = _encode(bodies, routing_key, exchange, mandatory)
+        publications = self._encode(bodies, routing_key, exchange, mandatory)
         confirms = self._sender.send(publications)
         try:
             self._wait(confirms, timeout)
@@ -183,7 +190,39 @@ class Publisher:
             ]
             raise error from None
 
-    def _wait(self, confirms: list[Confirm], timeout: float) -> None:
+    def _encode(
+        self, messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
+    ) -> list[Publication]:
+        if routing_key is None or exchange is None:  # such as a missing reply_to
+            raise BadMessageError("the routing key or the exchange is None; expected str")
+        check_text("routing key", routing_key, least=0)
+        check_text("exchange name", exchange, least=0)
+
+        app_id = publisher_app_id()
+        traces = publisher_traces()
+        publications = []
+        for message in messages:
+            if exchange and isinstance(message, Publishing) and message.delay is not None:
+                raise BadMessageError(
+                    f"a delay needs a queue, not the exchange {exchange!r}; publish to each queue"
+                )
+
+            outgoing = self._encode_message(message, app_id)
+            if traces:
+                outgoing = trace_publish(outgoing, exchange, routing_key)
+
+            if exchange:
+                publications.append(Publication(outgoing, routing_key, exchange, mandatory))
+            else:
+                publications.append(route_to_queue(outgoing, routing_key, mandatory))
+            if isinstance(message, Publishing):
+                publications[-1].delay = message.delay
+        return publications
+
+    def _encode_message(self, message: Body, app_id: str) -> Outgoing:
+        return encode_message(message, _new_id(), app_id)
+
+    def _wait(self, confirms: list[Confirm], timeout: float | None) -> None:
         try:
             for confirm in confirms:
                 if not confirm.wait(timeout):
@@ -196,7 +235,7 @@ class Publisher:
                 confirm.cancel()
             raise
 
-    async def _wait_async(self, confirm: Confirm, timeout: float) -> None:
+    async def _wait_async(self, confirm: Confirm, timeout: float | None) -> None:
         """Wait with one plain future: `asyncio.timeout` and `wrap_future` cost much more."""
         loop = asyncio.get_running_loop()
         woken: asyncio.Future[None] = loop.create_future()
@@ -219,7 +258,7 @@ class Publisher:
         if confirm.error:
             raise confirm.error
 
-    def _timeout_error(self, timeout: float) -> UnconfirmedError:
+    def _timeout_error(self, timeout: float | None) -> UnconfirmedError:
         return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
 
 
@@ -228,32 +267,6 @@ def _with_properties(body: Payload, properties: Properties) -> Body:
     if properties or isinstance(body, Publishing):  # The encoder refuses one within another.
         return Publishing(body, **properties)
     return body
-
-
-def _encode(
-    messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
-) -> list[Publication]:
-    if routing_key is None or exchange is None:  # such as a missing reply_to
-        raise BadMessageError("the routing key or the exchange is None; expected str")
-    check_text("routing key", routing_key, least=0)
-    check_text("exchange name", exchange, least=0)
-
-    app_id = publisher_app_id()
-    publications = []
-    for message in messages:
-        if exchange and isinstance(message, Publishing) and message.delay is not None:
-            raise BadMessageError(
-                f"a delay needs a queue, not the exchange {exchange!r}; publish to each queue"
-            )
-
-        outgoing = encode_message(message, _new_id(), app_id)
-        if exchange:
-            publications.append(Publication(outgoing, routing_key, exchange, mandatory))
-        else:
-            publications.append(route_to_queue(outgoing, routing_key, mandatory))
-        if isinstance(message, Publishing):
-            publications[-1].delay = message.delay
-    return publications
 
 
 def _with_id(body: Body, publication: Publication) -> Publishing:

@@ -156,12 +156,7 @@ class ProducerSettings(ProcessSettings):
     source: str = Field(
         default="counter",
         min_length=1,
-        description="what to publish: counter, lines:PATH, lines:- (standard input) or"
-        " module:function",
-    )
-    checkpoint_file: File | None = Field(
-        default=None,
-        description="checkpoint file to resume from after a crash; needs a resumable source",
+        description="what to publish: counter or module:function",
     )
     max_body: int = Field(
         default=16 * 1024 * 1024,
@@ -283,7 +278,12 @@ def load_connection(
 
 def publisher_app_id() -> str:
     """Return MQ_APP_ID, which `publish` needs before it connects."""
-    return os.environ.get(variable("app_id")) or APP_ID
+    return os.environ.get("MQ_APP_ID") or APP_ID
+
+
+def publisher_traces() -> bool:
+    """Return MQ_TRACE, as pydantic reads it."""
+    return os.environ.get("MQ_TRACE", "").lower() in ("true", "t", "yes", "y", "on", "1")
 
 
 def reload_secrets(settings: ConnectionSettings) -> ConnectionSettings:

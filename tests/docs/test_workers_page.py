@@ -6,6 +6,7 @@ import copy
 import re
 import runpy
 import sqlite3
+import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import closing
@@ -14,6 +15,7 @@ from typing import TYPE_CHECKING
 from uuid import uuid4
 
 import pytest
+from prometheus_client import REGISTRY
 
 from devcluster.forward import free_ports
 from devcluster.wheels import download_wheels
@@ -21,7 +23,7 @@ from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
-from rabbitmq_workers.testing import MemoryBroker, produce
+from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, read_files, section, steps
@@ -123,20 +125,42 @@ def test_dead_letter_that_was_set_aside_returns_to_its_queue(shop_broker: Broker
     assert back == "moved 1 from orders.parked: 1 to orders\n"
 
 
-def test_outbox_marks_only_confirmed_rows(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.needs("broker")
+def test_outbox_marks_only_confirmed_rows(
+    shop_broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
     (outbox,) = steps(section(GUIDE, "Sources"))
     assert isinstance(outbox, File)
-    Path(outbox.name).write_text(outbox.text.replace("limit 500", "limit 5"))
-    feed = runpy.run_path(outbox.name)["feed"]
+    Path(outbox.name).write_text(outbox.text)
+    shop_broker.declare("orders")
 
-    with closing(sqlite3.connect("shop.db", isolation_level=None)) as shop:
+    def produce(count: int) -> None:
+        subprocess.run(
+            [program.WORKERS, "produce"],
+            env=program.environment(
+                MQ_URL=shop_broker.url(),
+                MQ_QUEUE="orders",
+                MQ_SOURCE="outbox:feed",
+                MQ_RATE=0,
+                MQ_COUNT=count,
+                MQ_HEALTH_PORT=0,
+            ),
+            check=True,
+            timeout=60,
+        )
+
+    with closing(sqlite3.connect("shop.db")) as shop:
         shop.execute("create table outbox (id integer primary key, body text, sent default false)")
-        shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 7)
-        assert len(produce(feed, count=6).confirmed) == 6
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (5,)
-        assert produce(feed).confirmed[0].id == "order-6"
-        assert shop.execute("select count(*) from outbox where sent").fetchone() == (7,)
+        shop.executemany("insert into outbox (body) values (?)", [["{}"]] * 502)
+        shop.commit()
+
+        produce(count=501)
+        assert shop.execute("select count(*) from outbox where sent").fetchone() == (500,)
+        produce(count=0)
+        assert shop.execute("select count(*) from outbox where sent").fetchone() == (502,)
+
+    assert shop_broker.depth("orders") == 503  # Row 501 went twice.
 
 
 @pytest.mark.slow
@@ -222,7 +246,7 @@ def test_documented_metrics_are_the_exported_ones() -> None:
     registry = ProcessMetrics({"out": ProducerMetrics(), "in": ConsumerMetrics()}).registry
     exported = {
         f"{family.name}_total" if family.type == "counter" else family.name
-        for family in registry.collect()
+        for family in (*registry.collect(), *REGISTRY.collect())
         if family.name.startswith("workers_")
     }
 

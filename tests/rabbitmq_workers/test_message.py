@@ -13,7 +13,7 @@ from rabbitmq_workers import Message, TraceContext
 from rabbitmq_workers.amqp.encoding import encode_message as made
 from rabbitmq_workers.message import Outgoing, Publishing
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.tracing import Spans
+from rabbitmq_workers.telemetry.tracing import Spans, trace_publish
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
 
@@ -90,7 +90,7 @@ def outgoing(**headers: Any) -> Outgoing:
 
 
 def test_publish_with_invalid_traceparent_starts_trace_keeps_headers() -> None:
-    sent = Spans("orders").outgoing(outgoing(kind="x", traceparent="broken"))
+    sent = trace_publish(outgoing(kind="x", traceparent="broken"), "", "orders")
     assert sent.properties.headers is not None
     assert sent.properties.headers["kind"] == "x"
     assert TraceContext.from_headers(sent.properties.headers)

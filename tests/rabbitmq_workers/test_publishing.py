@@ -401,3 +401,16 @@ def test_fork_generates_other_ids_than_its_parent() -> None:
         " child = os.fork(); os.write(1, _new_id().encode() + b' '); child and os.wait()"
     )
     assert len(set(subprocess.check_output([sys.executable, "-c", script]).split())) == 2
+
+
+@pytest.mark.parametrize("pool", ["threads", "processes"])
+def test_worker_counts_what_its_handler_publishes_but_not_its_own_copies(
+    harness: WorkerHarness, pool: str
+) -> None:
+    harness.publish(b"job")
+    consumer = harness.start("run", handler="trial:publish_twice", pool=pool, retries=0)
+    consumer.wait_for("dead_lettered")
+
+    assert consumer.metric("published_total") == 2
+    assert consumer.metric("confirmed_total") == consumer.metric("confirm_seconds_count") == 1
+    assert consumer.metric("returned_total") == 1

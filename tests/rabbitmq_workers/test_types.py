@@ -45,23 +45,9 @@ GOOD = {
         with MemoryBroker(app) as broker:
             orders: list[Order] = broker.published("receipts", Order)
         """,
-    "two sources": """\
-        from collections.abc import Iterator
-
-        from rabbitmq_workers import PositionedSource, Source
-
-        def feed() -> Iterator[str]:
-            yield "one"
-
-        def resumed(start: int) -> list[bytes]:
-            return [b"one"][start - 1 :]
-
-        source: Source = feed
-        positioned: PositionedSource = resumed
-        """,
-    "tests of both": """\
-        from rabbitmq_workers import Message, Publishing
-        from rabbitmq_workers.testing import MemoryBroker, produce
+    "a test": """\
+        from rabbitmq_workers import Message, Publishing, publish_many
+        from rabbitmq_workers.testing import MemoryBroker
 
         def handle(message: Message) -> None: ...
         def store(messages: list[Message]) -> None: ...
@@ -71,8 +57,7 @@ GOOD = {
         broker = MemoryBroker({"one": handle, "many": store})
         acked: list[Message] = broker.deliver("one", ["a", b"b", Message(b"c")]).acked
         first: BaseException | None = broker.deliver("many", ["a"]).results[0].attempts[0].error
-        bodies: list[bytes] = produce(feed, nack={1}).bodies
-        lines: tuple[Message, ...] = produce("lines:orders", count=2).confirmed
+        publish_many(feed(), "one")
         """,
 }
 BAD = {

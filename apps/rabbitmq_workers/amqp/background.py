@@ -1,4 +1,4 @@
-"""A publisher with a thread and a connection of its own."""
+"""Publishing from any thread, on a connection that another thread runs."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 MAX_BACKOFF = 2.0
 """Seconds between connection attempts. Short, because a caller is waiting."""
@@ -30,28 +31,15 @@ SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
 
 
-class BackgroundPublisher(Role):
-    """Publishes for any thread of one process. It connects on demand, with fresh settings.
+class PublisherRole(Role):
+    """Takes messages from any thread, and publishes them whenever it has a session."""
 
-    The connection never consumes: during an alarm, the broker stops reading from connections that
-    publish, and would miss their acks.
-    """
-
-    def __init__(self, load_settings: Callable[[], ConnectionSettings]) -> None:
+    def __init__(self, max_unconfirmed: int, metrics: PublishMetrics | None) -> None:
         self.stall_reason = SILENT
         """Why confirms may be late."""
-        self._load_settings = load_settings
-        self._publisher = ConfirmingPublisher(self._on_answered, MAX_UNCONFIRMED)
-        self._process_id = os.getpid()
-        self._lock = threading.Lock()
+        self._publisher = ConfirmingPublisher(self._on_answered, max_unconfirmed, metrics)
         self._session: Session | None = None
-        self._thread: threading.Thread | None = None
         self._is_woken = False
-
-        # pika logs a dozen INFO lines per connection, which the program hasn't asked for.
-        pika_logger = logging.getLogger("pika")
-        if pika_logger.level == logging.NOTSET:
-            pika_logger.setLevel(max(logging.WARNING, pika_logger.getEffectiveLevel()))
 
     @property
     def blocked(self) -> bool:
@@ -60,55 +48,46 @@ class BackgroundPublisher(Role):
         return session is not None and session.blocked
 
     def send(self, publications: Iterable[Publication]) -> list[Confirm]:
-        """Queue messages, and return the confirm of each.
-
-        Raises PublishError in the publisher's own thread, where waiting would deadlock.
-        """
-        if threading.current_thread() is self._thread:
-            raise PublishError("a logging handler can't publish the publisher's own log records")
-
+        """Queue messages, and return the confirm of each."""
         confirms = []
         queued = list(publications)
         for publication in queued:
             publication.confirm = Confirm()
             confirms.append(publication.confirm)
+        self._enqueue(queued)
 
-        with self._lock:
-            self._publisher.waiting.extend(queued)
-            if self._thread is None:
-                self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
-                self._thread.start()
-
-        # A wake-up is a system call. One serves all callers, who must not queue up for the lock.
+        # A wake-up is a system call, so one serves all callers.
         session = self._session
         if session is not None and not self._is_woken:
             self._is_woken = True
-            session.call_threadsafe(self.tick)
+            session.call_threadsafe(self._flush)
 
         return confirms
-
-    def close(self) -> None:
-        """Close the connection, if this process has one."""
-        thread, session = self._thread, self._session
-        if thread is None or session is None or os.getpid() != self._process_id:
-            return
-
-        session.call_threadsafe(session.close)
-        if thread is not threading.current_thread():
-            thread.join(2 * CLOSE_WITHIN)
 
     def begin(self, session: Session) -> None:
         """Enable confirms, then publish."""
 
         def ready() -> None:
+            session.ready = True
             self._session = session
-            self.tick()
+            self._flush()
 
         logs.event("publisher_connected", logging.DEBUG, broker=session.broker)
         self._publisher.attach(session.channel, ready)
 
     def tick(self) -> None:
         """Publish queued messages."""
+        self._flush()
+
+    def end(self) -> None:
+        """Keep unconfirmed messages for the next session."""
+        self._session = None
+        self._publisher.detach()
+
+    def _enqueue(self, publications: list[Publication]) -> None:
+        self._publisher.waiting.extend(publications)
+
+    def _flush(self) -> None:
         self._is_woken = False
         session = self._session
         if session is None or not session.open:
@@ -120,10 +99,58 @@ class BackgroundPublisher(Role):
         else:
             self._publisher.flush()
 
-    def end(self) -> None:
-        """Keep unconfirmed messages for the next session."""
-        self._session = None
-        self._publisher.detach()
+    def _drop_abandoned(self) -> None:
+        waiting = self._publisher.waiting
+        while waiting and waiting[0].is_abandoned:
+            waiting.popleft()
+
+    def _on_answered(self, publications: list[Publication]) -> None:
+        for publication in publications:
+            _resolve(publication, publication.error)
+        if self._publisher.waiting:
+            self._flush()
+
+
+class BackgroundPublisher(PublisherRole):
+    """A publisher with a thread of its own. It connects on demand, with fresh settings.
+
+    The connection never consumes: during an alarm, the broker stops reading from connections that
+    publish, and would miss their acks.
+    """
+
+    def __init__(
+        self, load_settings: Callable[[], ConnectionSettings], metrics: PublishMetrics | None = None
+    ) -> None:
+        super().__init__(MAX_UNCONFIRMED, metrics)
+        self._load_settings = load_settings
+        self._process_id = os.getpid()
+        self._lock = threading.Lock()
+        self._thread: threading.Thread | None = None
+
+        # pika logs a dozen INFO lines per connection, which the program hasn't asked for.
+        pika_logger = logging.getLogger("pika")
+        if pika_logger.level == logging.NOTSET:
+            pika_logger.setLevel(max(logging.WARNING, pika_logger.getEffectiveLevel()))
+
+    def close(self) -> None:
+        """Close the connection, if this process has one."""
+        thread, session = self._thread, self._session
+        if thread is None or session is None or os.getpid() != self._process_id:
+            return
+
+        session.call_threadsafe(session.close)
+        if thread is not threading.current_thread():
+            thread.join(2 * CLOSE_WITHIN)
+
+    def _enqueue(self, publications: list[Publication]) -> None:
+        if threading.current_thread() is self._thread:  # It would wait for itself.
+            raise PublishError("a logging handler can't publish the publisher's own log records")
+
+        with self._lock:
+            super()._enqueue(publications)
+            if self._thread is None:
+                self._thread = threading.Thread(target=self._run, name="publisher", daemon=True)
+                self._thread.start()
 
     def _run(self) -> None:
         with suppress(Forked):
@@ -162,20 +189,9 @@ class BackgroundPublisher(Role):
             self._fail_waiting(RefusedError(failure.text))
         return disconnect.delay
 
-    def _drop_abandoned(self) -> None:
-        waiting = self._publisher.waiting
-        while waiting and waiting[0].is_abandoned:
-            waiting.popleft()
-
     def _fail_waiting(self, error: Exception) -> None:
         while self._publisher.waiting:
             _resolve(self._publisher.waiting.popleft(), error)
-
-    def _on_answered(self, publications: list[Publication]) -> None:
-        for publication in publications:
-            _resolve(publication, publication.error)
-        if self._publisher.waiting:
-            self.tick()
 
 
 def _resolve(publication: Publication, error: Exception | None) -> None:

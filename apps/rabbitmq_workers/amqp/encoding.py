@@ -55,20 +55,14 @@ MASK = "**********"
 """What pydantic writes in place of a secret."""
 
 
-def encode_message(
-    item: object,
-    default_id: str,
-    app_id: str | None = None,
-    sequence: int = 0,
-    bytes_type: str = BINARY,
-) -> Outgoing:
+def encode_message(item: object, default_id: str, app_id: str | None = None) -> Outgoing:
     """Build a message from a body or a Publishing. Raises BadMessageError."""
     message, payload = DEFAULTS, item
     if isinstance(item, Publishing):
         message, payload = item, item.body
         _check_properties(message)
 
-    body, content_type, kind, content_encoding = _encode_payload(payload, bytes_type)
+    body, content_type, kind, content_encoding = _encode_payload(payload)
     properties = BasicProperties(
         content_type=message.content_type or content_type,
         headers=_encode_headers(message),
@@ -84,7 +78,7 @@ def encode_message(
         app_id=message.app_id or app_id,
         user_id=message.user_id,
     )
-    return Outgoing(body, properties, sequence)
+    return Outgoing(body, properties)
 
 
 def _encode_headers(message: Publishing) -> dict[str, Any] | None:
@@ -120,13 +114,13 @@ class _Encoded(NamedTuple):
     content_encoding: str | None = None
 
 
-def _encode_payload(payload: object, bytes_type: str) -> _Encoded:
+def _encode_payload(payload: object) -> _Encoded:
     if isinstance(payload, Publishing):
         raise BadMessageError("the body is a Publishing; pass it to publish_many()")
     if isinstance(payload, str):
         return _Encoded(_encode_text("body", payload), TEXT)
     if isinstance(payload, BINARY_PAYLOADS):
-        return _Encoded(bytes(payload), bytes_type)
+        return _Encoded(bytes(payload), BINARY)
     if isinstance(payload, Message):
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)

@@ -20,12 +20,9 @@ from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
 from rabbitmq_workers.message import Outgoing
+from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 Item = TypeVar("Item")
-
-
-class NackedError(RefusedError):
-    """A queue refused the message."""
 
 
 class Confirm:
@@ -143,13 +140,17 @@ class ConfirmingPublisher:
     """
 
     def __init__(
-        self, on_answered: Callable[[list[Publication]], None], max_unconfirmed: int
+        self,
+        on_answered: Callable[[list[Publication]], None],
+        max_unconfirmed: int,
+        metrics: PublishMetrics | None,
     ) -> None:
         self.waiting: deque[Publication] = deque()
         """What `flush` sends next. Any thread may append."""
         self.unconfirmed: Unconfirmed[Publication] = Unconfirmed()
         self._on_answered = on_answered
         self._max_unconfirmed = max_unconfirmed
+        self._metrics = metrics
         self._channel: Channel | None = None
         self._suspects = 0
         """How many messages to resend singly, to find the one that the broker refuses."""
@@ -179,11 +180,11 @@ class ConfirmingPublisher:
             publication.message, publication.error = publication.message.republished(), None
             self.waiting.appendleft(publication)
 
-    def flush(self) -> int:
-        """Send the waiting messages that fit, and return how many."""
+    def flush(self) -> None:
+        """Send the waiting messages that fit."""
         channel = self._channel
         if channel is None or not channel.is_open:
-            return 0
+            return
 
         now = monotonic()
         count = 0
@@ -194,6 +195,8 @@ class ConfirmingPublisher:
             if publication.is_abandoned:
                 continue
 
+            if self._metrics and publication.sent_at:
+                self._metrics.republished.inc()
             publication.sent_at = now
             self.unconfirmed.add(publication)
             body, properties, _ = publication.message
@@ -206,7 +209,8 @@ class ConfirmingPublisher:
             )
             count += 1
 
-        return count
+        if self._metrics and count:
+            self._metrics.published.inc(count)
 
     @property
     def _has_room(self) -> bool:
@@ -217,8 +221,10 @@ class ConfirmingPublisher:
         if isinstance(frame.method, Basic.Nack):
             reason = "the broker refused the message: its queue is full or has lost its quorum"
             for publication in answered:
-                publication.error = NackedError(reason)
+                publication.error = RefusedError(reason)
 
+        if self._metrics:
+            _count_answers(self._metrics, answered)
         if answered:
             self._on_answered(answered)
 
@@ -250,6 +256,21 @@ class ConfirmingPublisher:
         self._suspects = 0 if refused else len(sent)
         if refused:
             self._on_answered(refused)
+
+
+def _count_answers(metrics: PublishMetrics, answered: list[Publication]) -> None:
+    confirmed = 0
+    for publication in answered:
+        if publication.error is None:
+            confirmed += 1
+        elif isinstance(publication.error, UnroutableError):
+            metrics.returned.inc()
+        else:
+            metrics.nacked.inc()
+
+    if confirmed:
+        metrics.confirmed.inc(confirmed)
+        metrics.confirm_seconds.observe(monotonic() - answered[0].sent_at)
 
 
 def describe_unroutable(exchange: str, routing_key: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import partial
 from time import monotonic
 from typing import Protocol
 
@@ -118,26 +119,43 @@ class Metrics:
         )
 
 
+class PublishMetrics:
+    """What `publish` sends, and what the broker answers.
+
+    They have no labels, since a program can have any number of routing keys.
+    """
+
+    def __init__(self) -> None:
+        counter = partial(Counter, namespace=NAMESPACE)
+        self.published = counter("published_total", "Messages sent, including resends")
+        self.republished = counter("republished_total", "Messages sent again")
+        self.confirmed = counter("confirmed_total", "Messages the broker confirmed")
+        self.nacked = counter("nacked_total", "Messages the broker refused")
+        self.returned = counter("returned_total", "Messages that reached no queue")
+        self.confirm_seconds = Histogram(
+            "confirm_seconds",
+            "Confirm latency, for the oldest message in each confirm",
+            namespace=NAMESPACE,
+            buckets=LATENCIES,
+        )
+
+
+PUBLISH_METRICS = PublishMetrics()
+"""In the default registry, so that a web app or a handler's process exports them too."""
+
+
 class ProducerMetrics(Metrics):
-    """A producer's metrics."""
+    """What `workers produce` adds to PublishMetrics."""
 
     def __init__(self) -> None:
         super().__init__()
-        self.published = self._counter("published_total", "Messages sent, including resends")
         self.expected = self._counter(
             "expected_published_total", "Messages expected at MQ_RATE; 0 without a limit"
         )
-        self.republished = self._counter("republished_total", "Messages sent again")
-        self.confirmed = self._counter("confirmed_total", "Messages the broker confirmed")
-        self.nacked = self._counter("nacked_total", "Messages the broker refused")
-        self.returned = self._counter("returned_total", "Messages that reached no queue")
         self.backpressure_seconds = self._counter(
             "backpressure_seconds_total",
             "Time spent blocked by an alarm or backing off",
             "reason",
-        )
-        self.confirm_seconds = self._histogram(
-            "confirm_seconds", "Confirm latency, for the oldest message in each confirm"
         )
 
 

@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from opentelemetry.context import Context
+from opentelemetry.context import Context, get_current
+from opentelemetry.propagators.textmap import TextMapPropagator
 from opentelemetry.trace import (
     Link,
     Span,
@@ -29,28 +30,31 @@ PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "s
 PROCESS = {"messaging.operation.name": "process", "messaging.operation.type": "process"}
 
 
+_tracer = get_tracer("rabbitmq_workers")
+
+
+def trace_publish(message: Outgoing, exchange: str, routing_key: str) -> Outgoing:
+    """Record a publish, and add its context to the message.
+
+    It continues the trace in the message's headers, or else the caller's, or starts one.
+    """
+    parent = _extract_context(message, get_current())
+    attributes = PUBLISH | _destination(exchange, routing_key) | _message_attributes(message)
+    name = f"publish {attributes['messaging.destination.name']}"
+    span = _tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
+    span.end()
+
+    headers = TraceContext.new().headers  # Stays if there is no SDK and no parent.
+    _propagator().inject(headers, set_span_in_context(span, parent))
+    return message.with_headers(headers)
+
+
 class Spans:
-    """Creates a span for each publish and each handler call."""
+    """Creates a span for each call of a queue's handlers."""
 
     def __init__(self, queue: str) -> None:
-        # The import loads OTEL_PROPAGATORS, which must not break a worker that doesn't trace.
-        from opentelemetry.propagate import get_global_textmap
-
-        self._propagator = get_global_textmap()
         self._queue = queue
-        self._tracer = get_tracer("rabbitmq_workers")
-
-    def outgoing(self, message: Outgoing) -> Outgoing:
-        """Record a publish in the source's trace, and add its context to the message."""
-        parent = self._extract_context(message)
-        attributes = PUBLISH | self._destination("", self._queue) | _message_attributes(message)
-        name = f"publish {self._queue}"
-        span = self._tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
-        span.end()
-
-        headers = TraceContext.new().headers  # Stays if there is no SDK and no parent.
-        self._propagator.inject(headers, set_span_in_context(span, parent))
-        return message.with_headers(headers)
+        _propagator()  # A wrong OTEL_PROPAGATORS must stop the worker, not fail its messages.
 
     @contextmanager
     def processing(self, given: Message | list[Message]) -> Iterator[None]:
@@ -65,32 +69,41 @@ class Spans:
 
     def _start_process_span(self, given: Message | list[Message]) -> Span:
         first = given[0] if isinstance(given, list) else given
-        attributes: dict[str, Any] = PROCESS | self._destination(first.exchange, first.routing_key)
+        attributes = PROCESS | _destination(first.exchange, first.routing_key, self._queue)
         name = f"process {attributes['messaging.destination.name']}"
 
         if isinstance(given, Message):
             attributes |= _message_attributes(given)
-            parent = self._extract_context(given)
-            return self._tracer.start_span(name, parent, SpanKind.CONSUMER, attributes)
+            parent = _extract_context(given, Context())
+            return _tracer.start_span(name, parent, SpanKind.CONSUMER, attributes)
 
         attributes["messaging.batch.message_count"] = len(given)
         links = []
         for message in given:
-            origin = get_current_span(self._extract_context(message)).get_span_context()
+            origin = get_current_span(_extract_context(message, Context())).get_span_context()
             if origin.is_valid:
                 links.append(Link(origin))
-        return self._tracer.start_span(name, Context(), SpanKind.CONSUMER, attributes, links)
+        return _tracer.start_span(name, Context(), SpanKind.CONSUMER, attributes, links)
 
-    def _extract_context(self, message: Message | Outgoing) -> Context:
-        return self._propagator.extract(text_headers(message.properties.headers), Context())
 
-    def _destination(self, exchange: str, routing_key: str) -> dict[str, Any]:
-        parts = dict.fromkeys(filter(None, (exchange, routing_key, self._queue)))
-        return {
-            "messaging.system": "rabbitmq",
-            "messaging.destination.name": ":".join(parts),
-            "messaging.rabbitmq.destination.routing_key": routing_key,
-        }
+def _propagator() -> TextMapPropagator:
+    # The import loads OTEL_PROPAGATORS, which must not break a program that doesn't trace.
+    from opentelemetry.propagate import get_global_textmap
+
+    return get_global_textmap()
+
+
+def _extract_context(message: Message | Outgoing, default: Context) -> Context:
+    return _propagator().extract(text_headers(message.properties.headers), default)
+
+
+def _destination(exchange: str, routing_key: str, queue: str = "") -> dict[str, Any]:
+    parts = dict.fromkeys(filter(None, (exchange, routing_key, queue)))
+    return {
+        "messaging.system": "rabbitmq",
+        "messaging.destination.name": ":".join(parts),
+        "messaging.rabbitmq.destination.routing_key": routing_key,
+    }
 
 
 def _message_attributes(message: Message | Outgoing) -> dict[str, Any]:

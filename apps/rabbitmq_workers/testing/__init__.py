@@ -1,4 +1,4 @@
-"""Unit tests for apps, handlers and sources, without a broker.
+"""Unit tests for apps and handlers, without a broker.
 
 They run the worker's own dispatch and retry policy. What user code publishes meanwhile is
 captured, even if MQ_URL is set.
@@ -7,15 +7,11 @@ captured, even if MQ_URL is set.
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing.broker import MemoryBroker
 from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
-from rabbitmq_workers.testing.sources import Produced, SourceFailedError, produce
 
 __all__ = [
     "Attempt",
     "Consumed",
     "MemoryBroker",
     "MessageResult",
-    "Produced",
     "Result",
-    "SourceFailedError",
-    "produce",
 ]

@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from queue import Empty, SimpleQueue
 from time import monotonic
-from typing import Any
 
 from pika import spec
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.session import Role, Session
-from rabbitmq_workers.settings import ProducerSettings
 
 TICK = 0.01
 """Seconds between ticks: shorter than a worker's, to keep tests fast."""
@@ -124,9 +122,3 @@ def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
                     raise TimeoutError
         finally:
             role.end()
-
-
-def make_settings(**fields: Any) -> ProducerSettings:
-    """Return test settings. None keeps a field's default. Raises ConfigError."""
-    given = {name: value for name, value in fields.items() if value is not None}
-    return ProducerSettings.model_validate({"queue": QUEUE, **given})

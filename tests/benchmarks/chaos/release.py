@@ -31,7 +31,7 @@ import os, time
 
 def bursts():
     while True:
-        yield from [b"order"] * int(os.environ["BURST"])
+        yield [b"order"] * int(os.environ["BURST"])
         time.sleep(0.2 - time.time() % 0.2)
 """
 BURSTS_A_SECOND = 5

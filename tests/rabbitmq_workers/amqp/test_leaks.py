@@ -7,7 +7,6 @@ import logging
 import threading
 import tracemalloc
 from collections.abc import Callable, Iterator
-from itertools import repeat
 from pathlib import Path
 
 import pytest
@@ -16,16 +15,14 @@ from devcluster.forward import free_ports
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.connection import Backoff
-from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.cli.produce import Producer
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.produce.producer import Producer
-from rabbitmq_workers.produce.source import SourceReader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import (
@@ -96,14 +93,10 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, Consumer
     return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: connection)), metrics
 
 
-def producer(_connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:
+def producer(connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:
     metrics = ProducerMetrics()
-    reader = SourceReader(
-        repeat(b"x"), lambda body, number: encode_message(body, f"trial-{number}"), ahead=5
-    )
-    return Producer(
-        ProducerSettings(queue=queue, max_unconfirmed=5, rate=10), reader, metrics, "trial"
-    ), metrics
+    settings = ProducerSettings(queue=queue)
+    return Producer(settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
 
 
 class Footprint:

@@ -56,8 +56,7 @@ class Flow:
         """Wait until a message is handled that is published from now on, in so many seconds."""
         producer = self.producers[-1]
         instance = producer.wait_for("confirmed")["instance"]
-        # One that goes on from a mark has sent less than the one before it.
-        sent = max(producer.sent, self._reached(instance))
+        sent = producer.sent
         producer.until(
             lambda: self._reached(instance) > sent,
             "message handled that was published after the fault",

@@ -50,7 +50,9 @@ def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
 def test_the_broker_freezes_briefly(flow: Flow) -> None:
     producer, consumer = flow.starts(confirm_timeout=60)
     with frozen(flow.harness.broker.pid):
-        producer.until(lambda: producer.metric("unconfirmed") >= 90, "a window that fills")
+        later = producer.metric("expected_published_total") + 90
+        producer.until(lambda: producer.metric("expected_published_total") >= later, "a backlog")
+        assert producer.metric("unconfirmed") > 0
     flow.recovers(within=BACK_WITHIN)
     for worker in (producer, consumer):
         assert not worker.find("disconnected")

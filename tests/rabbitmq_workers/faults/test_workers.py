@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import signal
-from pathlib import Path
 
 import pytest
 
@@ -30,15 +29,13 @@ def test_a_consumer_is_killed_in_a_handler(flow: Flow) -> None:
     flow.ends(killed=(killed,))
 
 
-def test_a_producer_with_a_checkpoint_is_killed(flow: Flow, tmp_path: Path) -> None:
-    mark = tmp_path / "mark"
-    killed, _ = flow.starts(max_unconfirmed=500, rate=2000, checkpoint_file=mark)
+def test_a_producer_is_killed(flow: Flow) -> None:
+    killed, _ = flow.starts(max_unconfirmed=500, rate=2000)
     killed.signal(signal.SIGKILL)
     killed.exit_code()
-    flow.produce(checkpoint_file=mark)
+    flow.produce()
     flow.recovers(within=START_WITHIN)
     flow.ends(killed=(killed,))
-    assert len({id_.rpartition("-")[0] for id_ in flow.handled()}) == 1, "it has other ids"
 
 
 def poison(instance: str, count: int) -> set[str]:

@@ -18,10 +18,28 @@ def three() -> Iterator[str | bytes | Publishing]:
     yield Publishing("three", id="own-3")
 
 
-def numbers(start: int) -> Iterator[str]:
-    """Count without an end, from anywhere."""
-    for number in count(start):
-        yield str(number)
+def three_at_once() -> Iterator[list[str | bytes | Publishing]]:
+    """Give one list."""
+    yield list(three())
+
+
+def numbers() -> Iterator[str]:
+    """Count without an end."""
+    return map(str, count())
+
+
+def blocks() -> Iterator[str]:
+    """Wait for a second message that never comes."""
+    yield "one"
+    time.sleep(3600)
+
+
+def polls() -> Iterator[list[str]]:
+    """Find nothing after the first message."""
+    yield ["one"]
+    while True:
+        time.sleep(0.01)
+        yield []
 
 
 def needy(start: int, table: str) -> Iterator[str]:
@@ -49,11 +67,16 @@ def no_database() -> Iterator[str]:
     raise OSError("no database")
 
 
-def breaks_later() -> Iterator[str]:
-    """Fail when all that was given is published and confirmed."""
+def exits() -> Iterator[str]:
+    """Raise what `except Exception` misses."""
     yield "one"
-    time.sleep(1)
-    raise ValueError("row 2 is spoilt")
+    raise SystemExit("row 2 is spoilt")
+
+
+def yields_a_number() -> Iterator[object]:
+    """Give something that is no message."""
+    yield "one"
+    yield 2
 
 
 def breaks_after_two_hundred() -> Iterator[str]:

@@ -13,7 +13,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from rabbitmq_workers import Message, PartialBatchFailure, Reject
+from rabbitmq_workers import Message, PartialBatchFailure, Reject, publish
 from rabbitmq_workers.telemetry import logs
 
 NOT_A_FUNCTION = 3
@@ -183,3 +183,9 @@ def takes_a_tuple(messages: tuple[Message, ...]) -> None:
 
 async def nothing_async(_message: Message) -> None:
     """Handle at once, on the event loop."""
+
+
+def publish_twice(message: Message) -> None:
+    """Publish to the dead-letter queue, and then fail to publish to a missing one."""
+    publish(message, f"{message.routing_key}.dead")
+    publish(message, "no-such-queue")

@@ -20,7 +20,6 @@ import pytest
 
 from rabbitmq_workers import TraceContext
 from rabbitmq_workers.errors import ConfigError
-from rabbitmq_workers.produce import checkpoint
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import (
     load_connection,
@@ -126,14 +125,9 @@ def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> N
     assert done.returncode == 2
 
 
-def test_only_checkpoint_requires_file_locks(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_commands_import_without_fcntl_as_on_windows() -> None:
     done = run("import sys; sys.modules['fcntl'] = None; import rabbitmq_workers.cli.main")
     assert done.returncode == 0, done.stderr
-    monkeypatch.setitem(sys.modules, "fcntl", None)
-    with pytest.raises(ConfigError, match="file locks"):
-        checkpoint.lock(tmp_path / "mark")
 
 
 def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(

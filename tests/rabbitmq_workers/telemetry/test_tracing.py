@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -14,10 +15,11 @@ from opentelemetry.semconv._incubating.attributes import messaging_attributes
 from opentelemetry.semconv.attributes import error_attributes
 from opentelemetry.trace import SpanKind, StatusCode
 
-from rabbitmq_workers import Message, PartialBatchFailure, Reject, TraceContext
+from rabbitmq_workers import Message, PartialBatchFailure, Publisher, Reject, TraceContext, publish
 from rabbitmq_workers.amqp.encoding import encode_message
-from rabbitmq_workers.message import Publishing, current_trace
-from rabbitmq_workers.telemetry.tracing import Spans
+from rabbitmq_workers.message import Body, Outgoing, Publishing, current_trace
+from rabbitmq_workers.telemetry.tracing import Spans, trace_publish
+from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
@@ -55,6 +57,10 @@ def delivered(headers: dict[str, Any] | None = None, id_: str | None = "a-1") ->
     return message
 
 
+def outgoing(body: Body) -> Outgoing:
+    return trace_publish(encode_message(body, "a-1"), "", "orders")
+
+
 def traced(spans: Spans, handler: Callable[[Any], object]) -> Callable[[Any], None]:
     def call(given: Any) -> None:
         with spans.processing(given):
@@ -74,10 +80,9 @@ def ids(span: ReadableSpan) -> tuple[str, str]:
     return f"{context.trace_id:032x}", f"{context.span_id:016x}"
 
 
-def test_publish_creates_span_and_injects_trace_headers(
-    spans: Spans, recorded: InMemorySpanExporter
-) -> None:
-    sent = spans.outgoing(encode_message(Publishing("body", headers={"kind": "x"}), "a-1"))
+@pytest.mark.usefixtures("spans")
+def test_publish_creates_span_and_injects_trace_headers(recorded: InMemorySpanExporter) -> None:
+    sent = outgoing(Publishing("body", headers={"kind": "x"}))
     span = only(recorded)
     context = TraceContext.from_headers(sent.properties.headers)
     assert context is not None
@@ -96,15 +101,47 @@ def test_publish_creates_span_and_injects_trace_headers(
     }
 
 
-def test_publish_span_continues_trace_from_source(
-    spans: Spans, recorded: InMemorySpanExporter
-) -> None:
-    sent = spans.outgoing(encode_message(Publishing("body", headers={**GIVEN, "n": 1}), "a-1"))
+@pytest.mark.usefixtures("spans")
+def test_publish_span_continues_trace_from_source(recorded: InMemorySpanExporter) -> None:
+    sent = outgoing(Publishing("body", headers={**GIVEN, "n": 1}))
     span = only(recorded)
     assert span.parent is not None
     assert f"{span.parent.span_id:016x}" == SPAN_ID
     context = TraceContext.from_headers(sent.properties.headers)
     assert context == TraceContext(TRACE_ID, ids(span)[1], (context and context.flags) or 0, "a=b")
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.usefixtures("spans")
+@pytest.mark.parametrize("switch", ["true", "1", "false", ""])
+def test_publish_inside_a_span_continues_its_trace_if_tracing_is_on(
+    harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch, switch: str
+) -> None:
+    monkeypatch.setenv("MQ_TRACE", switch)
+    with (
+        Publisher(harness.broker.url()) as publisher,
+        trace.get_tracer("shop").start_as_current_span("request") as request,
+    ):
+        publisher.publish("plain", harness.queue)
+        publisher.publish_many(["many"], harness.queue)
+        asyncio.run(publisher.publish_async("async", harness.queue))
+
+    sent = [TraceContext.from_headers(it.headers) for it, _ in harness.fetch(harness.queue)]
+    expected = f"{request.get_span_context().trace_id:032x}" if switch in ("true", "1") else None
+    assert [context and context.trace_id for context in sent] == [expected] * 3
+
+
+def test_publish_in_a_handler_is_a_child_of_its_span(
+    spans: Spans, recorded: InMemorySpanExporter, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("MQ_TRACE", "true")
+    with MemoryBroker(), spans.processing(delivered(GIVEN)):
+        publish("event", "paid", "shop")
+        publish("reminder", "mails", delay=60)
+
+    event, reminder, handling = recorded.get_finished_spans()
+    assert (event.name, reminder.name) == ("publish shop:paid", "publish mails")
+    assert event.parent == reminder.parent == handling.get_span_context()
 
 
 def test_handler_span_is_child_of_message_trace(
@@ -187,11 +224,11 @@ def test_trace_context_propagates_without_sdk(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     silent = trace.NoOpTracerProvider()
-    monkeypatch.setattr("rabbitmq_workers.telemetry.tracing.get_tracer", silent.get_tracer)
+    monkeypatch.setattr("rabbitmq_workers.telemetry.tracing._tracer", silent.get_tracer("silent"))
     spans = Spans("orders")
-    assert TraceContext.from_headers(spans.outgoing(encode_message("", "a-1")).properties.headers)
-    given = encode_message(Publishing("", headers=GIVEN), "a-1")
-    kept = TraceContext.from_headers(spans.outgoing(given).properties.headers)
+    assert TraceContext.from_headers(outgoing("").properties.headers)
+    given = Publishing("", headers=GIVEN)
+    kept = TraceContext.from_headers(outgoing(given).properties.headers)
     assert kept is not None
     assert kept.trace_id == TRACE_ID
     seen: list[TraceContext | None] = []

@@ -1,4 +1,4 @@
-"""MemoryBroker and `produce` give the same results as a real broker."""
+"""MemoryBroker gives the same results as a real broker."""
 
 from __future__ import annotations
 
@@ -8,17 +8,15 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
-from itertools import count as numbers
 from threading import active_count
 from typing import Any
 
 import pytest
-from pika import BasicProperties
 
-from rabbitmq_workers import Message, Publisher, Publishing, Reject
+from rabbitmq_workers import Message, Publisher, Reject
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.testing import Consumed, MemoryBroker, SourceFailedError, produce
+from rabbitmq_workers.testing import Consumed, MemoryBroker
 from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
 from tests.rabbitmq_workers.handlers import faithful
@@ -191,33 +189,6 @@ def test_fake_queue_redelivers_after_lost_connection_like_real_broker(
     assert by_id(consumer.find("seen"), harness.queue) == expected
 
 
-@pytest.mark.needs("broker")
-def test_fake_produce_matches_real_producer(harness: WorkerHarness) -> None:
-    faked = produce(three).confirmed
-    producer = harness.start("produce", source="sources:three", audit=False)
-    assert producer.exit_code() == 0
-    real = harness.fetch(harness.queue)
-    assert [body for _, body in real] == [message.body for message in faked]
-    for (properties, _), message in zip(real, faked, strict=True):
-        assert comparable(properties) == comparable(message.properties)
-
-
-def comparable(properties: BasicProperties) -> dict[str, Any]:
-    """Return all properties; those of the run are only known by their kind."""
-    kinds = {"message_id": str, "timestamp": int}
-    return {
-        name: isinstance(value, kinds[name]) if name in kinds and value != "own-3" else value
-        for name, value in vars(properties).items()
-    }
-
-
-def three() -> Iterator[str | bytes | Publishing]:
-    """Give what the tests' own source gives."""
-    yield "one"
-    yield b"two"
-    yield Publishing("three", id="own-3")
-
-
 def handle(message: Message) -> None:
     if not message.body:
         raise Reject("empty")
@@ -290,11 +261,9 @@ def test_memory_broker_does_not_leak_threads() -> None:
     assert active_count() < before + 4 * 5
 
 
-def test_invalid_function_or_source_raises_config_error() -> None:
+def test_invalid_function_raises_config_error() -> None:
     with pytest.raises(ConfigError, match=r"^MemoryBroker: breaks: it is a generator"):
         MemoryBroker({"orders": breaks})
-    with pytest.raises(ConfigError, match="MQ_SOURCE=handle: it takes"):
-        produce(handle)  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize("app", [handle, {"orders": "orders:handle"}, {}])
@@ -323,67 +292,5 @@ def test_hanging_handler_raises_timeout_error() -> None:
         broker.deliver("queue", ["x"])
 
 
-def endless(start: int) -> Iterator[str]:
-    """Count without an end."""
-    yield from map(str, numbers(start))
-
-
-def test_produce_reads_source_until_exhausted_or_count() -> None:
-    assert produce(three).bodies == [b"one", b"two", b"three"]
-    assert produce(endless, count=3).bodies == [b"1", b"2", b"3"]
-    assert produce("counter", count=1).bodies == [b"Hello World 1!"]
-
-
-@pytest.mark.parametrize("refusal", ["nack", "unroutable"])
-def test_nacked_or_unroutable_message_is_resent_with_same_id(refusal: str) -> None:
-    produced = produce(three, **{refusal: [2]})  # type: ignore[arg-type]
-    first, second, third, again = produced.published
-    assert [message.body for message in produced.confirmed] == [b"one", b"three", b"two"]
-    assert (again.id, again.body) == (second.id, second.body)
-    assert again.headers == {"x-republished": True}
-    assert len({first.id, second.id, third.id}) == 3
-
-
-def test_message_is_resent_when_confirm_is_lost_with_connection() -> None:
-    produced = produce(three, lose_connection_after=2)
-    assert produced.bodies == [b"one", b"two", b"two", b"three"]
-    assert produced.confirmed[1].id == produced.confirmed[2].id
-    assert produced.confirmed[2].repeated
-
-
-def test_large_bodies_and_headers_arrive_intact() -> None:
-    large = Publishing(b"x" * 300_000, "large", {"n": 1, "list": [1, "two"]}, "text/csv")
-    [message] = produce(lambda: [large]).confirmed
-    assert (message.body, message.id) == (large.body, "large")
-    assert (message.headers, message.content_type) == (large.headers, "text/csv")
-    [empty] = produce(lambda: [b""]).confirmed
-    assert empty.body == b""
-
-
 def breaks() -> Iterator[object]:
     yield "one"
-    raise OSError("gone")
-
-
-def gives_a_number() -> Iterator[object]:
-    yield "one"
-    yield 2
-
-
-@pytest.mark.parametrize(
-    ("source", "fault"),
-    [
-        (breaks, "message 2: the source raised OSError: gone ("),
-        (gives_a_number, "message 2: int is not a message; expected a pydantic model"),
-    ],
-)
-def test_source_failure_raises_with_messages_produced_so_far(source: Any, fault: str) -> None:
-    with pytest.raises(SourceFailedError) as caught:
-        produce(source)
-    assert str(caught.value).startswith(fault)
-    assert caught.value.produced.bodies == [b"one"]
-
-
-def test_hanging_source_raises_source_failed_error() -> None:
-    with pytest.raises(SourceFailedError, match=r"message 1: the source timed out after 0\.2 s"):
-        produce(partial(iter, lambda: faithful.act(Message(b"linger")), 1), timeout=0.2)

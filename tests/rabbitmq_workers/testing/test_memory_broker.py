@@ -17,7 +17,7 @@ import pytest
 import rabbitmq_workers
 from rabbitmq_workers import App, LifespanError, Message, Publishing, Reject, Retry, UnroutableError
 from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError, UnknownTypeError
-from rabbitmq_workers.testing import MemoryBroker, produce
+from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.testing.one_handler import deliver
 
@@ -290,14 +290,9 @@ def test_nothing_reaches_the_broker_in_mq_url_until_the_test_ends(
     async def hang(_message: Message) -> None:
         await asyncio.to_thread(outlive)
 
-    def feed() -> list[str]:
-        publish()
-        return []
-
     with MemoryBroker({"in": publish}, queues=[harness.queue]) as memory:
         memory.deliver("in", ["one"])
     assert len(memory.published()) == 1
-    produce(feed)
     memory = MemoryBroker({"in": hang}, queues=[harness.queue], timeout=0.2)
     with pytest.raises(TimeoutError), memory:
         memory.deliver("in", ["one"])

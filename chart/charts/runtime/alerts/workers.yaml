@@ -51,7 +51,7 @@
   threshold: 0
   severity: warning
   summary: Messages are unroutable
-  description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
+  description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
 - alert: ProducerRefused
   to: workers
   expr: sum by (worker) (increase(workers_nacked_total{$workers}[10m])) > $threshold
@@ -59,7 +59,7 @@
   threshold: 0
   severity: warning
   summary: The broker is rejecting messages
-  description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
+  description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
 - alert: ConsumerFails
   to: workers
   expr: |

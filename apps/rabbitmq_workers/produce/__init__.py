@@ -1,1 +1,0 @@
-"""`workers produce`: sources, the producer and its checkpoint."""

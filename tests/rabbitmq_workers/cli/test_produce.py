@@ -1,0 +1,282 @@
+"""`workers produce`: its sources, its rate, and how it ends."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from math import inf
+from pathlib import Path
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from rabbitmq_workers.amqp.background import BackgroundPublisher
+from rabbitmq_workers.cli.produce import MAX_LAG, Feed, Pace, open_source
+from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.runtime.shutdown import Drain
+from rabbitmq_workers.settings import (
+    ProducerSettings,
+    load_connection,
+)
+from rabbitmq_workers.telemetry.metrics import ProducerMetrics
+from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.places import with_source_line
+
+pytestmark = pytest.mark.needs("broker")
+
+
+def bodies(harness: WorkerHarness) -> list[bytes]:
+    return [body for _, body in harness.fetch(harness.queue)]
+
+
+def test_source_can_set_message_id_headers_and_content_type(harness: WorkerHarness) -> None:
+    assert harness.start("produce", source="sources:rich", audit=False).exit_code() == 0
+    [(properties, body)] = harness.fetch(harness.queue)
+    assert body == b"{}"
+    assert properties.message_id == "order-1"
+    assert properties.headers == {"x-shop": "north", "x-try": 2}
+    assert properties.content_type == "application/json"
+    assert properties.delivery_mode == 2
+    assert properties.app_id == "workers"
+
+
+def test_a_source_slower_than_two_heartbeats_keeps_the_connection_and_is_closed(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tidied = tmp_path / "tidied"
+    monkeypatch.setenv("TRIAL_TIDIED", str(tidied))
+    producer = harness.start("produce", source="sources:slow_and_tidy", heartbeat=1, count=2)
+    assert producer.exit_code() == 0
+    assert not producer.find("disconnected")
+    assert bodies(harness) == [b"first", b"second"]
+    assert tidied.exists()
+
+
+def test_source_resumes_only_after_whole_batch_is_confirmed(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    noted = tmp_path / "noted"
+    monkeypatch.setenv("TRIAL_NOTED", str(noted))
+    harness.broker.delete(harness.queue)
+    harness.broker.declare(harness.queue, x_max_length=250, x_overflow="reject-publish")
+    producer = harness.start("produce", source="sources:outbox", shutdown_timeout=1)
+    producer.wait_for("held", reason="the broker refuses messages")
+    assert noted.read_text() == "200"
+    assert producer.stop() == 4
+    assert noted.read_text() == "200"
+
+
+def test_source_sees_all_confirms_before_producer_exits(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    noted = tmp_path / "noted"
+    monkeypatch.setenv("TRIAL_NOTED", str(noted))
+    producer = harness.start("produce", source="sources:outbox")
+    producer.until(noted.exists, "first list")
+    assert producer.stop() == 0
+    assert len(bodies(harness)) == int(noted.read_text())
+
+
+@pytest.mark.parametrize(
+    ("source", "count", "detail"),
+    [
+        ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
+        ("exits", 1, "the source raised SystemExit: row 2 is spoilt ("),
+        ("yields_a_number", 1, "int is not a message; expected a pydantic model"),
+        ("large", 1, "the body has 17000000 bytes; expected at most 16777216 (MQ_MAX_BODY)"),
+    ],
+)
+def test_source_failure_exits_with_1_after_confirming_prior_messages(
+    harness: WorkerHarness, source: str, count: int, detail: str
+) -> None:
+    producer = harness.start("produce", source=f"sources:{source}")
+    assert producer.exit_code() == 1
+    [line] = producer.find("source_failed")
+    assert (line["level"], line["sequence"]) == ("error", count + 1)
+    assert detail in line["detail"]
+    assert len(producer.confirmed) == len(bodies(harness)) == count
+
+
+def test_body_over_broker_limit_is_logged_with_sequence_number(
+    harness: WorkerHarness,
+) -> None:
+    producer = harness.start("produce", source="sources:large", max_body=20_000_000)
+    assert producer.exit_code() == 3
+    [line] = producer.find("held")
+    assert line["id"].endswith("-2")
+    assert "17000000" in line["detail"]
+
+
+def test_counter_publishes_each_greeting_once_and_in_order(harness: WorkerHarness) -> None:
+    assert harness.start("produce", count=250, max_unconfirmed=10).exit_code() == 0
+    assert bodies(harness) == [b"Hello World %d!" % number for number in range(1, 251)]
+
+
+@pytest.mark.parametrize("source", ["blocks", "polls"])
+def test_idle_source_has_its_message_published_and_ends_on_sigterm(
+    harness: WorkerHarness, source: str
+) -> None:
+    producer = harness.start("produce", source=f"sources:{source}")
+    producer.wait_for("confirmed")
+    assert producer.stop() == 0
+    assert bodies(harness) == [b"one"]
+
+
+def test_sigterm_publishes_the_rest_of_a_list_regardless_of_the_rate(
+    harness: WorkerHarness,
+) -> None:
+    producer = harness.start("produce", source="sources:three_at_once", rate=0.001)
+    assert producer.wait_for("confirmed")["through"] == 1
+    assert producer.stop() == 0
+    assert bodies(harness) == [b"one", b"two", b"three"]
+
+
+@pytest.mark.parametrize(("count", "marked"), [(199, "100"), (200, "200")])
+def test_source_continues_after_its_last_list_unless_the_count_cut_it_short(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, count: int, marked: str
+) -> None:
+    noted = tmp_path / "noted"
+    monkeypatch.setenv("TRIAL_NOTED", str(noted))
+    assert harness.start("produce", source="sources:outbox", count=count).exit_code() == 0
+    assert len(bodies(harness)) == count
+    assert noted.read_text() == marked
+
+
+def test_refused_messages_arrive_once_with_their_ids_when_the_queue_has_room(
+    harness: WorkerHarness,
+) -> None:
+    harness.replace_queue(x_max_length=20, x_overflow="reject-publish")
+    producer = harness.start("produce", count=30)
+    producer.wait_for("held")
+    assert producer.metric("nacked_total") > 0
+
+    fetched = harness.fetch(harness.queue)
+    assert producer.exit_code() == 0
+    fetched += harness.fetch(harness.queue)
+
+    assert len(fetched) == 30
+    assert {properties.message_id for properties, _ in fetched} == producer.confirmed
+
+
+def test_producer_sends_at_most_max_unconfirmed_to_a_silent_broker(harness: WorkerHarness) -> None:
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
+        url = f"amqp://guest:guest@127.0.0.1:{proxy.port}"
+        producer = harness.start("produce", url=url, max_unconfirmed=7, confirm_timeout=1)
+        producer.wait_for("confirmed")
+
+        with proxy.black_hole(proxy.from_broker):
+            producer.wait_for("disconnected", reason="confirm_timeout")
+            assert 0 < producer.sent - producer.metric("confirmed_total") <= 7
+
+
+def test_unknown_source_exits_with_2(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="conter")
+    assert producer.exit_code() == 2
+    assert producer.lines[-1]["line"].endswith("expected counter or module:function")
+
+
+def test_source_without_signature_is_called_without_arguments() -> None:
+    assert list(open_source("builtins:set")) == []
+
+
+@pytest.mark.parametrize(
+    ("spec", "problem"),
+    [
+        ("sources:thre", "module 'sources' has no 'thre'; did you mean 'three'? (sources.py)"),
+        (
+            "sources:needy",
+            "it takes (start, table); expected no parameters"
+            " (sources.py: def needy(start: int, table: str) -> Iterator[str]:)",
+        ),
+        (
+            "sources:later",
+            "it is asynchronous; expected a plain generator"
+            " (sources.py: async def later() -> AsyncIterator[str]:)",
+        ),
+        (
+            "sources:text",
+            "it returned str; expected a generator of messages (sources.py: def text() -> str:)",
+        ),
+        (
+            "sources:number",
+            "it returned int; expected a generator of messages (sources.py: def number() -> int:)",
+        ),
+        (
+            "sources:no_database",
+            'it raised OSError: no database (sources.py: raise OSError("no database"))',
+        ),
+    ],
+)
+def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
+    with pytest.raises(ConfigError) as caught:
+        open_source(spec)
+    assert with_source_line(caught.value) == f"MQ_SOURCE={spec}: {problem}"
+
+
+def send_all_due(pace: Pace, now: float) -> int:
+    count = int(pace.due(now))
+    pace.spend(count, now)
+    return count
+
+
+def test_zero_rate_never_waits() -> None:
+    pace = Pace(0, now=0)
+    pace.spend(1000, 0)
+    assert pace.wait(0) == 0
+    assert pace.due(0) == inf
+
+
+def test_the_first_message_is_due_at_once_and_the_next_one_an_interval_later() -> None:
+    pace = Pace(4, now=10)
+    assert send_all_due(pace, 10) == 1
+    assert pace.wait(10) == pytest.approx(0.25)
+
+
+@given(
+    rate=st.floats(0.1, 1000),
+    steps=st.lists(st.floats(0.001, MAX_LAG / 2), min_size=1, max_size=100),
+)
+def test_late_timers_do_not_cause_rate_drift(rate: float, steps: list[float]) -> None:
+    pace, now, sent = Pace(rate, now=0), 0.0, 0
+    for step in steps:
+        now += step
+        sent += send_all_due(pace, now)
+    assert sent == pytest.approx(now * rate + 1, abs=1.01)
+
+
+def test_catch_up_burst_after_long_stall_is_capped() -> None:
+    pace = Pace(100, now=0)
+    assert send_all_due(pace, 3600) <= 100 * MAX_LAG + 1
+
+
+def test_late_timer_sends_missed_messages_in_one_batch() -> None:
+    pace = Pace(20_000, now=0)
+    assert send_all_due(pace, 0.0) == 1
+    assert send_all_due(pace, 0.001) == pytest.approx(20, abs=1)
+
+
+@given(rate=st.floats(0.1, 100_000), now=st.floats(0, 100))
+def test_a_message_is_due_exactly_when_there_is_no_wait(rate: float, now: float) -> None:
+    pace = Pace(rate, now=0)
+    for _ in range(3):
+        assert (pace.due(now) > 0) == (pace.wait(now) == 0)
+        send_all_due(pace, now)
+
+
+@pytest.mark.parametrize("source", ["counter", "sources:numbers"])
+def test_feed_publishes_at_the_configured_rate(
+    harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch, source: str
+) -> None:
+    pauses: list[float] = []
+    monkeypatch.setattr("rabbitmq_workers.cli.produce.sleep", pauses.append)
+    monkeypatch.setattr("rabbitmq_workers.cli.produce.monotonic", lambda: sum(pauses))
+    settings = ProducerSettings(queue=harness.queue, source=source, rate=32, count=65)
+    status = ProducerMetrics().status
+    status.connected = True
+
+    with closing(BackgroundPublisher(lambda: load_connection(harness.broker.url()))) as sender:
+        Feed(settings, sender, Drain(1.0), status).run()
+
+    assert harness.broker.depth(harness.queue) == 65
+    assert sum(pauses) == pytest.approx(2.0)
