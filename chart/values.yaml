@@ -549,26 +549,14 @@ workerDefaults:
 
   # -- Queue to publish to. The chart declares it, except on an external broker
   queue: test
-  # -- What to publish: counter (Hello World messages), lines:/PATH (each line of a file) or
-  # module:function (your code). A finite source starts over unless you use resume or a Job
+  # -- What to publish: counter (Hello World messages) or module:function (your code). A finite
+  # source starts over unless kind is Job
   source: counter
   # -- Messages per second per pod; 0 for as fast as the broker confirms
   rate: 1
   # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that
   # changes its pods
   kind: Deployment
-  # Save a checkpoint of confirmed messages and continue from it after a restart. The source must be
-  # counter, a file, or a function that takes `start`.
-  resume:
-    # -- Where to store the checkpoint: none, pod (survives container restarts) or volume (survives
-    # pod deletion; one pod only)
-    type: none
-    # -- Size of the checkpoint volume
-    size: 16Mi
-    # -- Storage class of the checkpoint volume; empty for the cluster's default
-    storageClass: ""
-    # -- Existing volume claim to use; if empty, the chart creates one and keeps it on uninstall
-    existingClaim: ""
   # -- Maximum unconfirmed messages
   maxUnconfirmed: 500
   # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size

@@ -203,8 +203,6 @@ producer:
   replicas: 2
   rate: 2.5
   source: orders:read
-  resume:
-    type: pod
   maxUnconfirmed: 1000
   maxBody: 1000k
   queue: orders.urgent

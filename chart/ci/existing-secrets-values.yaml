@@ -37,9 +37,6 @@ workerDefaults:
 producer:
   existingSecret: producer-environment
   source: orders:read
-  resume:
-    type: volume
-    existingClaim: producer
 consumer:
   autoscaling:
     type: keda

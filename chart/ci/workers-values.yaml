@@ -99,12 +99,8 @@ workers:
   import:
     role: producer
     queue: mails
-    source: lines:/import/mails.txt
+    source: mails:read
     rate: 0
-    resume:
-      type: volume
-      size: 32Mi
-      storageClass: fast
     extraVolumes:
       - name: import
         configMap:

@@ -36,16 +36,13 @@ until they have unset what it inherits. Usage: root
       "externalBroker.tls" .Values.externalBroker.tls
       "workerDefaults" .Values.workerDefaults
       "workerDefaults.packageIndex" .Values.workerDefaults.packageIndex
-      "workerDefaults.resume" .Values.workerDefaults.resume
       "producer" .Values.producer
-      "producer.resume" .Values.producer.resume
       "consumer" .Values.consumer -}}
 {{- range $name, $user := .Values.users -}}
 {{- $_ := set $sections (printf "users.%s" $name) $user -}}
 {{- end -}}
 {{- range $name, $worker := .Values.workers -}}
 {{- $_ := set $sections (printf "workers.%s" $name) $worker -}}
-{{- $_ := set $sections (printf "workers.%s.resume" $name) $worker.resume -}}
 {{- end -}}
 {{- range $path, $section := $sections -}}
 {{- range $key, $value := $section -}}

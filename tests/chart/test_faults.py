@@ -235,28 +235,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.batch is 4", "consumer.prefetch, 2"],
         ),
         (
-            ["producer.source=lines:/data/orders.txt"],
-            ["producer.source is lines:/data/orders.txt", "producer.resume.type is none"],
-        ),
-        (
             ["producer.maxBody=17Mi"],
             ["producer.maxBody is 17Mi", "broker.extraConfig", "max_message_size = 17825792"],
-        ),
-        (
-            ["producer.resume.type=volume", "producer.replicas=2"],
-            ["producer.resume.type is volume", "producer.replicas is 2"],
-        ),
-        (
-            ["producer.resume.type=volume", "producer.autoscaling.type=hpa"],
-            ["producer.resume.type is volume", "producer.autoscaling.type is hpa"],
-        ),
-        (
-            ["producer.resume.type=volume", "producer.strategy.rollingUpdate.maxSurge=1"],
-            ["producer.resume.type is volume", "producer.strategy is not of type Recreate"],
-        ),
-        (
-            ["workers.a-resume.role=producer"],
-            ["workers.a-resume", "choose another name"],
         ),
         (
             [
@@ -384,7 +364,6 @@ def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
     [
         ("broker", "secrets", "/var/lib/rabbitmq"),
         ("broker", "data", "/mnt"),
-        ("producer", "resume", "/var/lib/workers"),
         ("workers.mails", "login", "/run/secrets/rabbitmq"),
     ],
 )
@@ -395,7 +374,7 @@ def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
     own = [f"{volumes}[0].name={volume}", f"{mounts}[0].name=x", f"{mounts}[0].mountPath={path}"]
     twice = [f"{mounts}[1].name=x", f"{mounts}[1].mountPath={path}"]
     with pytest.raises(ValuesError) as fault:
-        render_with("producer.resume.type=pod", f"{MAILS}.role=consumer", *own, *twice)
+        render_with(f"{MAILS}.role=consumer", *own, *twice)
     text = str(fault.value)
     assert f"\n- {volumes} has {volume}, " in text
     assert f"\n- {mounts} has {path}, " in text
@@ -489,8 +468,6 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         ["consumer.concurrency=200", "consumer.batch=500"],
         ["producer.maxBody=17Mi", "broker.extraConfig=max_message_size = 17825792"],
         ["producer.maxBody=17Mi", EXTERNAL, EXTERNAL_LOGIN],
-        ["producer.resume.type=volume", "producer.replicas=0"],
-        ["producer.resume.type=pod", "producer.replicas=9"],
         [EXTERNAL, "producer.existingSecret=one", "consumer.existingSecret=other"],
         ["consumer.prefetch=4", "consumer.concurrency=4"],
         [

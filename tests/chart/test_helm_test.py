@@ -67,23 +67,22 @@ def test_pod_has_what_an_injector_needs_but_no_worker_selects_it(render: Render)
 
 def test_pod_ignores_the_workers_own_source_and_handler(render: Render) -> None:
     found = variables(spec_with(render, env={"MQ_SOURCE": "orders:read"}), "publish")
-    assert found["MQ_SOURCE"] == found["MQ_HANDLER"] == found["MQ_CHECKPOINT_FILE"] == ""
+    assert found["MQ_SOURCE"] == found["MQ_HANDLER"] == ""
 
 
 def test_pod_holds_no_claim_and_has_a_volume_for_every_mount(render: Render) -> None:
-    mounts = [{"name": "resume", "mountPath": "/resume"}]
+    mounts = [{"name": "data", "mountPath": "/data"}]
     devices = [{"name": "disk", "devicePath": "/dev/disk"}]
     disk = {"name": "disk", "ephemeral": {"volumeClaimTemplate": {"spec": {"volumeMode": "Block"}}}}
     spec = spec_with(
         render,
         **ON_CLAIM | {"extraVolumes": [CLAIM, disk]},
-        resume={"type": "volume"},
         env={"MQ_TLS_CA": "/database/ca.crt"},
         extraInitContainers=[
             {"name": "seed", "image": "seed:1", "volumeMounts": mounts, "volumeDevices": devices}
         ],
     )
-    for name in ("data", "disk", "resume"):
+    for name in ("data", "disk"):
         assert {"name": name, "emptyDir": {}} in spec["volumes"]
     assert "volumeDevices" not in container(spec, "seed")
 

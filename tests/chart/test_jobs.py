@@ -10,7 +10,7 @@ from tests.chart.refusals import faults
 
 Render = Callable[..., Release]
 
-SOURCE = {"kind": "Job", "source": "lines:/orders"}
+SOURCE = {"kind": "Job", "source": "orders:read"}
 
 
 def job(release: Release) -> Any:

@@ -44,7 +44,6 @@ def made_here(name: str, worker: str) -> dict[str, Any]:
                 "certManager": {"issuerRef": {"name": name}},
             },
         },
-        "producer": {"resume": {"type": "volume", "storageClass": name}},
         "workers": {
             worker: {
                 "role": "consumer",
@@ -82,7 +81,6 @@ def there_already(name: str, _: str) -> dict[str, Any]:
         "producer": {
             "existingSecret": name,
             "source": "orders:read",
-            "resume": {"type": "volume", "existingClaim": name},
         },
         "consumer": {"autoscaling": {"type": "keda"}},
         "monitoring": {"serviceMonitor": {"enabled": True}},

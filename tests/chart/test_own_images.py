@@ -202,7 +202,6 @@ def test_notes_of_own_images_on_an_external_broker_offer_no_helm_test(own: Rende
         (["workers.a.role=consumer"], "set workers.a.image.repository"),
         (["consumer.concurrency=4"], "consumer.concurrency is set, but"),
         (["producer.rate=1"], "producer.rate is set, but"),
-        (["producer.resume.type=volume"], "producer.resume is set, but"),
         (["workerDefaults.retries=0"], "workerDefaults.retries is set, but"),
         ([r"workerDefaults.code.files.a\.py="], "workerDefaults.code is set, but"),
         (["queues.test.prefetch=4"], "queues.test.prefetch is set, but"),

@@ -144,7 +144,6 @@ def test_a_typo_anywhere_fails_with_its_path(
         "consumer.handler=no_module",
         "workerDefaults.pool=null",
         "workerDefaults.maxUnconfirmed=null",
-        "workerDefaults.resume.size=null",
         "consumer.prefetch=-1",
         "consumer.prefetch=65536",
         "fullnameOverride=Orders",

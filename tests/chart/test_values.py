@@ -181,13 +181,10 @@ NAMES = {
     "externalBroker.management.existingSecret": (*EXTERNAL, "externalBroker.existingSecret=a"),
     "externalBroker.tls.existingSecret": (*EXTERNAL, "externalBroker.existingSecret=a"),
     "workerDefaults.existingSecret": (),
-    "workerDefaults.resume.existingClaim": ("producer.resume.type=volume",),
     "producer.existingSecret": (),
-    "producer.resume.existingClaim": ("producer.resume.type=volume",),
     "consumer.existingSecret": (),
     "users.app.existingSecret": (),
     "workers.a.existingSecret": ("workers.a.role=consumer",),
-    "workers.a.resume.existingClaim": ("workers.a.role=producer", "workers.a.resume.type=volume"),
 }
 
 
@@ -204,7 +201,6 @@ def test_every_name_in_schema_has_a_template_test(chart: Chart) -> None:
     refused = {
         "producer.packageIndex.existingSecret",
         "consumer.packageIndex.existingSecret",
-        "consumer.resume.existingClaim",
     }
     assert names - refused <= NAMES.keys()
 

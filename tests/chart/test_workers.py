@@ -132,7 +132,7 @@ def test_shared_log_and_connection_values_reach_both_roles(render: Render) -> No
 
 
 def test_unset_limits_set_no_variable(release: Release) -> None:
-    unset = {"MQ_BATCH", "MQ_TIMEOUT", "MQ_RETRIES", "MQ_CHECKPOINT_FILE"}
+    unset = {"MQ_BATCH", "MQ_TIMEOUT", "MQ_RETRIES"}
     unset |= {"MQ_CONCURRENCY", "MQ_PREFETCH"}
     assert not unset & {name for _, given in worker_environments(release) for name in given}
 

@@ -137,17 +137,14 @@ def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credenti
         assert app.secrets().items() >= live.items()
 
 
-def test_sync_without_hooks_under_argo_cd_passes_a_full_quota_and_keeps_a_checkpoint(
+def test_sync_without_hooks_under_argo_cd_passes_a_full_quota(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with application(cluster, "argo-quota", tmp_path) as app:
         app.commit(yaml.safe_load(worker_image(cluster).read_text()))
-        app.commit({"producer": {"resume": {"type": "volume"}}})
         app.apply()
         app.follow_credentials_advice()
         app.wait_until_healthy()
-        claims = app.operator.kubectl("get", "pvc", "--output=name")
-        assert "producer-resume" in claims
 
         app.operator.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
         app.commit({"producer": {"enabled": False}})
@@ -158,4 +155,3 @@ def test_sync_without_hooks_under_argo_cd_passes_a_full_quota_and_keeps_a_checkp
         print(f"a sync without hooks: {app.wait_until_healthy()}")
 
         wait_for(lambda: sizes(Watch(app.reader.target))["producer"] == 0)
-        assert app.operator.kubectl("get", "pvc", "--output=name") == claims

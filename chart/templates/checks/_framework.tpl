@@ -6,7 +6,6 @@ handler: rabbitmq_workers.handlers:log_message
 {{ include "rabbitmq-workers.worker.queueOptions" . }}
 source: counter
 rate: 1
-resume: {type: none, size: 16Mi, storageClass: "", existingClaim: ""}
 maxUnconfirmed: 500
 maxBody: 16Mi
 logLevel: info

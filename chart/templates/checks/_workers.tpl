@@ -71,7 +71,7 @@
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
 - $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
-{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*|.*-resume)$" .component }}
+{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*)$" .component }}
 - $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}
@@ -146,32 +146,18 @@
 {{- end }}
 {{- end }}
 {{- with .values }}
-{{- if and $.hasFramework (hasPrefix "lines:" .source) (not $.resume) (not $.isJob) }}
-- $worker.source is {{ .source }}, and $worker.resume.type is none: the container would restart after the last line and publish the file again; set $worker.kind to Job, or $worker.resume.type to pod or volume
-{{- end }}
 {{- if eq .autoscaling.type "keda" }}
 - $worker.autoscaling.type is keda, which scales only consumers: set $worker.autoscaling.type to hpa or none
 {{- end }}
-{{- $isScaled := ne .autoscaling.type "none" }}
 {{- if $.isJob }}
 {{- if and $.hasFramework (eq .source "counter") }}
 - $worker.kind is Job, but $worker.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
-{{- if $isScaled }}
+{{- if ne .autoscaling.type "none" }}
 - $worker.kind is Job, but $worker.autoscaling.type is {{ .autoscaling.type }}: a Job cannot autoscale; set $worker.replicas instead
 {{- end }}
 {{- if .podDisruptionBudget.enabled }}
 - $worker.kind is Job, but $worker.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
-{{- end }}
-{{- end }}
-{{- if eq $.resume "volume" }}
-{{- if $isScaled }}
-- $worker.resume.type is volume, but $worker.autoscaling.type is {{ .autoscaling.type }}: pods cannot share a checkpoint volume; use pod, or turn off autoscaling
-{{- else if gt (int .replicas) 1 }}
-- $worker.resume.type is volume, but $worker.replicas is {{ .replicas }}: pods cannot share a checkpoint volume; use pod, or several workers with one replica each
-{{- end }}
-{{- if and .strategy (ne (.strategy.type | default "RollingUpdate") "Recreate") }}
-- $worker.resume.type is volume, but $worker.strategy is not of type Recreate: a new pod would wait forever for the old pod's volume
 {{- end }}
 {{- end }}
 {{- end }}

@@ -40,10 +40,6 @@ volumes:
   - {{ toYaml . | indent 4 | trim }}
   {{- end }}
   {{- end }}
-  {{- if .resume }}
-  - name: resume
-    emptyDir: {}
-  {{- end }}
 {{- end -}}
 
 {{/* The variables that the test sets over the worker's, as YAML. An empty one counts as unset. Usage: SCOPE */}}
@@ -56,7 +52,6 @@ MQ_REFUSAL_GRACE: 120
 MQ_CH: ""
 MQ_QUEUES: ""
 MQ_SOURCE: ""
-MQ_CHECKPOINT_FILE: ""
 MQ_HANDLER: ""
 {{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
 {{- range $name, $value := pick $settings "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" "MQ_HEARTBEAT" }}

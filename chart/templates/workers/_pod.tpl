@@ -9,16 +9,10 @@
 {{- with .codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
 
-{{- /* Most volumes belong to root, so a checkpoint needs fsGroup. On OpenShift the namespace provides the group. */ -}}
-{{- $context := merge (dict) .values.podSecurityContext -}}
-{{- if and (eq .resume "volume") $context.runAsGroup -}}
-{{- $context = merge $context (dict "fsGroup" $context.runAsGroup "fsGroupChangePolicy" "OnRootMismatch") -}}
-{{- end -}}
-
 metadata:
   {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) .) | nindent 2 }}
 spec:
-  {{- include "rabbitmq-workers.podSpec" (merge (dict "podSecurityContext" $context) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.podSpec" . | nindent 2 }}
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
@@ -42,7 +36,7 @@ spec:
   containers:
     - name: {{ quote .component }}
       {{- $command := eq .role "producer" | ternary "produce" "run" }}
-      {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command "mountsResume" .resume) $scope) | nindent 6 }}
+      {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command) $scope) | nindent 6 }}
       {{- $live := dict }}
       {{- $ready := dict }}
       {{- if .hasFramework }}
@@ -61,15 +55,6 @@ spec:
     {{- end }}
   volumes:
     {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
-    {{- if .resume }}
-    - name: resume
-      {{- if eq .resume "volume" }}
-      persistentVolumeClaim:
-        claimName: {{ .values.resume.existingClaim | default (printf "%s-resume" $name) | quote }}
-      {{- else }}
-      emptyDir: {}
-      {{- end }}
-    {{- end }}
 {{- end -}}
 
 {{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
@@ -99,7 +84,7 @@ envFrom:
 
 {{/*
 A worker container, without its name.
-Usage: SCOPE "environment" RENDERED_FIELDS ("command" "produce" | "installCommand" LIST) ["mountsResume" true]
+Usage: SCOPE "environment" RENDERED_FIELDS ("command" "produce" | "installCommand" LIST)
 */}}
 {{- define "rabbitmq-workers.worker.container" -}}
 image: {{ quote .image }}
@@ -142,10 +127,6 @@ volumeMounts:
   {{- if not (include "rabbitmq-workers.hasOwnTmp" .) }}
   - name: temporary
     mountPath: /tmp
-  {{- end }}
-  {{- if .mountsResume }}
-  - name: resume
-    mountPath: /var/lib/workers
   {{- end }}
   {{- with .values.extraVolumeMounts }}
   {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 2 }}

@@ -52,10 +52,6 @@ MQ_SOURCE: {{ quote $values.source }}
 MQ_RATE: {{ toJson $values.rate | quote }}
 MQ_MAX_UNCONFIRMED: {{ toJson $values.maxUnconfirmed | quote }}
 MQ_MAX_BODY: {{ include "rabbitmq-workers.bytes" $values.maxBody | quote }}
-{{- /* Named after the worker, because two workers may share a claim. */}}
-{{- if .resume }}
-MQ_CHECKPOINT_FILE: /var/lib/workers/{{ .component }}.json
-{{- end }}
 
 {{- else }}
 {{- $queues := dict }}

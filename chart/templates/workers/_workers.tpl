@@ -13,7 +13,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   codeFiles           the files that it mounts
   installs            whether an init container installs packages
   isJob               whether it stops when its source ends
-  resume              where a producer stores its checkpoint: pod, volume or empty
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $workers := list
@@ -65,8 +64,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage
       "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
-      "isJob" (eq (.values.kind | default "") "Job")
-      "resume" ($hasFramework | ternary (dig "resume" "type" "" .values) "" | replace "none" "")) -}}
+      "isJob" (eq (.values.kind | default "") "Job")) -}}
 {{- end -}}
 
 {{/* Sets each worker's `vhost`, and `.facts.queueVhosts`. If two workers disagree about a queue, the checks report it. */}}

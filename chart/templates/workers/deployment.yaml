@@ -10,13 +10,9 @@ spec:
   {{- if eq .values.autoscaling.type "none" }}
   replicas: {{ int .values.replicas }}
   {{- end }}
-  {{- if .values.strategy }}
+  {{- with .values.strategy }}
   strategy:
-    {{- toYaml .values.strategy | nindent 4 }}
-  {{- else if eq .resume "volume" }}
-  {{- /* The old pod must release the volume before a new one can attach it. */}}
-  strategy:
-    type: Recreate
+    {{- toYaml . | nindent 4 }}
   {{- end }}
   selector:
     matchLabels:

@@ -283,7 +283,6 @@ def test_unreachable_management_api_leaves_no_queue_without_its_policy(
         (["--delay", "5"], 3, "orders.delay.5s"),
         (["--delay", "5", "--exchange", "amq.topic"], 2, "exchange"),
         (["--delay", "nan"], 2, "delay"),
-        (["--delay", "nan"], 2, "delay"),
     ],
 )
 def test_delay_that_cannot_work_is_refused_in_one_line(
