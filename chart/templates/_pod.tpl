@@ -1,6 +1,6 @@
 {{/*
 The pod spec fields that all components share. Service links are off because a Service named rabbitmq-node would set
-RABBITMQ_NODE_PORT, which the broker reads. Usage: SCOPE ["podSecurityContext" MAP]
+RABBITMQ_NODE_PORT, which the broker reads. Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.podSpec" -}}
 serviceAccountName: {{ include "rabbitmq-workers.serviceAccountName" . | quote }}
@@ -8,7 +8,7 @@ automountServiceAccountToken: {{ .values.serviceAccount.automount }}
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ int .values.terminationGracePeriodSeconds }}
 securityContext:
-  {{- toYaml (.podSecurityContext | default .values.podSecurityContext | default dict) | nindent 2 }}
+  {{- toYaml (.values.podSecurityContext | default dict) | nindent 2 }}
 {{- with include "rabbitmq-workers.imagePullSecrets" .root | fromJsonArray }}
 imagePullSecrets:
   {{- range . }}

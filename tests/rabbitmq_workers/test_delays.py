@@ -6,7 +6,6 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from tests.rabbitmq_workers.in_memory import consume
 
 from rabbitmq_workers import App, BadMessageError, ConfigError, Message, Publisher, Retry, publish
 from rabbitmq_workers.delays import Duration, Hop, next_hop
