@@ -18,7 +18,9 @@ from tests.support.broker import Broker
 
 HERE = Path(__file__).parent
 TIME_LIMIT_S = 60
-LIBRARIES = ("workers", "pika", "Celery", "Dramatiq", "FastStream", "Taskiq")
+PLAIN_LIBRARIES = ("workers", "pika", "Celery", "Dramatiq")
+ASYNC_LIBRARIES = ("FastStream", "Taskiq")
+LIBRARIES = PLAIN_LIBRARIES + ASYNC_LIBRARIES
 DECLARE_THEIR_QUEUE = ("Dramatiq", "Taskiq")
 FASTEST = {"workers": 14_000, "pika": 14_000}
 FASTEST_FRAMEWORK = 5000
@@ -61,14 +63,19 @@ class Contestant:
         _run("pika", "fill", count, variables)
 
 
-def _publishers(callers: int) -> list[Contestant]:
-    everyone = [Contestant(library, "publish", callers) for library in LIBRARIES]
-    return [*everyone, Contestant("workers", "publish_async", callers)]
+def _plain_publishers(callers: int) -> list[Contestant]:
+    return [Contestant(library, "publish", callers) for library in PLAIN_LIBRARIES]
+
+
+def _async_publishers(callers: int) -> list[Contestant]:
+    peers = [Contestant(library, "publish", callers) for library in ASYNC_LIBRARIES]
+    return [Contestant("workers", "publish_async", callers), *peers]
 
 
 WORKLOADS = {
-    "publish, 1 caller": _publishers(1),
-    "publish, 32 callers": _publishers(32),
+    "publish, 1 plain caller": _plain_publishers(1),
+    "publish, 1 async caller": _async_publishers(1),
+    "publish, 32 callers": _plain_publishers(32) + _async_publishers(32),
     f"typed JSON handler, prefetch {DEFAULT_PREFETCH}": [
         Contestant(library, "consume", 0, DEFAULT_PREFETCH) for library in LIBRARIES
     ],

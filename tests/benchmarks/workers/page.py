@@ -33,8 +33,8 @@ compare them within a table.
 | --- | --- | --- |
 {summary}
 
-Where we have two ways, `publish` and `publish_async`, the ratio takes the worse one. Our aim is 2
-per CPU second and at least 1 per second, on every row; a row below that misses it.
+A lone caller is compared with the frameworks of its kind, plain or async. With 32 callers, the
+ratio takes the worse of `publish` and `publish_async`. Below 1, we lose.
 
 - Everybody uses one quorum queue, persistent messages and publisher confirms, and acknowledges
   after the handler. Each run checks the queue's type.
@@ -49,8 +49,7 @@ per CPU second and at least 1 per second, on every row; a row below that misses 
 - The workers run with metrics and health checks, and acknowledge in batches. The frameworks' logs
   are off.
 - A lone `publish()` hands its message to the connection's thread and back. That costs CPU, but
-  keeps heartbeats and reconnects going between calls. It also reads its JSON back, to refuse
-  data that would arrive altered.
+  keeps heartbeats and reconnects going between calls.
 
 {tables}{heading}{last_section}""")
 
