@@ -246,8 +246,6 @@ class Outgoing(NamedTuple):
 
     body: bytes
     properties: BasicProperties
-    sequence: int = 0
-    """The sender's own number for it, such as its position in the source."""
 
     @property
     def id(self) -> str:

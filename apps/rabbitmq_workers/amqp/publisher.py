@@ -199,7 +199,7 @@ class ConfirmingPublisher:
                 self._metrics.republished.inc()
             publication.sent_at = now
             self.unconfirmed.add(publication)
-            body, properties, _ = publication.message
+            body, properties = publication.message
             channel.basic_publish(
                 publication.exchange,
                 publication.routing_key,

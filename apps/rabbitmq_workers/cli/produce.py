@@ -89,7 +89,7 @@ def open_source(spec: str) -> Iterable[Body]:
     if inspect.isasyncgenfunction(function) or inspect.iscoroutinefunction(function):
         raise invalid("it is asynchronous; expected a plain generator")
     if mismatch := loader.describe_mismatch(function, arguments=0):
-        raise invalid(f"{mismatch}; expected no parameters")
+        raise invalid(f"it {mismatch}; expected no parameters")
 
     items: object = loader.call(VARIABLE, spec, function)
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):

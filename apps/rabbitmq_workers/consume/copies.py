@@ -55,7 +55,7 @@ class Copies:
             then(f"the name {key!r} is too long for a queue")
             return
 
-        message = Outgoing(delivery.body, copy, delivery.tag)
+        message = Outgoing(delivery.body, copy)
         [confirm] = self._sender.send([Publication(message, key, exchange)])
         self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
 

@@ -117,7 +117,7 @@ def as_message(given: Body, number: int) -> Message:
     if isinstance(given, Message):
         return given
 
-    body, properties, _ = encode_message(given, f"test-{number}")
+    body, properties = encode_message(given, f"test-{number}")
     message = Message(body)
     message.properties = properties
     return message
