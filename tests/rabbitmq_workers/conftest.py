@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path
@@ -11,6 +11,7 @@ from uuid import uuid4
 
 import pytest
 
+from rabbitmq_workers.app import ConsumerSpec, wrap_functions
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers import program
@@ -171,3 +172,8 @@ def harness(broker: Broker) -> Iterator[WorkerHarness]:
 def failed_deliveries(properties: BasicProperties) -> int:
     """Return the broker's count of failed deliveries for a message."""
     return int((properties.headers or {}).get("x-delivery-count", 0))
+
+
+def consumer_of(queue: str, handler: Callable[..., object]) -> ConsumerSpec:
+    """Describe a queue with one handler and no options."""
+    return wrap_functions({queue: handler}).consumers[queue]

@@ -18,7 +18,6 @@ from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.cli.produce import Producer
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.runners import create_runner
@@ -31,7 +30,7 @@ from rabbitmq_workers.settings import (
     ProducerSettings,
 )
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.conftest import WorkerHarness, consumer_of
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -87,9 +86,7 @@ def nothing(_message: Message) -> None:
 def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, ConsumerMetrics]:
     metrics = ConsumerMetrics()
     settings = ConsumerSettings()
-    runner = create_runner(
-        settings, ConsumerSpec.from_function(queue, nothing).resolve(), EventLoop()
-    )
+    runner = create_runner(settings, consumer_of(queue, nothing).resolve(), EventLoop())
     return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: connection)), metrics
 
 

@@ -11,7 +11,6 @@ from pika import BasicProperties, spec
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.backlog import FAILURES_IN_A_ROW, Backlog, Throttle
 from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.consume.retries import RetryPolicy
@@ -23,6 +22,7 @@ from rabbitmq_workers.options import QueueOptions, resolve
 from rabbitmq_workers.settings import (
     ConsumerSettings,
 )
+from tests.rabbitmq_workers.conftest import consumer_of
 from tests.support.waiting import wait_until
 
 
@@ -73,7 +73,7 @@ def test_throttle_slows_first_attempts_and_retries(monkeypatch: pytest.MonkeyPat
 def test_concurrency_runs_handlers_in_parallel_threads() -> None:
     together = Barrier(4)
     settings = ConsumerSettings(options={"concurrency": 3})
-    consumer = ConsumerSpec.from_function("queue", lambda _: together.wait(60))
+    consumer = consumer_of("queue", lambda _: together.wait(60))
 
     with closing(create_runner(settings, consumer.resolve(settings), EventLoop())) as runner:
         runner.start(lambda: None)
@@ -91,9 +91,7 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
 
     first, *others = [delivery() for _ in range(4)]
     with closing(
-        create_runner(
-            ConsumerSettings(), ConsumerSpec.from_function("queue", handler).resolve(), EventLoop()
-        )
+        create_runner(ConsumerSettings(), consumer_of("queue", handler).resolve(), EventLoop())
     ) as runner:
         runner.start(lambda: None)
         for each in (first, *others):
@@ -111,9 +109,7 @@ def find_problem(runner: Runner) -> str | None:
 
 def test_runner_reports_a_thread_that_has_ended() -> None:
     with closing(
-        create_runner(
-            ConsumerSettings(), ConsumerSpec.from_function("queue", plain).resolve(), EventLoop()
-        )
+        create_runner(ConsumerSettings(), consumer_of("queue", plain).resolve(), EventLoop())
     ) as runner:
         assert find_problem(runner) is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.

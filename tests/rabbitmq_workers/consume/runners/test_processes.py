@@ -7,13 +7,13 @@ from pathlib import Path
 import pytest
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
 from rabbitmq_workers.settings import (
     ConsumerSettings,
 )
+from tests.rabbitmq_workers.conftest import consumer_of
 
 APP = """\
 import asyncio
@@ -50,7 +50,7 @@ def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(
     (tmp_path / "shop.py").write_text(APP)
     monkeypatch.syspath_prepend(tmp_path)
     settings = ConsumerSettings(handler="shop:app")
-    spec = ConsumerSpec.from_function("orders", handle).resolve()
+    spec = consumer_of("orders", handle).resolve()
     invocation = Dispatcher(settings, spec, EventLoop()).invocations["handle"]
     process = Process(settings, spec)
     try:

@@ -10,7 +10,6 @@ import pytest
 
 from rabbitmq_workers import Message, PartialBatchFailure, Reject
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -18,6 +17,7 @@ from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import (
     ConsumerSettings,
 )
+from tests.rabbitmq_workers.conftest import consumer_of
 from tests.support.waiting import wait_until
 
 HANDLED, FAILED, REJECTED = Result.HANDLED, Result.FAILED, Result.REJECTED
@@ -31,7 +31,7 @@ def outcomes(handler: Callable[[Any], object], given: Message | list[Message]) -
 
     messages = given if isinstance(given, list) else [given]
     job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
-    spec = ConsumerSpec.from_function("queue", in_batches if given is messages else handler)
+    spec = consumer_of("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
         closing(create_runner(ConsumerSettings(), spec.resolve(), loop)) as runner,
