@@ -60,10 +60,7 @@ from shop import Booking, Order, app, transaction
 
 {PAGE[PAGE.index("class BookingTest") :].partition("```")[0]}
 
-async def lifespan():
-    yield
-
-mixed = App(lifespan=lifespan)
+mixed = App()
 
 @mixed.consumer("plain", retries=0)
 def copy(id: str) -> None:

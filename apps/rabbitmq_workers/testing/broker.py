@@ -25,7 +25,6 @@ from rabbitmq_workers.testing.caller import (
     Caller,
     find_running_loop,
     is_in_handler,
-    run_in_thread,
 )
 from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
@@ -321,8 +320,9 @@ class MemoryBroker:
         if find_running_loop():
             raise RuntimeError(NEEDS_ASYNC)
 
+        has_async_handlers = any(spec.is_async for spec in self._app.consumers.values())
         with self._create_caller() as caller:
-            self._take_turn(work, caller)
+            caller.run(partial(self._take_turn, work, caller), has_async_handlers)
 
     async def _run_async(self, work: Work) -> None:
         """Lend this event loop to the handlers until the work is done."""
@@ -332,7 +332,7 @@ class MemoryBroker:
 
         with self._create_caller() as caller:
             async with self._loop.turn:
-                await run_in_thread(partial(self._take_turn, work, caller))
+                await caller.run_async(partial(self._take_turn, work, caller))
 
     def _create_caller(self) -> Caller:
         if is_in_handler.get():

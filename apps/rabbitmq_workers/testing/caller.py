@@ -50,6 +50,7 @@ class Caller:
         self._loop = loop
         self._context = context
         self._timeout = timeout
+        self._bridge = _find_django_bridge(loop)
         self._task: asyncio.Task[object] | None = None
         self._error: BaseException | None = None
         self._has_ended = False
@@ -65,6 +66,20 @@ class Caller:
 
         if kind is None and self._error is not None:
             raise self._error
+
+    def run(self, work: Callable[[], None], has_async_handlers: bool) -> None:
+        """Run code that calls handlers, in this thread."""
+        if self._bridge and has_async_handlers:  # Otherwise each message would get a new loop.
+            self._bridge.async_to_sync(self.run_async)(work)
+        else:
+            work()
+
+    async def run_async(self, work: Callable[[], None]) -> None:
+        """Run such code off the loop: with Django, in the thread of the test's transaction."""
+        if self._bridge:
+            await self._bridge.sync_to_async(work)()
+        else:
+            await asyncio.to_thread(work)
 
     def call(self, invocation: Invocation, messages: list[Message], is_async: bool) -> Failures:
         """Block until a handler has ended. Raises TimeoutError, or what is meant for the test."""
@@ -112,9 +127,14 @@ class Caller:
             self._task = asyncio.current_task()
             failures.update(await invocation.run_async(messages))
 
+        async def handle_in_time() -> None:
+            _, pending = await asyncio.wait([asyncio.create_task(handle())], timeout=self._timeout)
+            if pending:
+                raise TimeoutError
+
         try:
-            if bridge := _find_django_bridge():  # It brings the handler's queries to this thread.
-                bridge.async_to_sync(asyncio.to_thread)(self._loop.run, handle(), self._timeout)
+            if self._bridge:
+                self._bridge.async_to_sync(handle_in_time)()
             else:
                 self._loop.run(handle(), self._timeout)
         except TimeoutError:
@@ -128,14 +148,6 @@ class Caller:
         )
 
 
-async def run_in_thread(work: Callable[[], None]) -> None:
-    """Run code off the event loop: with Django, in the thread that has the test's transaction."""
-    if bridge := _find_django_bridge():
-        await bridge.sync_to_async(work)()
-    else:
-        await asyncio.to_thread(work)
-
-
 def find_running_loop() -> asyncio.AbstractEventLoop | None:
     """Return the event loop that this code runs on, if any."""
     try:
@@ -144,6 +156,8 @@ def find_running_loop() -> asyncio.AbstractEventLoop | None:
         return None
 
 
-def _find_django_bridge() -> ModuleType | None:
+def _find_django_bridge(loop: EventLoop) -> ModuleType | None:
     """Return `asgiref.sync` if Django's ORM is in use. It picks the thread of async queries."""
+    if loop.has_started and not isinstance(loop, BorrowedLoop):
+        return None  # Handlers must share the loop of their lifespan, which asgiref can't use.
     return import_module("asgiref.sync") if "django.db" in sys.modules else None

@@ -69,6 +69,11 @@ class EventLoop:
         self._pinged_at: float | None = None
         self._closed = False
 
+    @property
+    def has_started(self) -> bool:
+        """True once anything has used the loop."""
+        return self._loop is not None
+
     def is_blocked(self) -> bool:
         """Return True if the loop hasn't run since an earlier call. Call this periodically."""
         if self._loop is None or self._closed:
