@@ -56,7 +56,7 @@ class Capture:
         *arguments: Arguments.args,
         **options: Arguments.kwargs,
     ) -> Returned:
-        """Call a function whose runners stay captured, even if a handler outlives the block."""
+        """Call a function in a context that stays captured, even if its code outlives the block."""
         context = copy_context()
         context.run(publishing.replacement.set, self)
         return context.run(function, *arguments, **options)

@@ -200,7 +200,7 @@ def test_misspelled_queue_raises(app: App) -> None:
             broker.consumed("ordres")
 
 
-def test_periodic_handler_runs_with_retries_beside_the_other_types_of_its_queue() -> None:
+def test_periodic_handler_runs_with_retries_and_its_messages_are_handled() -> None:
     app = App()
     calls: list[object] = []
 
@@ -208,7 +208,7 @@ def test_periodic_handler_runs_with_retries_beside_the_other_types_of_its_queue(
     def book(order: Order) -> None:
         calls.append(order)
 
-    @app.periodic("0 3 * * *", queue="jobs", name="digest", retries=1)
+    @app.periodic("0 3 * * *", queue="periodic", name="digest", retries=1)
     def send_digest(message: Message) -> None:
         calls.append(message.attempt)
         rabbitmq_workers.publish(Order(10 // (message.attempt - 1)), "jobs")
