@@ -39,7 +39,7 @@ queues:
   ledger: # retries wait in the worker, to keep the order
     arguments:
       x-single-active-consumer: true
-      x-delivery-limit: 3
+      x-delivery-limit: 7
   orders: # has its own backoff, and dead-letters to an exchange
     backoffSeconds: [1, 30]
     deadLetter:

@@ -103,7 +103,7 @@ def test_retries_backoff_and_recycling_reach_the_consumer_unchanged(
         ({"deliveryLimit": 2000000}, "", 2000000),
         ({"deliveryLimit": -1}, "", -1),
         ({"arguments": {"x-delivery-limit": 50}}, "", 50),
-        ({"deliveryLimit": 3, "arguments": {"x-delivery-limit": -1}}, "", -1),
+        ({"deliveryLimit": 5, "arguments": {"x-delivery-limit": -1}}, "", -1),
     ],
     ids=str,
 )
@@ -117,7 +117,7 @@ def test_delivery_limit_of_a_consumed_queue_is_literal_or_follows_the_version(
 @pytest.mark.parametrize(
     ("values", "path"),
     [
-        (consuming({"deliveryLimit": 2}), "queues.orders.deliveryLimit"),
+        (consuming({"deliveryLimit": 4}), "queues.orders.deliveryLimit"),
         (consuming({}, queueDefaults={"deliveryLimit": 0}), "queueDefaults.deliveryLimit"),
         (consuming({"arguments": {"x-delivery-limit": 1}}), "queues.orders.arguments.x-delivery"),
         (consuming({**CLASSIC, "deliveryLimit": 9}), "queues.orders.deliveryLimit"),
@@ -130,6 +130,17 @@ def test_delivery_limit_that_was_meant_as_retries_is_refused(
     (fault,) = faults(render, values)
     assert fault.startswith(path)
     assert fault.endswith("queues.orders.retries")
+
+
+def test_low_delivery_limit_is_allowed_for_a_consumer_without_our_framework(render: Render) -> None:
+    consumer = {
+        "framework": "none",
+        "user": "app",
+        "image": {"repository": "my-consumer", "tag": "1"},
+        "queues": ["orders"],
+    }
+    release = render(consuming({"deliveryLimit": 1}, consumer=consumer, users={"app": {}}))
+    assert policy(release, "orders")["delivery-limit"] == 1
 
 
 @pytest.mark.parametrize("type_", ["quorum", "classic"])

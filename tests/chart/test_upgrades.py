@@ -91,7 +91,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
         ({"users": {"shop": {"existingSecret": "theirs"}}}, {"reconciler"}),
         # A consumer counts retries itself, and reads its settings only at startup.
         ({"queues": {"test": {"retries": 3}}}, {"consumer"}),
-        ({"queueDefaults": {"deliveryLimit": 3}}, {"reconciler"}),
+        ({"queueDefaults": {"deliveryLimit": 7}}, {"reconciler"}),
         ({"producer": {"rate": 5}}, {"producer"}),
         ({"producer": {"source": "a:b"}}, {"producer"}),
         ({"workerDefaults": {"logLevel": "debug"}}, {"producer", "consumer"}),

@@ -287,8 +287,8 @@ broker: the reconciler reports what it refuses.
       (include "rabbitmq-workers.queue.path" (list $ $name "deliveryLimit")) $queue.deliveryLimit
       (printf "%s.x-delivery-limit" (include "rabbitmq-workers.queue.path" (list $ $name "arguments"))) (dig "arguments" "x-delivery-limit" nil $queue) }}
 {{- range $path, $limit := $limits }}
-{{- if and (eq ($queue.type | default "") "quorum") (has (toJson $limit) (list "0" "1" "2")) }}
-- {{ $path }} is {{ $limit }}, so a restart could dead-letter good messages of {{ $name }}: use at least 3, and limit a handler's attempts with queues.{{ $name }}.retries
+{{- if and (eq ($queue.type | default "") "quorum") (has (toJson $limit) (list "0" "1" "2" "3" "4")) }}
+- {{ $path }} is {{ $limit }}, so a crash could dead-letter good messages of {{ $name }}: use at least 5, and limit a handler's attempts with queues.{{ $name }}.retries
 {{- end }}
 {{- end }}
 {{- end }}
