@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterable
-from contextlib import closing
+from contextlib import AbstractContextManager, closing
 from dataclasses import dataclass
 from queue import Empty, SimpleQueue
 from time import monotonic, time
 from typing import Any
+from unittest.mock import patch
 
 from pika import spec
 
@@ -21,9 +22,11 @@ from rabbitmq_workers.amqp.publisher import Confirm, Publication
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import App, check_app
 from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.results import Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
+from rabbitmq_workers.consume.service import consumer_class
 from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, with_headers
@@ -307,17 +310,18 @@ class Queue(FakeChannel):
         return self._held.pop(tag)
 
 
-class WatchedConsumer(Consumer):
-    """A consumer that reports its outcomes to the fake queue."""
+def watch(consumer: Consumer, queue: Queue) -> AbstractContextManager[object]:
+    """Make a consumer report its outcomes to the fake queue, and ignore the delay of a Retry."""
+    settle = consumer.settle
 
-    fake: Queue
-
-    def settle(self, outcome: Outcome) -> None:
-        self.fake.record(outcome)
+    def record_and_settle(outcome: Outcome) -> None:
+        queue.record(outcome)
 
         if outcome.failure:
             outcome = outcome._replace(failure=outcome.failure._replace(retry_after=None))
-        super().settle(outcome)
+        settle(outcome)
+
+    return patch.object(consumer, "settle", record_and_settle)
 
 
 def consume(
@@ -342,7 +346,8 @@ def consume(
         closing(EventLoop()) as loop,
         closing(create_runner(settings, consumer_spec, loop)) as runner,
     ):
-        consumer = WatchedConsumer(settings, runner, ConsumerMetrics(), queue)
-        consumer.fake = queue
-        serve(consumer, queue, TIMEOUT)
+        kind = consumer_class(consumer_spec)
+        consumer = kind(settings, runner, ConsumerMetrics(), queue, Quota(settings))
+        with watch(consumer, queue):
+            serve(consumer, queue, TIMEOUT)
     return Consumed(tuple(queue.results))

@@ -53,6 +53,9 @@ class Role:
     def drain(self) -> None:
         """Finish in-flight messages, take no new ones, then close the session. Idempotent."""
 
+    def hand_over(self) -> None:
+        """Give back what a drain has not finished, just before its time is up. Idempotent."""
+
     def end(self) -> None:
         """Clean up after a session. Its in-flight messages are unsettled."""
 

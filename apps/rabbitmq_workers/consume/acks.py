@@ -55,8 +55,7 @@ ACK_SHARE = 10
 class Acks:
     """Settles the deliveries of the current session.
 
-    Failed messages are rejected, which counts towards the delivery limit and delays their retry.
-    Messages that no handler started are nacked, which does neither since RabbitMQ 4.3.
+    A reject counts towards the delivery limit. Since RabbitMQ 4.3, a nack doesn't.
     """
 
     def __init__(self, prefetch: int, audits: bool) -> None:
@@ -106,6 +105,11 @@ class Acks:
         if self._audits:
             self._unaudited.append(message)
 
+    def audit_dead_letter(self, message: Message) -> None:
+        """Log that a message is about to be dead-lettered, with MQ_AUDIT."""
+        if self._audits and (ids := compress_ids([message])):
+            logs.audit("dead_lettered", ranges=ids)
+
     def ack(self, delivery: Delivery) -> None:
         """Acknowledge a message with the next `flush`."""
         self._tags.handle(delivery.tag)
@@ -118,7 +122,7 @@ class Acks:
             self._forget(delivery)
 
     def requeue(self, deliveries: Iterable[Delivery]) -> None:
-        """Return messages that no handler started."""
+        """Return messages that have not failed."""
         for delivery in deliveries:
             if delivery.session is self.session:
                 delivery.session.channel.basic_nack(delivery.tag, requeue=True)
@@ -153,12 +157,6 @@ def audit_handled(messages: list[Message]) -> None:
     marked = compress_ids(message for message in messages if message.repeated)
     redelivered = sum(message.redelivered for message in messages)
     logs.audit("handled", ranges=compress_ids(messages), marked=marked, redelivered=redelivered)
-
-
-def audit_dead_letter(message: Message) -> None:
-    """Log that a message is about to be dead-lettered."""
-    if ids := compress_ids([message]):
-        logs.audit("dead_lettered", ranges=ids)
 
 
 def compress_ids(messages: Iterable[Message]) -> dict[str, list[list[int]]]:

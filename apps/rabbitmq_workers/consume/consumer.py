@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import logging
+from abc import ABC, abstractmethod
 from time import monotonic, time
-from typing import Any
+from typing import Any, ClassVar
 
 from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
@@ -12,26 +14,40 @@ from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, Throttle
 from rabbitmq_workers.consume.batches import Split, is_final
 from rabbitmq_workers.consume.failures import FailurePath
-from rabbitmq_workers.consume.isolation import Isolation, is_suspect, log_suspect
-from rabbitmq_workers.consume.parking import Turn
-from rabbitmq_workers.consume.prefetch import Prefetch
+from rabbitmq_workers.consume.parking import Parking, Turn
 from rabbitmq_workers.consume.queue_check import inspect_queue
 from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.results import Delivery, Outcome
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription
+from rabbitmq_workers.headers import DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
+SUSPICIOUS_COUNT = 4
+"""Failed deliveries that make a suspect. Lost connections count too, and a few are ordinary."""
+FREE_NACKS_SINCE = (4, 3)
+"""Older brokers count a nack as a failed delivery."""
 CANCELLED = (
     "the broker ended the subscription: the queue is gone, or a message was held for longer than"
     " the queue's consumer timeout"
 )
 
 
-class Consumer(Role):
-    """Acknowledges each message after its handler returns. Needs `keep_raw_properties()`."""
+def is_suspect(message: Message) -> bool:
+    """Return True if workers have lost this message repeatedly. Only quorum queues count that."""
+    return message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= SUSPICIOUS_COUNT
+
+
+class Consumer(Role, ABC):
+    """Acknowledges each message after its handler returns. Needs `keep_raw_properties()`.
+
+    `CompetingConsumer` and `SingleActiveConsumer` add what depends on the kind of queue.
+    """
+
+    keeps_order: ClassVar[bool]
 
     def __init__(
         self,
@@ -39,32 +55,27 @@ class Consumer(Role):
         runner: Runner,
         metrics: ConsumerMetrics,
         sender: Sender,
-        quota: Quota | None = None,
+        quota: Quota,
     ) -> None:
         self.queue = runner.spec.queue
         self._options = options = runner.spec.options
         self._settings = settings
         self._runner = runner
         self._metrics = metrics
-        self._quota = quota or Quota(settings)
+        self._quota = quota
 
         self._acks = Acks(options["prefetch"], settings.audit)
-        self._failures = FailurePath(
-            settings, runner.spec, runner.dispatcher, self._acks, sender, metrics
-        )
-        self.parking = self._failures.parking
+        self.parking = Parking(self.queue, self._acks, sender, self.keeps_order)
+        self._failures = FailurePath(runner, self.parking, self._acks, sender, metrics)
         self._throttle = Throttle(options["throttle_rate"], self.queue)
         self._backlog = Backlog(options["batch"], options["batch_wait"], self._throttle)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
-        self._prefetch = Prefetch(
-            self._subscription, self._acks, options["prefetch"], settings.prefetch_bytes
-        )
-        self._isolation = Isolation()
         self._splits: dict[int, Split] = {}
         """The failed batches, by the tag of the message that runs alone now."""
 
         self._handled = 0
         self._draining = False
+        self._has_handed_over = False
         self._timer_is_set = False
         self._is_inspected = False
 
@@ -87,26 +98,30 @@ class Consumer(Role):
         message.attempt = turn.attempt
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
-        self._prefetch.measure(body)
         if message.redelivered:
             self._metrics.redelivered.inc()
 
-        is_wanted = self._subscription.is_active or self._isolation.keeps_late_deliveries(session)
-        if self._draining or not is_wanted:
+        if not self._wants_deliveries:
             self._requeue([delivery])
         elif turn.due_at > time():
             self._postpone(delivery, turn)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.handler, failure.result, 0.0)
-        elif is_suspect(delivery):
-            self._isolate(delivery)
-        else:
+        elif not is_suspect(message):
             self._accept(delivery)
+        elif self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
+            self._run_alone(delivery)
+        else:
+            self._isolate(delivery)
+
+    @property
+    def _wants_deliveries(self) -> bool:
+        return not self._draining
+
+    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
+        self.parking.postpone(delivery, turn)
 
     def _accept(self, delivery: Delivery) -> None:
-        if not self._options["single_active_consumer"]:
-            self._prefetch.adjust(delivery.session)
-
         # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
         if delivery.attempt > 1:
             policy = self._failures.policy(self._runner.dispatcher.find_name(delivery.message))
@@ -125,18 +140,17 @@ class Consumer(Role):
             return True
         return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)
 
-    def _isolate(self, suspect: Delivery) -> None:
-        """Run a suspect if nothing else can run. Otherwise stop the deliveries, and let it wait."""
-        if self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
-            self._run_alone(suspect)
-        elif self._options["single_active_consumer"]:
-            self._accept(suspect)  # A cancel would hand the queue over.
-        else:
-            self._subscription.cancel(suspect.session)
-            self._isolation.add(suspect)
-
     def _run_alone(self, suspect: Delivery) -> None:
-        log_suspect(suspect, self._runner.dispatcher.find_name(suspect.message))
+        """Name a suspect before it runs: a crash leaves no other trace."""
+        count = read_count(suspect.message.headers, DELIVERY_COUNT)
+        detail = (
+            f"workers have crashed or lost their connection {count} times while they held it, so it"
+            " runs alone; if the worker dies now, this message is the likely cause"
+        )
+        fields = logs.handler_fields(self.queue, self._runner.dispatcher.find_name(suspect.message))
+        fields |= logs.message_fields(suspect.message)
+        logs.event("isolating", logging.WARNING, **fields, detail=detail)
+
         self._backlog.add(suspect._replace(runs_alone=True))
         self._dispatch()
 
@@ -144,8 +158,6 @@ class Consumer(Role):
         """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
         if self._subscription.is_replacing:
             return  # An ack would make the broker deliver to the subscription that is ending.
-        if self._splits and self._options["single_active_consumer"]:
-            return  # Later messages would overtake the rest of the failed batch.
 
         while self._backlog:
             limit = self._claim(self._options["batch"])
@@ -159,12 +171,16 @@ class Consumer(Role):
         """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
         delivery, result, seconds, failure, handler = outcome
         self._metrics.count(handler, result, seconds)
-        self._throttle.count(result)
+
+        # The throttle saves retries. A handler that polls without a limit can't run out of them.
+        is_polling = result is Result.RETRY and self._failures.policy(handler).has_no_limit
+        if not is_polling:
+            self._throttle.count(result)
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
 
-        if delivery.session is not self._acks.session:
-            self._metrics.stale.inc()  # Its channel is closed, so the broker redelivers it.
+        if not self._holds(delivery):
+            self._metrics.stale.inc()  # The broker delivers it again.
         elif failure is None or result is Result.SKIPPED:
             self._acks.ack(delivery)
             if result is Result.HANDLED:
@@ -183,7 +199,6 @@ class Consumer(Role):
     def begin(self, session: Session) -> None:
         """Subscribe, unless draining."""
         self._acks.begin(session)
-        session.closes_abruptly = self._options["single_active_consumer"]  # See `drain`.
         if self._draining:
             session.ready = True
             return
@@ -194,15 +209,12 @@ class Consumer(Role):
             self._is_inspected = True
             inspect_queue(session)
 
-        if self._options["single_active_consumer"]:  # A new subscription would hand the queue over.
-            self._subscription.start(session, self._options["prefetch"])
-        else:
-            self._prefetch.start(session)
+        self._subscribe(session)
 
     def tick(self) -> None:
-        """Enforce timeouts, flush acks, and go on once everything is settled."""
+        """Enforce timeouts, flush acks, and end a drain once everything is settled."""
         self._runner.tick()
-        if self._runner.is_retiring:
+        if self._runner.is_retiring and not self._has_handed_over:
             self.drain()
             self._requeue(self._runner.take_back())  # A stuck handler may strand others later.
 
@@ -214,10 +226,8 @@ class Consumer(Role):
 
         if self._draining:
             self._requeue(self.parking.release())
-
-        if session := self._acks.session:
-            self._make_room(session)
-            self._continue(session)
+            if (session := self._acks.session) and self._is_settled:
+                self._close(session)
 
     def drain(self) -> None:
         """Take no more messages, and give back those that no handler has started."""
@@ -225,13 +235,19 @@ class Consumer(Role):
             return
         self._draining = True
 
-        waiting = self._take_back()
+        self._requeue(self._take_back())
 
-        # A cancel activates the next single consumer, which would overtake what is held here.
-        session = self._acks.session
-        if session and not self._options["single_active_consumer"]:
-            self._subscription.cancel(session)
-        self._requeue(waiting)
+    def hand_over(self) -> None:
+        """Leave the running messages to the next worker, however their handlers end.
+
+        A connection that closed on them would count towards the queue's delivery limit.
+        """
+        if self._has_handed_over:
+            return
+
+        running = [delivery for delivery in self._runner.deliveries if self._holds(delivery)]
+        self._has_handed_over = True
+        self._give_back_running(running)
 
     def end(self) -> None:
         """Drop waiting messages: the broker redelivers them."""
@@ -251,40 +267,14 @@ class Consumer(Role):
     @property
     def _is_settled(self) -> bool:
         """True if no message is on its way here, to a handler or back to the queue."""
-        is_busy = self.in_flight or self._backlog or self._subscription.is_cancelling
+        if self._runner.in_flight and not self._has_handed_over:
+            return False
+
+        is_busy = self._failures.in_flight or self._backlog or self._subscription.is_cancelling
         return not is_busy and self._acks.have_arrived
 
-    def _continue(self, session: Session) -> None:
-        """Finish a drain, run the next suspect, or let deliveries start again."""
-        if self._draining:
-            if self._is_settled:
-                session.close()
-            return
-
-        if self._isolation.is_on and self._is_settled and (suspect := self._isolation.take()):
-            self._run_alone(suspect)
-
-        is_stopped = not (self._subscription.is_active or self._subscription.is_cancelling)
-        if is_stopped and not self._isolation.is_on and self._prefetch.has_room:
-            self._prefetch.start(session)
-
-    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
-        """Make an early message wait again. A retry on a single-active queue keeps its place."""
-        if self._options["single_active_consumer"] and turn.attempt > 1:
-            self.parking.hold(delivery, turn)
-        else:
-            self.parking.park(delivery, turn)
-
-    def _make_room(self, session: Session) -> None:
-        """Subscribe again if stalled copies fill the prefetch: only consuming ends an alarm."""
-        if self._options["single_active_consumer"] or not self._subscription.is_active:
-            return
-
-        is_starved = self._runner.has_room and not self._backlog
-        if is_starved and self.parking.claim_room():
-            self._subscription.start(session, self._subscription.prefetch)
-        elif self.parking.held and not self._runner.in_flight:
-            self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
+    def _close(self, session: Session) -> None:
+        session.close()
 
     def _note_activity(self) -> None:
         """Keep MQ_IDLE_EXIT from ending the process. Time while disconnected doesn't count."""
@@ -300,12 +290,12 @@ class Consumer(Role):
     def _collect(self) -> None:
         failed_batch = []
         for outcome in self._runner.collect():
-            if outcome.failure and outcome.failure.is_shared and self._is_current(outcome):
+            if outcome.failure and outcome.failure.is_shared and self._holds(outcome.delivery):
                 failed_batch.append(outcome)
                 continue
 
             self.settle(outcome)
-            if self._splits and self._is_current(outcome):
+            if self._splits and self._holds(outcome.delivery):
                 self._continue_split(outcome)
 
         if failed_batch:
@@ -319,15 +309,15 @@ class Consumer(Role):
         if self._acks.is_due or not self._runner.in_flight:
             self._acks.flush()
 
-    def _is_current(self, outcome: Outcome) -> bool:
-        """Return True if the message's channel is still open."""
-        return outcome.delivery.session is self._acks.session
+    def _holds(self, delivery: Delivery) -> bool:
+        """Return True if a message that went to the runner is still ours to settle."""
+        return delivery.session is self._acks.session and not self._has_handed_over
 
     def _split(self, batch: list[Outcome]) -> None:
         """Look for the bad messages of a failed batch, unless no handler may start any more."""
         policy = self._failures.policy(batch[0].handler)
         if not self._draining:
-            self._advance(Split(batch, policy, self._options["single_active_consumer"]))
+            self._advance(Split(batch, policy, self.keeps_order))
             return
 
         for outcome in batch:
@@ -373,12 +363,7 @@ class Consumer(Role):
         for split in self._splits.values():
             waiting += [outcome.delivery for outcome in split.waiting]
         self._splits.clear()
-        return [*waiting, *self._backlog.clear(), *self._isolation.clear()]
-
-    def _requeue(self, deliveries: list[Delivery]) -> None:
-        """Requeue messages. Without a cancel they would return here, so the close does it."""
-        if not self._subscription.is_active:
-            self._acks.requeue(deliveries)
+        return waiting + self._backlog.clear()
 
     def _on_channel_closed(self, _channel: object, error: Exception) -> None:
         """Notice the consumer timeout of a replaced subscription, which the broker can't cancel."""
@@ -393,3 +378,19 @@ class Consumer(Role):
             self._acks.flush()
             self._failures.note_taken_back(self._runner.deliveries)
             session.close(ConnectionFailure("cancelled", CANCELLED))
+
+    @abstractmethod
+    def _subscribe(self, session: Session) -> None:
+        """Start the deliveries of a new session."""
+
+    @abstractmethod
+    def _isolate(self, suspect: Delivery) -> None:
+        """Deal with a suspect that has arrived beside other messages."""
+
+    @abstractmethod
+    def _requeue(self, deliveries: list[Delivery]) -> None:
+        """Give messages back that no handler is working on."""
+
+    @abstractmethod
+    def _give_back_running(self, deliveries: list[Delivery]) -> None:
+        """Give messages back whose handlers will not finish in time."""

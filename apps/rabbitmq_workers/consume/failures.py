@@ -12,16 +12,14 @@ from time import time
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
-from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.acks import Acks, audit_dead_letter
+from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.copies import Copies, room_in_frame
 from rabbitmq_workers.consume.parking import REMEMBERED, Parking, Turn
 from rabbitmq_workers.consume.results import Delivery, Failure, identity
 from rabbitmq_workers.consume.retries import RetryPolicy
-from rabbitmq_workers.consume.runners.invocation import Dispatcher
+from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -39,28 +37,26 @@ class FailurePath:
 
     def __init__(
         self,
-        settings: ConsumerSettings,
-        spec: ConsumerSpec,
-        dispatcher: Dispatcher,
+        runner: Runner,
+        parking: Parking,
         acks: Acks,
         sender: Sender,
         metrics: ConsumerMetrics,
     ) -> None:
-        self.parking = Parking(spec.queue, acks, sender)
-        self._audit = settings.audit
-        self._spec = spec
+        self._parking = parking
+        self._spec = runner.spec
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
         self._dead_letters = Copies(sender, acks)
-        self._dispatcher = dispatcher
-        self._reporters = dispatcher.reporters
+        self._dispatcher = runner.dispatcher
+        self._reporters = runner.dispatcher.reporters
         self._taken_back: set[Hashable] = set()
 
     @property
     def in_flight(self) -> int:
         """How many copies should be confirmed in a moment."""
-        return self.parking.in_flight + len(self._dead_letters.pending)
+        return self._parking.in_flight + len(self._dead_letters.pending)
 
     def policy(self, handler: str) -> RetryPolicy:
         """Return the retries of the handler with this name."""
@@ -93,10 +89,7 @@ class FailurePath:
         self._metrics.retried.labels(failure.handler).inc()
         delay = policy.delay(delivery.attempt, failure.retry_after)
         turn = Turn(delivery.attempt + 1, time() + delay if delay else 0.0)
-        if self._spec.options["single_active_consumer"]:
-            self.parking.hold(delivery, turn)
-        else:
-            self.parking.park(delivery, turn)
+        self._parking.retry(delivery, turn)
 
     def note_taken_back(self, running: Iterable[Delivery]) -> None:
         """Fail these messages when they return.
@@ -109,7 +102,7 @@ class FailurePath:
 
     def tick(self) -> None:
         """Leave dead letters to the broker if their copies are blocked or late."""
-        self.parking.tick()
+        self._parking.tick()
 
         self._dead_letters.find_stalled()
         for copy in self._dead_letters.cancel_stalled():
@@ -117,7 +110,7 @@ class FailurePath:
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
-        self.parking.end()
+        self._parking.end()
         self._dead_letters.end()
 
     def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
@@ -145,8 +138,7 @@ class FailurePath:
         fields |= {"attempts": delivery.attempt, "detail": failure.detail}
 
         if copy_error is None:
-            if self._audit:
-                audit_dead_letter(message)
+            self._acks.audit_dead_letter(message)
             self._acks.ack(delivery)
             self._metrics.dead_lettered.labels(failure.handler).inc()
             logs.event("dead_lettered", logging.WARNING, **fields)

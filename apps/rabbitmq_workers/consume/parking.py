@@ -43,10 +43,12 @@ FIRST_TURN = Turn(attempt=1, due_at=0.0)
 class Parking:
     """Copies a message with its turn into a delay queue, and acknowledges it after the confirm.
 
-    The copy returns at the tail of the queue, so it holds up no other message.
+    The copy returns at the tail of the queue, so it holds up no other message. With `keeps_order`,
+    a retry waits in the worker instead, and so keeps its place.
     """
 
-    def __init__(self, queue: str, acks: Acks, sender: Sender) -> None:
+    def __init__(self, queue: str, acks: Acks, sender: Sender, keeps_order: bool) -> None:
+        self._keeps_order = keeps_order
         self._queue = queue
         self._acks = acks
         self._copies = Copies(sender, acks)
@@ -88,22 +90,33 @@ class Parking:
         """Go on counting attempts where `export_turns` left off."""
         self._turns.update((key, Turn(*turn)) for key, turn in turns.items())
 
-    def park(self, delivery: Delivery, turn: Turn) -> None:
-        """Send a message on its next hop, which is to the queue itself if it is due."""
+    def retry(self, delivery: Delivery, turn: Turn) -> None:
+        """Make a failed message wait for its next attempt."""
         self._remember(delivery, turn)
-        hop = delays.next_hop(self._queue, turn.due_at - time())
+        self.postpone(delivery, turn)
 
-        copy = copy_for_turn(delivery, turn)
-        if hop.expiration:
-            copy.set_expiration(hop.expiration)
+    def postpone(self, delivery: Delivery, turn: Turn) -> None:
+        """Make a message wait for its turn.
 
-        then = partial(self._on_copied, delivery, turn)
-        self._copies.publish(delivery, copy, "", hop.queue, then)
+        Only this worker's own retries may hold up a queue: any publisher can write the headers.
+        """
+        if self._keeps_order and self._turns.get(identity(delivery.as_received())) == turn:
+            self._wait(delivery, turn, may_park=False)
+        else:
+            self._park(delivery, turn)
 
-    def hold(self, delivery: Delivery, turn: Turn) -> None:
-        """Keep a message in the worker until it is due, so that it keeps its place in the queue."""
-        self._remember(delivery, turn)
-        self._wait(delivery, turn, may_park=False)
+    def send_to_tail(self, delivery: Delivery) -> None:
+        """Replace an unfinished message with a copy, at no cost in attempts or deliveries."""
+
+        def on_copied(error: str | None) -> None:
+            if error is None:
+                self._acks.ack(delivery)
+            else:
+                self._acks.requeue([delivery])
+
+        copy = copy_for_turn(delivery, Turn(delivery.attempt, due_at=0.0))
+        copy.set_header(headers.REPUBLISHED, True)
+        self._copies.publish(delivery, copy, "", self._queue, on_copied)
 
     def tick(self) -> None:
         """Notice stalled copies. They go on waiting, since a second copy would be a duplicate."""
@@ -137,6 +150,17 @@ class Parking:
         self._copies.end()
         self._waiting.clear()
 
+    def _park(self, delivery: Delivery, turn: Turn) -> None:
+        """Send a message on its next hop, which is to the queue itself if it is due."""
+        hop = delays.next_hop(self._queue, turn.due_at - time())
+
+        copy = copy_for_turn(delivery, turn)
+        if hop.expiration:
+            copy.set_expiration(hop.expiration)
+
+        then = partial(self._on_copied, delivery, turn)
+        self._copies.publish(delivery, copy, "", hop.queue, then)
+
     def _on_copied(self, delivery: Delivery, turn: Turn, error: str | None) -> None:
         if error is None:
             self._turns.pop(identity(delivery.as_received()), None)
@@ -164,7 +188,7 @@ class Parking:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
             if may_park and time() < turn.due_at:
-                self.park(delivery, turn)
+                self._park(delivery, turn)
             else:
                 self._wait(delivery, turn, may_park)
 

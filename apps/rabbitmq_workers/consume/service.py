@@ -13,6 +13,7 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec
+from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.restart_plan import RestartPlan
@@ -20,6 +21,7 @@ from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
+from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.restart import Handover, restart
@@ -101,7 +103,9 @@ class Service:
             workers = []
             parkings = {}
             for queue, runner in self._runners.items():
-                consumer = Consumer(settings, runner, metrics[queue], sender, quota)
+                consumer = consumer_class(runner.spec)(
+                    settings, runner, metrics[queue], sender, quota
+                )
                 parkings[queue] = consumer.parking
                 if restart.inherited:
                     consumer.parking.import_turns(restart.inherited.turns.get(queue, {}))
@@ -184,6 +188,11 @@ class Service:
 
         self._loop.close()
         return exit_code
+
+
+def consumer_class(spec: ConsumerSpec) -> type[Consumer]:
+    """Return the kind of consumer that a queue needs."""
+    return SingleActiveConsumer if spec.options["single_active_consumer"] else CompetingConsumer
 
 
 def _start(worker: Worker) -> Future[Exit]:

@@ -37,6 +37,10 @@ class Exit(IntEnum):
 SIGNALS = (signal.SIGTERM, signal.SIGINT)
 DUPLICATE_SIGNAL_SECONDS = 0.5
 """Seconds in which a second signal is ignored: `timeout` and supervisors send each one twice."""
+HAND_OVER_SECONDS = 2.0
+"""The end of the grace period, in which unfinished messages go back to their queues."""
+HAND_OVER_SHARE = 0.25
+"""The most that this may take of a short grace period."""
 
 
 _has_begun = False
@@ -90,6 +94,15 @@ class Drain:
     def was_signalled(self) -> bool:
         """True if a signal has asked the process to end."""
         return self._signalled_at is not None
+
+    @property
+    def is_about_to_expire(self) -> bool:
+        """True at the end of a signal's grace period.
+
+        Without a signal, a running message may be the cause, so the broker should count it.
+        """
+        reserve = min(HAND_OVER_SECONDS, HAND_OVER_SHARE * self._grace)
+        return self.was_signalled and self.remaining <= reserve
 
     @property
     def expired(self) -> bool:

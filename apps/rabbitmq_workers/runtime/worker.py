@@ -106,6 +106,8 @@ class Worker:
             self._status.draining = True
             self._role.drain()
         self._role.tick()
+        if self._drain.is_about_to_expire:
+            self._role.hand_over()
 
     def _pause(self, seconds: float) -> None:
         deadline = monotonic() + seconds

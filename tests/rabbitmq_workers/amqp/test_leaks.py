@@ -19,7 +19,8 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.cli.produce import Producer
-from rabbitmq_workers.consume.consumer import Consumer
+from rabbitmq_workers.consume.competing import CompetingConsumer
+from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
@@ -87,7 +88,8 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, Consumer
     metrics = ConsumerMetrics()
     settings = ConsumerSettings()
     runner = create_runner(settings, consumer_of(queue, nothing).resolve(), EventLoop())
-    return Consumer(settings, runner, metrics, BackgroundPublisher(lambda: connection)), metrics
+    sender = BackgroundPublisher(lambda: connection)
+    return CompetingConsumer(settings, runner, metrics, sender, Quota(settings)), metrics
 
 
 def producer(connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from contextlib import closing
+from functools import partial
 from itertools import accumulate
+from typing import Any
 
 import pytest
 from pika import BasicProperties
@@ -20,6 +22,7 @@ from tests.support.waiting import wait_until
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 LIMIT = 5
+SUSPICIOUS_COUNT = 4
 KB = 1000
 SLEEPER = """
 async def app(body: bytes):
@@ -53,7 +56,7 @@ def run_sleeper(shop: AppHarness, bodies: list[bytes]) -> WorkerProcess:
 
 
 @pytest.mark.parametrize("handler", ["scripted:handle", "scripted:handle_async"])
-def test_deadly_message_is_named_before_the_third_crash_and_dies_alone(
+def test_deadly_message_is_named_before_the_fifth_crash_and_dies_alone(
     harness: WorkerHarness, handler: str
 ) -> None:
     harness.redeclare(delivery_limit=LIMIT)
@@ -72,7 +75,8 @@ def test_deadly_message_is_named_before_the_third_crash_and_dies_alone(
     wait_until(is_done, within_s=60)
 
     assert sum(bool(each.find("started", body="crash")) for each in workers) == LIMIT + 1
-    events = [(line["event"], line.get("id") or line.get("body")) for line in workers[2].lines]
+    lines = workers[SUSPICIOUS_COUNT].lines
+    events = [(line["event"], line.get("id") or line.get("body")) for line in lines]
     assert events.index(("isolating", "deadly")) < events.index(("started", "crash"))
 
     [(properties, body)] = harness.fetch(harness.dead)
@@ -87,12 +91,14 @@ def test_suspects_that_reach_a_busy_worker_run_alone_and_then_it_widens_again(
     harness.redeclare(delivery_limit=LIMIT)
     harness.publish(*[b"slow 0.05 suspect"] * 3)
     with harness.broker.channel() as channel:
-        for _ in range(3):
-            channel.basic_get(harness.queue)
-        for tag in (1, 2, 3):
-            channel.basic_reject(tag)
-        for _ in range(3):
-            wait_until(lambda: channel.basic_get(harness.queue)[0])
+
+        def take_all() -> list[Any]:
+            return [wait_until(lambda: channel.basic_get(harness.queue)[0]) for _ in range(3)]
+
+        for _ in range(SUSPICIOUS_COUNT - 1):
+            for method in take_all():
+                channel.basic_reject(method.delivery_tag)
+        take_all()  # Closing the channel counts once more.
 
         worker = harness.start("run", handler="scripted:handle", concurrency=4)
         harness.publish(b"slow 0.5 busy")
@@ -103,6 +109,32 @@ def test_suspects_that_reach_a_busy_worker_run_alone_and_then_it_widens_again(
 
     harness.publish(*[b"slow 0.3"] * 4)
     worker.until(lambda: peak(worker) == 4, "the full concurrency")
+
+
+def test_three_cut_connections_leave_the_concurrency_as_it_was(shop: AppHarness) -> None:
+    source = """
+    import threading
+
+    together = threading.Barrier(4)
+
+    def app(message: Message):
+        together.wait()
+        say("together", cuts=message.headers.get("x-delivery-count", 0))
+        time.sleep(1)
+    """
+    shop.first.redeclare(delivery_limit=LIMIT)
+    shop.first.publish(*[b"job"] * 4)
+
+    with closing(FaultProxy(shop.first.broker.amqp_port)) as proxy:
+        worker = shop.run(
+            source, shop.first.queue, url=proxy.url, concurrency=4, reconnect_wait=0.05
+        )
+        worker.wait_for("together")
+        for cuts in (1, 2, 3):
+            proxy.cut()
+            worker.until(partial(worker.find, "together", cuts=cuts), "four jobs at once", 20)
+
+    assert not worker.find("isolating")
 
 
 def test_backlog_of_large_messages_stays_within_the_bytes_and_the_log_says_what_to_lower(

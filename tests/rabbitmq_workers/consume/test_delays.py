@@ -5,16 +5,19 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
 
 import pytest
 from pika import BasicProperties
+from pika.frame import Method
+from pika.spec import Basic
 
 from rabbitmq_workers import Publisher, Publishing, UnroutableError
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.broker import Broker, OldBroker
 from tests.support.waiting import wait_until
 
@@ -108,6 +111,21 @@ def test_early_message_is_parked_again_unparsed_and_at_no_cost(shop: AppHarness)
     assert "x-death" not in headers
     assert not headers.get("x-delivery-count")
     assert (shop.first.broker.depth(shop.first.queue), shop.first.dead_letters) == (0, 0)
+
+
+def test_new_worker_widens_its_prefetch_on_messages_that_are_not_due(
+    harness: WorkerHarness,
+) -> None:
+    harness.declare_delay_queues()
+    early = BasicProperties(headers={"x-due-at": int(time.time() + 900) * 1000})
+    harness.publish(*[b"early"] * 50, properties=early)
+
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
+        proxy.to_broker.record = sent = bytearray()
+        harness.start("run", url=proxy.url, prefetch=20)
+        wait_until(lambda: harness.delayed("10m") == 50)
+
+    assert Method(1, Basic.Qos(prefetch_count=20)).marshal() in sent
 
 
 def test_wrong_shape_is_an_error_and_waits_but_malformed_body_is_dead_lettered(

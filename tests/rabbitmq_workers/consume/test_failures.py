@@ -69,6 +69,23 @@ def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
     assert len(consumer.find("started")) == 13, "a new subscription would deliver some twice"
 
 
+@pytest.mark.parametrize(
+    ("body", "retries", "is_throttled"),
+    [(b"later", -1, False), (b"later", 5, True), (b"bad", -1, True)],
+    ids=["Retry without a limit", "Retry with a limit", "error without a limit"],
+)
+def test_throttle_counts_every_failure_but_a_retry_without_a_limit(
+    harness: WorkerHarness, body: bytes, retries: int, is_throttled: bool
+) -> None:
+    harness.declare_delay_queues()
+    harness.publish(*[body] * 12, b"good")
+    consumer = start(harness, retries=retries, backoff=600)
+    consumer.wait_for("finished", body="good")
+
+    assert consumer.stop() == 0
+    assert bool(consumer.find("throttled")) == is_throttled
+
+
 @pytest.mark.parametrize("runner", RUNNERS.values(), ids=list(RUNNERS))
 def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     harness: WorkerHarness, runner: dict[str, Any]
@@ -218,7 +235,7 @@ def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
 
 @pytest.mark.slow
 def test_crashing_message_does_not_dead_letter_prefetched_messages(harness: WorkerHarness) -> None:
-    harness.redeclare(delivery_limit=4)
+    harness.redeclare(delivery_limit=5)
     good = [b"good %d" % number for number in range(9)]
     harness.publish(b"crash", *good)
     consumers: list[WorkerProcess] = []

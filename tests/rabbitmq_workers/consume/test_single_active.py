@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import json
 import signal
+import time
+from contextlib import closing
 from itertools import pairwise
 
 import pytest
+from pika import BasicProperties
 
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
 from tests.support.waiting import wait_until
 
@@ -83,6 +87,44 @@ def test_worker_wide_concurrency_and_prefetch_do_not_reorder_messages(
 
     assert handled([worker]) == bodies
     assert_no_overlap([worker])
+
+
+def test_retry_that_only_headers_claim_does_not_hold_up_the_queue(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    harness.declare_delay_queues()
+    headers = {"x-retries": 1, "x-due-at": int(time.time() + 900) * 1000}
+    harness.publish(b"early", properties=BasicProperties(headers=headers))
+    harness.publish(b"good")
+
+    worker = harness.start("run", handler="scripted:handle", single_active_consumer=True)
+
+    assert wait_until(lambda: handled([worker]), within_s=20) == [b"good"]
+    assert harness.delayed("10m") == 1
+
+
+def test_own_retry_keeps_its_place_after_a_cut_connection(
+    harness: WorkerHarness, kind: str
+) -> None:
+    declare(harness, kind)
+    harness.declare_delay_queues()
+    harness.publish(b"flaky", b"good")
+
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
+        worker = harness.start(
+            "run",
+            url=proxy.url,
+            handler="scripted:handle",
+            single_active_consumer=True,
+            backoff=1,
+            reconnect_wait=0.05,
+        )
+        worker.until(lambda: worker.find("failed") and worker.metric("retried_total"), "a retry")
+        proxy.cut()
+        worker.wait_for("finished", body="good")
+
+    assert handled([worker]) == [b"flaky", b"good"]
 
 
 @pytest.mark.slow

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 from pika import BasicProperties
 
@@ -13,6 +15,9 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 HUNG = BasicProperties(message_id="hung")
 PRELUDE = """
     import atexit, pathlib
+    from rabbitmq_workers.consume.runners import base
+
+    base.STUCK_SECONDS = 2
 
     def wait_for_file(name):
         while not pathlib.Path(__file__).with_name(name).exists():
@@ -101,6 +106,71 @@ def test_stuck_handler_fails_only_its_message_and_worker_restarts_in_place(
     assert [body for _, body in shop.first.fetch(shop.first.dead)] == [b"hang"]
 
 
+def test_thread_that_returns_seconds_late_only_fails_its_message(shop: AppHarness) -> None:
+    source = """
+    import socket
+
+    app = App()
+
+    @app.consumer(FIRST, timeout=0.5, retries=0, concurrency=1)
+    def handle(body: str) -> None:
+        if body == "late":
+            client, server = socket.socketpair()
+            client.settimeout(5.5)
+            client.recv(1)
+        say("good")
+    """
+    shop.first.publish(b"late", b"good")
+    worker = shop.run(source)
+    worker.wait_for("good")
+
+    assert events(worker, "overdue", "restarting", "timeout") == ["overdue", "timeout"]
+
+
+def test_stuck_thread_beside_a_long_job_does_not_pause_a_queue_with_free_slots(
+    shop: AppHarness,
+) -> None:
+    source = """
+    import socket
+
+    @app.consumer(FIRST, type="call", timeout=0.5, retries=0, concurrency=8)
+    def call(message: Message) -> None:
+        client, server = socket.socketpair()
+        client.settimeout(4.5)
+        client.recv(1)
+
+    @app.consumer(FIRST, type="job")
+    def job(message: Message) -> None:
+        if message.body == b"long":
+            wait_for_file("finish")
+        say("good")
+    """
+    shop.first.publish(b"long", properties=BasicProperties(type="job"))
+    shop.first.publish(b"late", properties=BasicProperties(type="call"))
+    worker = shop.run(PRELUDE + source)
+    worker.wait_for("timeout")
+    assert not worker.find("restarting")
+
+    shop.first.publish(b"short", properties=BasicProperties(type="job"))
+    worker.wait_for("good")
+    assert len(worker.find("timeout")) == 1
+
+
+@pytest.mark.parametrize(
+    ("hung", "setup", "variables"),
+    [(2, "", {}), (1, "", {"prefetch": 1}), (1, "    base.HOPELESS_SECONDS = 3", {})],
+    ids=["in every slot", "in every slot that the prefetch fills", "in one slot for long"],
+)
+def test_worker_with_two_slots_restarts_for_stuck_threads(
+    shop: AppHarness, hung: int, setup: str, variables: dict[str, Any]
+) -> None:
+    shop.first.publish(*[b"hang"] * hung)
+    worker = shop.run(PRELUDE + THREAD + setup, concurrency=2, **variables)
+    wait_for_starts(worker, 2)
+
+    assert shop.first.dead_letters == hung
+
+
 def test_restart_waits_for_long_job_and_stays_live_while_app_loads(shop: AppHarness) -> None:
     source = """
     @app.consumer(SECOND)
@@ -150,6 +220,15 @@ def test_sigterm_while_handler_is_overdue_fails_its_message_and_exits(shop: AppH
     assert worker.stop() == 0
     assert events(worker, "loaded", "restarting", "timeout") == ["loaded", "timeout"]
     assert (shop.first.broker.depth(shop.first.queue), shop.first.dead_letters) == (1, 1)
+
+
+def test_sigterm_does_not_wait_for_a_stuck_thread_beside_free_slots(shop: AppHarness) -> None:
+    shop.first.publish(b"hang")
+    worker = shop.run(PRELUDE + THREAD, concurrency=2)
+    worker.wait_for("overdue")
+
+    assert worker.stop() == 0
+    assert shop.first.dead_letters == 1
 
 
 def test_sigterm_just_before_restart_exits_instead(shop: AppHarness) -> None:

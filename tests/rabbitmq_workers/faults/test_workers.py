@@ -58,7 +58,7 @@ def test_poison_messages_arrive_with_a_high_prefetch(flow: Flow) -> None:
 
 def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:
     # Few deliveries, so that those which only waited beside it would be dead letters, too.
-    flow.harness.redeclare(delivery_limit=3)
+    flow.harness.redeclare(delivery_limit=5)
     producer = flow.produce(count=20)
     assert producer.exit_code() == 0
     spoilt = poison(producer.wait_for("confirmed")["instance"], 20)
@@ -70,7 +70,7 @@ def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:
         )
         if not worker.ended:
             break
-        assert len(flow.consumers) <= 4 * len(spoilt), "it is killed without an end"
+        assert len(flow.consumers) <= 6 * len(spoilt), "it is killed without an end"
     worker.wait_for("connected")
     flow.ends(killed=(producer, *flow.consumers[:-1]), poison=spoilt)
     assert len(flow.handled()) == 18

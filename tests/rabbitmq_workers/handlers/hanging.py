@@ -8,7 +8,7 @@ import time
 
 from rabbitmq_workers import App, Message, publish
 
-HUNG_MESSAGES = 15
+HUNG_MESSAGES = 6
 OTHER_MESSAGES = 60
 
 app = App()

@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from contextvars import copy_context
+from math import ceil
 from queue import Empty, SimpleQueue
 from time import monotonic
 
@@ -16,8 +17,9 @@ from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
 from rabbitmq_workers.consume.runners.deadline import timeout_error
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
-from rabbitmq_workers.consume.runners.watch import GRACE_SECONDS, Watch, current_watch
+from rabbitmq_workers.consume.runners.watch import Watch, current_watch
 from rabbitmq_workers.message import Result
+from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Source
@@ -27,6 +29,12 @@ Job = list[Delivery]
 
 LOG_AFTER_SECONDS = 0.2
 """A handler that ends this soon after its timeout needs no line but that of its failure."""
+STUCK_SECONDS = 10.0
+"""How long an interrupted handler has to end, before it counts as stuck."""
+HOPELESS_SECONDS = 240.0
+"""How long it may be overdue beside free slots. The queue's consumer timeout allows for that."""
+LONG_JOB_SECONDS = 3.0
+"""While a restart waits for a job of this age, the other queues keep working."""
 PATIENCE_SECONDS = 1800.0
 """How long a restart waits for a job, beyond its timeout. RabbitMQ would take its message back."""
 STUCK = (
@@ -80,7 +88,7 @@ class Runner(ABC):
     @property
     def has_long_job(self) -> bool:
         """True if such a job has been here for seconds. Thread-safe."""
-        return any(age > GRACE_SECONDS for age in self._ages_of_live_jobs())
+        return any(age > LONG_JOB_SECONDS for age in self._ages_of_live_jobs())
 
     @property
     def processes(self) -> Sequence[Source]:
@@ -166,10 +174,13 @@ class Runner(ABC):
             watch.is_logged = True
             self._log_overdue(job, watch)
 
-        if watch.overdue_seconds < GRACE_SECONDS:
+        if watch.overdue_seconds < STUCK_SECONDS:
             return
 
         watch.is_stuck = True
+        if self._may_wait_for(watch):
+            return
+
         self.problem = STUCK
         if self.is_retiring:  # Only in a drain, since the job still occupies its thread or task.
             messages = [delivery.message for delivery in job]
@@ -177,6 +188,17 @@ class Runner(ABC):
             failures = reporter.report(messages, self._describe_overdue(watch))
             started = monotonic() - watch.overdue_seconds - watch.timeout
             self._announce(job, watch.handler, failures, started)
+
+    def _may_wait_for(self, stuck: Watch) -> bool:
+        """Return True if a stuck job holds up so little that a restart would cost more."""
+        if self.is_retiring or is_shutting_down() or stuck.overdue_seconds >= HOPELESS_SECONDS:
+            return False
+        if stuck.task and self._loop.is_blocked():
+            return False
+
+        options = self.spec.options
+        slots = min(options["concurrency"], ceil(options["prefetch"] / options["batch"]))
+        return sum(watch.is_stuck for watch in self._watches.copy().values()) < slots
 
     def _describe_overdue(self, watch: Watch) -> BaseException:
         error = timeout_error(watch.timeout)

@@ -12,8 +12,6 @@ from time import monotonic
 from types import FrameType, TracebackType
 from typing import Any
 
-GRACE_SECONDS = 3.0
-"""How long an interrupted handler has to end, before it counts as stuck."""
 RUNNERS_FOLDER = str(Path(__file__).parent)
 
 current_watch: ContextVar[Watch | None] = ContextVar("current_watch", default=None)

@@ -1,0 +1,140 @@
+"""The consumer of an ordinary queue, which it shares with other workers."""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Any
+
+from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer
+from rabbitmq_workers.consume.parking import Turn
+from rabbitmq_workers.consume.prefetch import Prefetch
+from rabbitmq_workers.consume.quota import Quota
+from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.consume.runners.base import Runner
+from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
+
+
+class CompetingConsumer(Consumer):
+    """Cancels and renews its subscription to fit the prefetch, and to run suspects alone."""
+
+    keeps_order = False
+
+    def __init__(
+        self,
+        settings: ConsumerSettings,
+        runner: Runner,
+        metrics: ConsumerMetrics,
+        sender: Sender,
+        quota: Quota,
+    ) -> None:
+        super().__init__(settings, runner, metrics, sender, quota)
+        self._isolation = Isolation()
+        self._prefetch = Prefetch(
+            self._subscription, self._acks, self._options["prefetch"], settings.prefetch_bytes
+        )
+
+    def tick(self) -> None:
+        """Also run the next suspect, or let deliveries start again."""
+        super().tick()
+        session = self._acks.session
+        if session is None or self._draining:
+            return
+
+        if self._isolation.is_on and self._is_settled and (suspect := self._isolation.take()):
+            self._run_alone(suspect)
+
+        if self._subscription.is_active:
+            self._make_room(session)
+        elif self._may_resume:
+            self._prefetch.start(session)
+
+    def drain(self) -> None:
+        """Cancel first, or what is given back would return here."""
+        if session := self._acks.session:
+            self._subscription.cancel(session)
+        super().drain()
+
+    def _subscribe(self, session: Session) -> None:
+        self._prefetch.start(session)
+
+    def _on_delivery(self, channel: object, method: Any, properties: Any, body: bytes) -> None:
+        self._prefetch.measure(body)
+        super()._on_delivery(channel, method, properties, body)
+
+    @property
+    def _wants_deliveries(self) -> bool:
+        return self._subscription.is_active or self._isolation.keeps_late_deliveries
+
+    def _accept(self, delivery: Delivery) -> None:
+        self._prefetch.adjust(delivery.session)
+        super()._accept(delivery)
+
+    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
+        self._prefetch.adjust(delivery.session)
+        super()._postpone(delivery, turn)
+
+    def _isolate(self, suspect: Delivery) -> None:
+        self._subscription.cancel(suspect.session)
+        self._isolation.add(suspect)
+
+    @property
+    def _may_resume(self) -> bool:
+        if self._subscription.is_cancelling or self._isolation.is_on:
+            return False
+        return self._prefetch.has_room
+
+    def _make_room(self, session: Session) -> None:
+        """Subscribe again if stalled copies fill the prefetch: only consuming ends an alarm."""
+        is_starved = self._runner.has_room and not self._backlog
+        if is_starved and self.parking.claim_room():
+            self._subscription.start(session, self._subscription.prefetch)
+        elif self.parking.held and not self._runner.in_flight:
+            self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
+
+    def _take_back(self) -> list[Delivery]:
+        return super()._take_back() + self._isolation.clear()
+
+    def _requeue(self, deliveries: list[Delivery]) -> None:
+        self._acks.requeue(deliveries)
+
+    def _give_back_running(self, deliveries: list[Delivery]) -> None:
+        for delivery in deliveries:
+            self.parking.send_to_tail(delivery)
+
+
+class Isolation:
+    """The suspects that wait until the consumer has finished everything else.
+
+    When a worker dies, RabbitMQ counts a failure for every message that it held. So the
+    neighbours of a deadly message would reach the delivery limit with it.
+    """
+
+    def __init__(self) -> None:
+        self.is_on = False
+        """True from a suspect's arrival until the last one has ended."""
+        self._suspects: deque[Delivery] = deque()
+
+    def add(self, suspect: Delivery) -> None:
+        """Keep a suspect for `take`."""
+        self.is_on = True
+        self._suspects.append(suspect)
+
+    @property
+    def keeps_late_deliveries(self) -> bool:
+        """True if what follows a suspect must stay, since requeuing would count."""
+        return bool(self._suspects) and self._suspects[0].session.version < FREE_NACKS_SINCE
+
+    def take(self) -> Delivery | None:
+        """Return the next suspect, or end the isolation. Call it when nothing runs."""
+        self.is_on = bool(self._suspects)
+        return self._suspects.popleft() if self.is_on else None
+
+    def clear(self) -> list[Delivery]:
+        """End the isolation, and return the suspects that still wait."""
+        suspects = list(self._suspects)
+        self._suspects.clear()
+        self.is_on = False
+        return suspects
