@@ -21,9 +21,9 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Confirm, Publication
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import App, check_app
+from rabbitmq_workers.consume.backlog import Quota
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.quota import Quota
-from rabbitmq_workers.consume.results import Outcome
+from rabbitmq_workers.consume.delivery import Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.service import consumer_class

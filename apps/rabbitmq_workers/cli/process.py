@@ -12,9 +12,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
+from rabbitmq_workers.consume.restart import restart
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
-from rabbitmq_workers.runtime.restart import restart
 from rabbitmq_workers.runtime.shutdown import Exit, end_children
 from rabbitmq_workers.telemetry import logs
 

@@ -8,7 +8,7 @@ from itertools import takewhile
 from time import monotonic
 
 from rabbitmq_workers.amqp.session import LINGER, Session
-from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.consume.delivery import Delivery
 from rabbitmq_workers.headers import AUDIT_ID
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.telemetry import logs

@@ -7,12 +7,12 @@ from typing import Any
 
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.consume.backlog import Quota
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer
+from rabbitmq_workers.consume.delivery import Delivery
 from rabbitmq_workers.consume.parking import Turn
-from rabbitmq_workers.consume.prefetch import Prefetch
-from rabbitmq_workers.consume.quota import Quota
-from rabbitmq_workers.consume.results import Delivery
 from rabbitmq_workers.consume.runners.base import Runner
+from rabbitmq_workers.consume.subscription import Prefetch
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 

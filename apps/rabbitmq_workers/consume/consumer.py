@@ -11,15 +11,13 @@ from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.backlog import Backlog, Throttle
-from rabbitmq_workers.consume.batches import Split, is_final
+from rabbitmq_workers.consume.backlog import Backlog, Quota, Throttle
+from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.failures import FailurePath
 from rabbitmq_workers.consume.parking import Parking, Turn
-from rabbitmq_workers.consume.queue_check import inspect_queue
-from rabbitmq_workers.consume.quota import Quota
-from rabbitmq_workers.consume.results import Delivery, Outcome
+from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.runners.base import Runner
-from rabbitmq_workers.consume.subscription import Subscription
+from rabbitmq_workers.consume.subscription import Subscription, inspect_queue
 from rabbitmq_workers.headers import DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import ConsumerSettings

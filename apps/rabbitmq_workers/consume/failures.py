@@ -13,9 +13,8 @@ from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.copies import Copies, room_in_frame
-from rabbitmq_workers.consume.parking import REMEMBERED, Parking, Turn
-from rabbitmq_workers.consume.results import Delivery, Failure, identity
+from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
+from rabbitmq_workers.consume.parking import REMEMBERED, Copies, Parking, Turn, room_in_frame
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import HandlerTimeout, Reject

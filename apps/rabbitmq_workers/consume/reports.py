@@ -11,7 +11,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any
 
-from rabbitmq_workers.consume.results import Failure, Failures
+from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import (

@@ -1,10 +1,19 @@
-"""How often a failed message is retried, and when."""
+"""How often a failed message is retried and when, and how a failed batch runs again."""
 
 from __future__ import annotations
 
+import logging
+from collections import deque
+
+from rabbitmq_workers.consume.delivery import Delivery, Outcome
+from rabbitmq_workers.message import Result
 from rabbitmq_workers.options import HandlerOptions, parse_backoff
+from rabbitmq_workers.telemetry import logs
 
 UNLIMITED = -1
+
+FAILURES_IN_A_ROW = 3
+"""Single failures that suggest an outage, in which each further call might take a timeout."""
 
 
 class RetryPolicy:
@@ -58,3 +67,54 @@ def _format_duration(seconds: float) -> str:
     if seconds < 7200:
         return f"{seconds / 60:.0f} min"
     return f"{seconds / 3600:.0f} h"
+
+
+class Split:
+    """Runs the messages of a failed batch again, one after another, within the same attempt.
+
+    After FAILURES_IN_A_ROW, the rest fail with the batch's error. No message becomes a dead letter
+    that way: it runs alone first. Where the order matters, only those run, since the others would
+    overtake one that fails.
+    """
+
+    def __init__(self, outcomes: list[Outcome], policy: RetryPolicy, keeps_order: bool) -> None:
+        self.waiting = deque(outcomes)
+        self._policy = policy
+        self._max_failures = 0 if keeps_order else FAILURES_IN_A_ROW
+        self._failures = 0
+
+        if not keeps_order:
+            # Bad messages at the front would otherwise hold up the same others in each attempt.
+            self.waiting.rotate(-FAILURES_IN_A_ROW * (outcomes[0].delivery.attempt - 1))
+
+    def count(self, result: Result) -> None:
+        """Note how a single message has ended."""
+        self._failures = self._failures + 1 if result.failed else 0
+
+    def give_up(self) -> list[Outcome]:
+        """Remove and return the messages that fail with the batch, if it is time for that."""
+        if self._failures < self._max_failures:
+            return []
+
+        failed = [outcome for outcome in self.waiting if not is_final(outcome, self._policy)]
+        self.waiting = deque(outcome for outcome in self.waiting if is_final(outcome, self._policy))
+        if failed:
+            queue = failed[0].delivery.session.queue
+            detail = "the rest of a failed batch waits for its retry"
+            logs.event(
+                "batch_postponed", logging.WARNING, queue=queue, size=len(failed), detail=detail
+            )
+        return failed
+
+    def take(self) -> Delivery:
+        """Return the next message, without the changes that the handler has made to it."""
+        delivery = self.waiting.popleft().delivery
+        message = delivery.as_received()
+        message.attempt = delivery.attempt
+        message.redelivered = True  # The batch may have handled it before it failed.
+        return delivery._replace(message=message)
+
+
+def is_final(outcome: Outcome, policy: RetryPolicy) -> bool:
+    """Return True if this failure would make a dead letter."""
+    return outcome.result is Result.REJECTED or policy.is_last(outcome.delivery.attempt)

@@ -13,10 +13,10 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec
+from rabbitmq_workers.consume.backlog import Quota
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.quota import Quota
-from rabbitmq_workers.consume.restart_plan import RestartPlan
+from rabbitmq_workers.consume.restart import Inheritance, RestartPlan, restart
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -24,7 +24,6 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
-from rabbitmq_workers.runtime.restart import Handover, restart
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import (
@@ -128,7 +127,9 @@ class Service:
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()
             turns = {queue: parking.export_turns() for queue, parking in parkings.items()}
-            restart.request(Handover(server.fileno(), process.counts, turns), self._drain, server)
+            restart.request(
+                Inheritance(server.fileno(), process.counts, turns), self._drain, server
+            )
 
         return min((code for code in exit_codes if code is not Exit.DRAINED), default=Exit.DRAINED)
 

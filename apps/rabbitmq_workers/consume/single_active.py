@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer, is_suspect
-from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.consume.delivery import Delivery
 
 
 class SingleActiveConsumer(Consumer):

@@ -1,11 +1,29 @@
-"""The consumer's one subscription."""
+"""Subscribing to a queue: the subscription, its prefetch, and a first check of the queue."""
 
 from __future__ import annotations
 
+import logging
+import re
 from collections.abc import Callable
 from typing import Any
 
+from pika.channel import Channel
+
+from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.consume.acks import Acks
+from rabbitmq_workers.telemetry import logs
+
+RECENT = 100
+"""About this many messages make up the average size."""
+MIB = 1024 * 1024
+
+DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
+DEAD_LETTER_KEY = "x-dead-letter-routing-key"
+CURRENT_ARGUMENT = re.compile(
+    rf"arg '({DEAD_LETTER_EXCHANGE}|{DEAD_LETTER_KEY})'.* is the value '(.*)' of"
+)
+"""Matches a queue's current argument in RabbitMQ's error for an inequivalent declare."""
 
 
 class Subscription:
@@ -58,3 +76,138 @@ class Subscription:
 
     def _on_cancelled(self, _frame: Any) -> None:
         self.is_cancelling = False
+
+
+class Prefetch:
+    """Starts at one message, and widens up to `limit` while the bodies fit into `max_bytes`.
+
+    RabbitMQ limits only their number. This aims at half of `max_bytes`, since sizes vary. If they
+    grow beyond that room, it stops the deliveries, and starts again at one.
+    """
+
+    def __init__(self, subscription: Subscription, acks: Acks, limit: int, max_bytes: int) -> None:
+        self._subscription = subscription
+        self._acks = acks
+        self._limit = limit
+        self._max_bytes = max_bytes
+        self._average_size = 0.0
+        self._samples = 0
+        self._has_warned = False
+
+    @property
+    def has_room(self) -> bool:
+        """True if deliveries may start again."""
+        return self._acks.held_bytes <= self._max_bytes / 2
+
+    def start(self, session: Session) -> None:
+        """Subscribe for one message, whose size and history are unknown."""
+        self._samples = 0
+        self._subscription.start(session, prefetch=1)
+
+    def measure(self, body: bytes) -> None:
+        """Add a body to the average size."""
+        if self._samples < RECENT:
+            self._samples += 1
+        self._average_size += (len(body) - self._average_size) / self._samples
+
+    def adjust(self, session: Session) -> None:
+        """Stop the deliveries if too much is held, or widen the prefetch if more would fit."""
+        if not self._subscription.is_active:
+            return
+
+        current = self._subscription.prefetch
+        if current > 1 and self._acks.held_bytes > self._max_bytes:
+            self._subscription.cancel(session)
+        elif current < self._limit and self._samples:
+            self._widen(session, current)
+
+    def _widen(self, session: Session, current: int) -> None:
+        fitting = int(self._max_bytes / 2 / max(1.0, self._average_size))
+        prefetch = max(1, min(fitting, self._limit))
+        if prefetch < self._limit:
+            self._warn(session.queue, prefetch)
+
+        # Each change is a new subscription, so small ones aren't worth it.
+        if prefetch >= min(2 * current, self._limit):
+            self._subscription.start(session, prefetch)
+
+    def _warn(self, queue: str, prefetch: int) -> None:
+        if self._has_warned:
+            return
+        self._has_warned = True
+
+        detail = (
+            f"messages of {self._average_size / MIB:.2g} MiB: the worker takes {prefetch} at a time"
+            f" instead of {self._limit}, to hold at most {self._max_bytes / MIB:.3g} MiB. If it"
+            " runs out of memory, lower `prefetch` and `concurrency`; if it has more to spare,"
+            " raise MQ_PREFETCH_BYTES"
+        )
+        logs.event("large_messages", logging.WARNING, queue=queue, prefetch=prefetch, detail=detail)
+
+
+def inspect_queue(session: Session) -> None:
+    """Warn about a queue that loses messages, and refuse a stream.
+
+    AMQP can't read a queue's arguments, but the error for an inequivalent declare names them: the
+    dead-letter exchange first, then its routing key. Either argument alone creates nothing if the
+    queue is gone. Without the configure permission this check finds nothing.
+    """
+    queue = session.queue
+
+    def probe(argument: str, value: str) -> None:
+        def declare(channel: Channel) -> None:
+            channel.add_on_close_callback(on_close)
+            channel.queue_declare(queue, durable=True, arguments={argument: value})
+
+        session.open_channel(declare)
+
+    def on_close(_channel: Channel, error: Any) -> None:
+        reply = str(error)
+        current = CURRENT_ARGUMENT.search(reply)
+
+        if "current is 'stream'" in reply:
+            reason = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
+            session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
+        elif "'auto_delete'" in reply:
+            detail = (
+                f"queue {queue!r} and its messages are deleted with its last consumer: declare it"
+                " without auto_delete"
+            )
+            logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
+        elif DEAD_LETTER_KEY in reply and "current is none" in reply:
+            # Our definitions lead there by a policy, which AMQP can't see.
+            reason = (
+                f"it has no x-dead-letter-exchange, and '{queue}.dead' doesn't exist. Import the"
+                " output of `workers definitions`; ignore this if a policy names another target"
+            )
+            _check_target(session, DEAD_LETTER_KEY, f"{queue}.dead", reason)
+        elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
+            probe(DEAD_LETTER_EXCHANGE, "")
+        elif current:
+            argument, name = current.groups()
+            reason = f"its {argument} names {name!r}, which doesn't exist. Declare it"
+            _check_target(session, argument, name, reason)
+
+    probe(DEAD_LETTER_KEY, queue)
+
+
+def _check_target(session: Session, argument: str, name: str, reason: str) -> None:
+    """Warn if the dead-letter exchange or queue doesn't exist."""
+
+    def declare_passively(channel: Channel) -> None:
+        channel.add_on_close_callback(on_close)
+        if argument == DEAD_LETTER_KEY:
+            channel.queue_declare(name, passive=True)
+        else:
+            channel.exchange_declare(name, passive=True)
+
+    def on_close(_channel: Channel, error: Any) -> None:
+        if "NOT_FOUND" in str(error):
+            _warn_of_dropped_letters(session.queue, reason)
+
+    session.open_channel(declare_passively)
+
+
+def _warn_of_dropped_letters(queue: str, reason: str) -> None:
+    detail = f"dead letters of queue {queue!r} are dropped: {reason}"
+    logs.event("no_dead_letters", logging.WARNING, queue=queue, detail=detail)

@@ -12,10 +12,10 @@ from threading import Timer
 from types import ModuleType
 from typing import Self
 
-from rabbitmq_workers.consume.results import Failures
-from rabbitmq_workers.consume.runners.deadline import Deadline
+from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.runners.event_loop import CLEANUP_SECONDS, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Call, Invocation
+from rabbitmq_workers.consume.runners.timeouts import Deadline
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Message, Result
 

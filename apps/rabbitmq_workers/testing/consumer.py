@@ -13,11 +13,10 @@ from pika import spec
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.batches import Split, is_final
+from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.failures import annotate
 from rabbitmq_workers.consume.parking import Turn, copy_for_turn
-from rabbitmq_workers.consume.results import Delivery, Outcome
-from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.consume.retries import RetryPolicy, Split, is_final
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.message import Message, Result

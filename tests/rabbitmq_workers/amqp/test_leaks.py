@@ -19,8 +19,8 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.cli.produce import Producer
+from rabbitmq_workers.consume.backlog import Quota
 from rabbitmq_workers.consume.competing import CompetingConsumer
-from rabbitmq_workers.consume.quota import Quota
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.runtime.shutdown import Drain, Exit

@@ -12,7 +12,7 @@ from pika import BasicProperties, spec
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.backlog import FAILURES_IN_A_ROW, Backlog, Throttle
-from rabbitmq_workers.consume.results import Delivery
+from rabbitmq_workers.consume.delivery import Delivery
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner

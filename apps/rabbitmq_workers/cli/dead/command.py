@@ -31,7 +31,7 @@ from rabbitmq_workers.cli.dead.actions import (
 )
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
-from rabbitmq_workers.consume.queue_check import DEAD_LETTER_KEY
+from rabbitmq_workers.consume.subscription import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
 from rabbitmq_workers.options import resolve

@@ -13,11 +13,10 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.results import Delivery, Failures, Outcome
-from rabbitmq_workers.consume.runners.deadline import timeout_error
+from rabbitmq_workers.consume.delivery import Delivery, Failures, Outcome
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
-from rabbitmq_workers.consume.runners.watch import Watch, current_watch
+from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings

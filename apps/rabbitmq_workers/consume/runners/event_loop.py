@@ -16,8 +16,7 @@ from types import AsyncGeneratorType, GeneratorType, TracebackType
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from rabbitmq_workers.consume.runners.deadline import timeout_error
-from rabbitmq_workers.consume.runners.watch import Watch, current_watch
+from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
 from rabbitmq_workers.telemetry import logs
 
 UNFINISHED = (

@@ -12,10 +12,10 @@ from contextlib import (
 from typing import Any, NamedTuple
 
 from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.reports import Reporter
-from rabbitmq_workers.consume.results import Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop, finish
-from rabbitmq_workers.consume.runners.watch import current_watch
+from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message

@@ -10,7 +10,7 @@ import pytest
 
 from rabbitmq_workers import Message, PartialBatchFailure, Reject
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.consume.results import Delivery, Outcome
+from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result

@@ -7,20 +7,68 @@ from __future__ import annotations
 
 import atexit
 import json
+import logging
 import os
 import signal
 import sys
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.runtime.health import Server
 from rabbitmq_workers.runtime.shutdown import SIGNALS, Drain, end_children
+from rabbitmq_workers.telemetry import logs
 
-VARIABLE = "RABBITMQ_WORKERS_HANDOVER"
+VARIABLE = "RABBITMQ_WORKERS_INHERITANCE"
 
 
-class Handover(NamedTuple):
+class RestartPlan:
+    """Drains the queues for a restart, without interrupting their handlers.
+
+    Queues with long jobs drain first. The others keep working until those jobs have ended.
+    """
+
+    def __init__(self, runners: Mapping[str, Runner], drain: Drain) -> None:
+        self.is_due = False
+        """True if the worker drains in order to restart."""
+        self._runners = runners
+        self._drain = drain
+
+    @property
+    def stuck_queues(self) -> list[str]:
+        """The queues that need the restart."""
+        return [queue for queue, runner in self._runners.items() if runner.problem]
+
+    def advance(self) -> None:
+        """Take the next step, if a handler is stuck. Call this periodically."""
+        if not self.stuck_queues:
+            return
+
+        for queue in self.stuck_queues:
+            runner = self._runners[queue]
+            if not (self.is_due or self._drain.requested):
+                self.is_due = True
+                logs.event("restarting", logging.WARNING, queue=queue, detail=runner.problem)
+            runner.is_retiring = True
+
+        slow = {queue: runner for queue, runner in self._runners.items() if runner.has_long_job}
+        for queue, runner in slow.items():
+            if self.is_due and not runner.is_retiring:
+                detail = "the restart waits for this queue's running handlers"
+                logs.event("restart_postponed", logging.WARNING, queue=queue, detail=detail)
+            runner.is_retiring = True
+        if slow:
+            return
+
+        for runner in self._runners.values():
+            runner.is_retiring = True
+        if not any(runner.has_live_job for runner in self._runners.values()):
+            self._drain.request()
+
+
+class Inheritance(NamedTuple):
     """What a worker leaves to its next start."""
 
     listener: int
@@ -35,16 +83,16 @@ class Restart:
     """Repeats this process's command line at exit, on request."""
 
     def __init__(self) -> None:
-        self.inherited: Handover | None = None
+        self.inherited: Inheritance | None = None
         """What the previous start left, if there was one."""
         self._environment: dict[str, str] = {}
         self._folder: Path | None = None
-        self._request: tuple[Handover, Drain, Server] | None = None
+        self._request: tuple[Inheritance, Drain, Server] | None = None
 
     def prepare(self) -> None:
         """Note how this process started. Call this before user code can change that."""
         if text := os.environ.pop(VARIABLE, None):
-            self.inherited = Handover(*json.loads(text))
+            self.inherited = Inheritance(*json.loads(text))
             signal.pthread_sigmask(signal.SIG_UNBLOCK, SIGNALS)
 
         self._environment = dict(os.environ)
@@ -54,27 +102,27 @@ class Restart:
         # The first to register runs last, after Sentry and others have sent what they hold.
         atexit.register(self.execute)
 
-    def request(self, handover: Handover, drain: Drain, server: Server) -> None:
+    def request(self, inheritance: Inheritance, drain: Drain, server: Server) -> None:
         """Restart instead of exiting, unless `drain` gets a signal until then."""
         if sys.platform != "win32":  # Its exec starts another process, which no supervisor knows.
-            self._request = handover, drain, server
+            self._request = inheritance, drain, server
 
     def execute(self) -> None:
         """Replace this process, if that was requested."""
         if self._request is None:
             return
 
-        handover, drain, server = self._request
+        inheritance, drain, server = self._request
         server.pause()
         _release_resources()
-        os.set_inheritable(handover.listener, True)
+        os.set_inheritable(inheritance.listener, True)
         if self._folder:
             with suppress(OSError):
                 os.chdir(self._folder)
 
         # PID 1 drops a signal that has no handler. A blocked one waits for `prepare`.
         signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
-        environment = self._environment | {VARIABLE: json.dumps(handover)}
+        environment = self._environment | {VARIABLE: json.dumps(inheritance)}
         if not drain.was_signalled:
             command = [sys.executable, *sys.orig_argv[1:]]
             os.execve(sys.executable, command, environment)  # noqa: S606 (our own command)

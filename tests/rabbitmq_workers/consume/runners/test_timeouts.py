@@ -11,7 +11,7 @@ from time import monotonic, sleep
 
 import pytest
 
-from rabbitmq_workers.consume.runners.deadline import Deadline
+from rabbitmq_workers.consume.runners.timeouts import Deadline
 from rabbitmq_workers.errors import HandlerTimeout
 
 SECONDS = 0.05
@@ -115,7 +115,7 @@ def test_late_interrupt_does_not_escape_handler_call() -> None:
 
 TRACED = """
 import sys, threading, time
-from rabbitmq_workers.consume.runners.deadline import Deadline
+from rabbitmq_workers.consume.runners.timeouts import Deadline
 from rabbitmq_workers.errors import HandlerTimeout
 
 deadline = Deadline()
