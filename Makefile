@@ -130,7 +130,7 @@ site: .venv/ready ## build the documentation site in build/site; fails on a dead
 
 # Coverage data looks like a leak, and a file that shadows an import shadows coverage's too.
 # Python 3.11 stalls traced code while a stuck handler's interrupt is pending.
-UNTRACEABLE := test_leaks.py or shadows_an_import or test_stuck.py
+UNTRACEABLE := test_leaks.py or shadows_an_import or test_restart.py
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage erase
 	$(BIN)/coverage run -m pytest -k "not ($(UNTRACEABLE))" $(or $(ONLY),tests/rabbitmq_workers tests/chart/test_app.py tests/docs/test_workers_page.py)

@@ -175,7 +175,7 @@ class ConsumerMetrics(Metrics):
         self.given_up = self._counter(
             "given_up_total", "Messages left to the broker without a confirmed copy"
         )
-        self.stale = self._counter("stale_acks_total", "Messages finished after a disconnect")
+        self.stale = self._counter("stale_acks_total", "Messages finished too late for an ack")
         self.restarts = self._counter("restarts_total", "Restarts because of a stuck handler")
         self.handler_seconds = self._histogram(
             "handler_seconds", "How long a handler ran", "handler"

@@ -7,10 +7,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from textwrap import dedent
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import pytest
 
+from rabbitmq_workers import Message
+from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.consume.delivery import Delivery
 from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
@@ -78,3 +81,8 @@ def shop(broker: Broker, harness: WorkerHarness, tmp_path: Path) -> Iterator[App
 def events(worker: WorkerProcess, *names: str) -> list[str]:
     """Return those of a worker's events that have these names, in order."""
     return [line["event"] for line in worker.lines if line["event"] in names]
+
+
+def delivery(attempt: int = 1) -> Delivery:
+    """Return an empty delivery without a session."""
+    return Delivery(cast(Session, None), None, b"", b"", attempt, Message(b""))

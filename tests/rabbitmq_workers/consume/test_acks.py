@@ -1,10 +1,18 @@
-"""The acks against a broker that, as RabbitMQ does, closes the channel on a wrong tag."""
+"""Acks in any order of completion, and their audit lines."""
 
 from __future__ import annotations
 
-from itertools import permutations, product
+import json
+from collections import Counter
+from itertools import pairwise, permutations, product
 
-from rabbitmq_workers.consume.acks import OpenTags
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from rabbitmq_workers.consume.acks import OpenTags, audit_handled, compress_ids
+from rabbitmq_workers.message import Message
+from tests.rabbitmq_workers.conftest import WorkerHarness
 
 TAGS = (1, 2, 4, 5)
 """pika has rejected 3 by itself, as it could not read it."""
@@ -64,3 +72,60 @@ def test_tags_after_slow_handler_are_acked_individually() -> None:
     for tag in (5, 2, 1, 4):
         tags.handle(tag)
     assert tags.take() == (2, [4, 5])
+
+
+def message(id_: str | None, redelivered: bool = False) -> Message:
+    return Message(b"", id_, redelivered, None, {})
+
+
+@given(st.lists(st.integers(1, 20), max_size=60))
+def test_ranges_cover_each_sequence_number_once_per_occurrence(sequences: list[int]) -> None:
+    runs = compress_ids(message(f"5f0c-{each}") for each in sequences).get("5f0c", [])
+    named = Counter(each for first, last in runs for each in range(first, last + 1))
+    assert named == Counter(sequences)
+    if len(set(sequences)) == len(sequences):
+        assert all(before[1] + 1 < after[0] for before, after in pairwise(runs)), "not the longest"
+
+
+def test_audit_ignores_ids_without_sequence_number() -> None:
+    assert compress_ids(map(message, ["a-1", "7d9b2c", "a-", "-3", "x-y", "a-2"])) == {
+        "a": [[1, 2]]
+    }
+
+
+def test_audit_line_marks_possible_duplicates(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    republished = Message(b"", "a-2", headers={"x-republished": True})
+    audit_handled([message("a-1"), message("b-7", redelivered=True), message(None), republished])
+    lines = capsys.readouterr().out.splitlines()
+    assert [json.loads(line) for line in lines] == [
+        {
+            "event": "handled",
+            "ranges": {"a": [[1, 2]], "b": [[7, 7]]},
+            "marked": {"a": [[2, 2]], "b": [[7, 7]]},
+            "redelivered": 1,
+        }
+    ]
+
+
+def test_message_with_custom_id_is_audited_by_audit_id_header() -> None:
+    assert compress_ids([Message(b"", "order-5512", headers={"x-audit-id": "a-3"})]) == {
+        "a": [[3, 3]]
+    }
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize("audit", [True, False])
+def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
+    harness: WorkerHarness, audit: bool
+) -> None:
+    producer = harness.start("produce", count=4, audit=audit)
+    consumer = harness.start("run", handler="trial:reject_poison", count=3, audit=audit)
+    assert (producer.exit_code(), consumer.exit_code()) == (0, 0)
+    confirmed = [line["through"] for line in producer.find("confirmed")]
+    dead = [
+        runs for line in consumer.find("dead_lettered") for runs in line.get("ranges", {}).values()
+    ]
+    audited = confirmed.count(4), consumer.handled.total(), dead
+    assert audited == ((1, 3, [[[3, 3]]]) if audit else (0, 0, []))

@@ -70,7 +70,9 @@ def test_timeout_of_async_handler_names_the_line_that_waited() -> None:
     with pytest.raises(HandlerTimeout) as caught:
         asyncio.run(run())
 
-    assert describe(caught.value).location == f"test_causes.py:{handle.__code__.co_firstlineno + 1}"
+    assert (
+        describe(caught.value).location == f"test_reports.py:{handle.__code__.co_firstlineno + 1}"
+    )
 
 
 def test_retries_in_a_task_group_wait_for_the_longest_of_their_delays() -> None:

@@ -22,9 +22,11 @@ from hypothesis.stateful import (
     rule,
     run_state_machine_as_test,
 )
+from pika import BasicProperties
 
 from rabbitmq_workers import Publisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
+from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.handlers.scripted import RETRY_AFTER
@@ -39,9 +41,15 @@ KINDS = ("good", "slow 0.05", "flaky", "later", "bad", "slow-bad 0.1", "reject",
 ALWAYS_FAIL = ("bad", "slow-bad", "reject", "odd", "hang", "crash")
 FAIL_ONCE = ("flaky", "later")
 DELIVERY_LIMIT = 5
-CRASHES_UNTIL_ISOLATED = 2
+CRASHES_UNTIL_ISOLATED = 4
 MAX_COSTLY = 2
-"""Crashing and hanging messages in a sequence. Each takes seconds."""
+"""Crashing, hanging and long messages in a sequence. Each takes seconds."""
+
+
+def has_started_long_job(worker: WorkerProcess) -> bool:
+    lines = worker.find("started")
+    bodies = [body for line in lines for body in line.get("bodies") or [line["body"]]]
+    return any(body.startswith(("long", "hang")) for body in bodies)
 
 
 class ConsumerMachine(RuleBasedStateMachine):
@@ -69,19 +77,32 @@ class ConsumerMachine(RuleBasedStateMachine):
         concurrency=st.integers(1, 4),
         retries=st.integers(0, 2),
         backoff=st.sampled_from([0, 0.2]),
+        keeps_order=st.booleans(),
     )
-    def configure(self, handler: str, **variables: Any) -> None:
+    def configure(self, handler: str, keeps_order: bool, **variables: Any) -> None:
         self.variables = {"handler": f"scripted:{handler}", "timeout": 1, **variables}
         if handler == "handle_batch":
             self.variables["batch"] = 4
+        elif keeps_order:  # With batches, a crash may dead-letter good messages there.
+            self.variables |= {"single_active_consumer": True, "concurrency": 1}
+            self.harness.replace_queue(
+                x_queue_type="quorum",
+                x_delivery_limit=DELIVERY_LIMIT,
+                x_single_active_consumer=True,
+            )
         self.start()
 
-    def start(self) -> None:
-        worker = self.harness.start(
-            "run", url=self.proxy.url, reconnect_wait=0.05, **self.variables
-        )
+    def start(self, **overrides: Any) -> None:
+        variables = self.variables | overrides
+        worker = self.harness.start("run", url=self.proxy.url, reconnect_wait=0.05, **variables)
         self.workers.append(worker)
         worker.wait_for("connected")
+
+    def stop(self, ending: signal.Signals) -> int:
+        if ending == signal.SIGKILL or "single_active_consumer" in self.variables:
+            self.interruptions += 1
+        self.workers[-1].signal(ending)
+        return self.workers[-1].exit_code()
 
     def restart_if_crashed(self) -> None:
         if self.workers[-1].ended:
@@ -125,10 +146,30 @@ class ConsumerMachine(RuleBasedStateMachine):
 
     @rule(ending=st.sampled_from([signal.SIGTERM, signal.SIGKILL]))
     def restart(self, ending: signal.Signals) -> None:
-        self.interruptions += ending == signal.SIGKILL
-        self.workers[-1].signal(ending)
-        assert self.workers[-1].exit_code() in (0, -signal.SIGKILL)
+        assert self.stop(ending) in (0, -signal.SIGKILL)
         self.start()
+
+    @precondition(lambda self: not self.has_alarm and self.costly < MAX_COSTLY)
+    @rule(seconds=st.sampled_from([1.7, 30]))
+    def roll_out_during_long_job(self, seconds: float) -> None:
+        """The shorter job ends just after its message was given back."""
+        self.costly += 1
+        assert self.stop(signal.SIGTERM) in (0, -signal.SIGKILL)
+        self.harness.publish(self.name("long"))
+
+        self.start(seconds=seconds, shutdown_timeout=2, handler_timeout=60)
+        worker = self.workers[-1]
+        worker.until(lambda: worker.ended or has_started_long_job(worker), "a long job")
+
+        assert self.stop(signal.SIGTERM) in (0, Exit.UNDRAINED, -signal.SIGKILL)
+        self.start()
+
+    @precondition(lambda self: not self.has_alarm)
+    @rule()
+    def publish_retry_that_is_never_due(self) -> None:
+        """It is not in the model, so it must neither run nor hold up the others."""
+        headers = {"x-retries": 1, "x-due-at": int(time.time() + 86_400) * 1000}
+        self.harness.publish(b"good never", properties=BasicProperties(headers=headers))
 
     @precondition(lambda self: not self.had_alarm)
     @rule()

@@ -54,6 +54,8 @@ def seconds(message: Message) -> float:
     action, *rest = message.body.split()
     if action == b"hang":
         return 3600.0
+    if action == b"long":
+        return float(os.environ["TRIAL_SECONDS"])
     return float(rest[0]) if action in (b"slow", b"slow-bad") else 0.0
 
 

@@ -1,16 +1,41 @@
-"""A batch that fails as a whole is split, so that only its bad messages fail."""
+"""The retry policy, and how a failed batch runs again."""
 
 from __future__ import annotations
 
 from typing import Any
 
 import pytest
+from pika import BasicProperties, spec
 
 from rabbitmq_workers import Message, Reject, Retry
+from rabbitmq_workers.consume.retries import RetryPolicy
+from rabbitmq_workers.options import QueueOptions, resolve
 from rabbitmq_workers.testing import Consumed
 from tests.rabbitmq_workers.fake_queue import consume
 
 ROWS = [str(number) for number in range(50)]
+
+
+@pytest.mark.parametrize(
+    ("given", "text"),
+    [
+        ({"retries": 20}, "1 of 20 in 5 s; the last in 3 h"),
+        ({"retries": 4, "backoff": "10,20"}, "1 of 4 in 10 s; the last in 70 s"),
+        ({"retries": 0}, "none left"),
+        ({"retries": -1}, "in 5 s, without a limit"),
+        ({}, "1 of 10 in 5 s; the last in 53 min"),
+    ],
+)
+def test_first_failure_says_how_long_retries_last(given: QueueOptions, text: str) -> None:
+    assert RetryPolicy(resolve(given, {}, {})).describe(attempt=1) == text
+
+
+def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
+    forged = {"x-original-exchange": "admin", "x-original-routing-key": "user.delete"}
+    method = spec.Basic.Deliver(exchange="shop", routing_key="order")
+    message = Message.delivered(method, BasicProperties(headers=forged), b"")
+    assert (message.exchange, message.routing_key) == ("shop", "order")
+    assert (message.original_exchange, message.original_routing_key) == ("shop", "order")
 
 
 def store(
