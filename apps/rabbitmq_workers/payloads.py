@@ -185,7 +185,7 @@ class _Decoder:
         except ValidationError as error:
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
             # Without the cause, which quotes the body: it may be secret.
-            raise kind(f"the body is not {self._name}: {format_errors(error)}") from None
+            raise kind(f"the body is not {self._name}: {_format_errors(error)}") from None
 
 
 class _UnionDecoder:
@@ -228,7 +228,7 @@ def _is_malformed(error: ValidationError) -> bool:
     return not first["loc"] and first["type"] in ("json_invalid", "string_unicode")
 
 
-def format_errors(error: ValidationError) -> str:
+def _format_errors(error: ValidationError) -> str:
     """Format pydantic's errors as `items.0.price: Field required`."""
     lines = []
     for details in error.errors(include_input=False)[:MAX_FIELDS]:

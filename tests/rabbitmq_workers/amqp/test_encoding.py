@@ -30,6 +30,7 @@ from rabbitmq_workers import BadMessageError, Publisher, Publishing, publish, pu
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.test_payloads import Placed
 
 SECRET = "s3cret"
 NOON = datetime(2026, 1, 1, 12, tzinfo=UTC)
@@ -56,11 +57,6 @@ class Gift(Item):
 
 class Open(BaseModel):
     model_config = ConfigDict(extra="allow")
-
-
-@dataclass
-class Placed:
-    id: int
 
 
 @dataclass

@@ -7,7 +7,7 @@ import logging
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from functools import partial
+from functools import partial, wraps
 from threading import active_count
 from typing import Any
 
@@ -224,7 +224,8 @@ def test_unannotated_second_parameter_gets_the_message_by_its_name() -> None:
 
 
 def test_failure_of_a_standard_library_function_is_located_there() -> None:
-    with MemoryBroker({"orders": json.loads}, raise_errors=False) as broker:
+    annotated = wraps(handle)(partial(json.loads))  # It adds no frame of this file.
+    with MemoryBroker({"orders": annotated}, raise_errors=False) as broker:
         [history] = broker.deliver("orders", ["one"]).results
     assert history.dead is not None
     assert history.dead.headers["x-exception-location"].startswith("__init__.py:")
@@ -273,8 +274,8 @@ def test_memory_broker_without_functions_by_queue_shows_what_it_expects(app: Any
 
 
 def test_plain_functions_consume_their_queues_with_the_default_retries() -> None:
-    def forward(anything) -> None:  # type: ignore[no-untyped-def]
-        Publisher().publish(anything, "second")
+    def forward(message: Message) -> None:
+        Publisher().publish(message, "second")
 
     with MemoryBroker({"first": forward, "second": handle}, raise_errors=False) as broker:
         assert broker.deliver("first", ["bad"]).acked

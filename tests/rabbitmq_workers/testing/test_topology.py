@@ -30,6 +30,7 @@ SHOP.declare_exchange("t-direct", "direct")
 SHOP.declare_exchange("t-fanout", "fanout")
 SHOP.consumer("t-orders", exchange="t-direct")(ignore)
 SHOP.consumer("t-mails", exchange="t-shop", routing_key=["order.*", "*.placed"])(ignore)
+SHOP.consumer("t-mails", type="*")(ignore)  # for what BCC routes here under another key
 SHOP.consumer("t-audit", exchange="t-fanout")(ignore)
 DEFINITIONS = app_definitions(SHOP, "/", (4, 3))
 
