@@ -176,7 +176,7 @@ def test_job_ignores_the_shared_autoscaler_and_budget(render: Render) -> None:
 
 
 def test_default_for_one_role_leaves_the_other_alone(render_with: Render) -> None:
-    for role, default in (("consumer", "kind=Job"), ("producer", "concurrency=8")):
+    for role, default in (("consumer", "rate=5"), ("producer", "concurrency=8")):
         changed = render_with(f"workerDefaults.{default}").get("Deployment", role)
         assert changed.body == render_with().get("Deployment", role).body
 
