@@ -17,7 +17,7 @@ PRELUDE = """
     import atexit, pathlib
     from rabbitmq_workers.consume.runners import base
 
-    base.STUCK_SECONDS = 2
+    base.STUCK_SECONDS = 3
 
     def wait_for_file(name):
         while not pathlib.Path(__file__).with_name(name).exists():
@@ -158,7 +158,7 @@ def test_stuck_thread_beside_a_long_job_does_not_pause_a_queue_with_free_slots(
 
 @pytest.mark.parametrize(
     ("hung", "setup", "variables"),
-    [(2, "", {}), (1, "", {"prefetch": 1}), (1, "    base.HOPELESS_SECONDS = 3", {})],
+    [(2, "", {}), (1, "", {"prefetch": 1}), (1, "    base.HOPELESS_SECONDS = 4", {})],
     ids=["in every slot", "in every slot that the prefetch fills", "in one slot for long"],
 )
 def test_worker_with_two_slots_restarts_for_stuck_threads(
