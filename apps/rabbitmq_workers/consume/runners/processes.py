@@ -209,7 +209,7 @@ class Process:
     def _retire_if_due(self) -> None:
         """Let a child that has had its share of messages close its lifespan and exit."""
         limit = self._spec.options["max_messages_per_process"]
-        if limit is None or self._message_count < limit:
+        if not limit or self._message_count < limit:
             return
 
         self.disconnect()
