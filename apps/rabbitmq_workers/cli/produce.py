@@ -10,6 +10,7 @@ from collections.abc import Generator, Iterable, Iterator
 from math import inf
 from threading import Lock, Thread
 from time import monotonic, sleep
+from typing import Any
 
 from rabbitmq_workers.amqp.background import PublisherRole
 from rabbitmq_workers.amqp.connection import Backoff
@@ -158,7 +159,7 @@ class Feed:
 
     def _publish_source(self) -> None:
         for item in self._source:
-            messages = item if isinstance(item, list) else [item]
+            messages: list[Any] = item if isinstance(item, list) else [item]
             with self._lock:
                 wanted = self._wanted
                 taken = messages[: int(min(wanted, len(messages)))]
