@@ -121,7 +121,11 @@ class HandlerTable:
         """Return a message's handler, or None if it has none."""
         kind = message.type
         if kind in self._by_type and len(self._by_type[kind]) == 1:
-            return self._by_type[kind][0]
+            [owner] = self._by_type[kind]
+            if owner.allows_key(message):
+                return owner
+            # One class may serve several events, and a sibling has asked for this one.
+            return self._find_by_key(message) or owner
 
         if self._has_keys and (handler := self._find_by_key(message)):
             return handler

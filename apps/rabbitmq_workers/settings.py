@@ -111,7 +111,7 @@ class ProcessSettings(BaseModel):
     queue: str | None = Field(
         default=None,
         max_length=255,
-        description="the queue's name; an app defaults to all of its own",
+        description="the queue's name (or MQ_CH); an app defaults to all of its own",
     )
     count: int = Field(
         default=0,

@@ -77,7 +77,7 @@ def test_worker_variables_exist(path: Path) -> None:
     known = "".join(help_text("workers", command) for command in ("run", "produce"))
     named = set(re.findall(r"\bMQ_[A-Z_]*[A-Z]\b", path.read_text("utf-8")))
 
-    unknown = {name for name in named if name not in known}
+    unknown = {name for name in named if not re.search(rf"{name}\b", known)}
 
     assert not unknown
 

@@ -552,3 +552,17 @@ def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
     retries = {handler.name: handler.options["retries"] for handler in spec.handlers}
     assert retries == {"failing_once": 0, "failing_forever": 3}
     assert spec.options["retries"] == 3  # for a message that no handler takes
+
+
+@pytest.mark.parametrize("option", [(), "*"])
+def test_type_does_not_select_a_handler_against_its_key_if_a_sibling_bound_the_message(
+    option: Any,
+) -> None:
+    mail = Mail()
+    mail.add("welcome", Welcome, exchange="users", routing_key="user.new")
+    mail.add("rest", dict, type=option, exchange="users", routing_key="user.*")
+
+    assert mail.choose("Welcome", "users:user.gone") == "rest"
+    assert mail.choose("Welcome", "users:user.new") == "welcome"
+    assert mail.choose("Welcome", "users:former-key") == "welcome"
+    assert mail.choose("Welcome", None) == "welcome"
