@@ -157,7 +157,7 @@ class ConsumerMachine(RuleBasedStateMachine):
         assert self.stop(signal.SIGTERM) in (0, -signal.SIGKILL)
         self.harness.publish(self.name("long"))
 
-        self.start(seconds=seconds, shutdown_timeout=2, handler_timeout=60)
+        self.start(seconds=seconds, shutdown_timeout=2, timeout=60)
         worker = self.workers[-1]
         worker.until(lambda: worker.ended or has_started_long_job(worker), "a long job")
 
