@@ -32,10 +32,11 @@ extraObjects:
 queues:
   orders.new:
     deliveryLimit: 5
-    backoffSeconds: [1, 30]
-    maxMessagesPerProcess: 1000
     deadLetter:
       enabled: true
+  orders.urgent:
+    backoffSeconds: [1, 30]
+    maxMessagesPerProcess: 1000
 queueDefaults:
   deliveryLimit: 5
 broker:
