@@ -13,7 +13,7 @@ from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, Quota, Throttle
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
-from rabbitmq_workers.consume.failures import FailurePath
+from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.parking import Parking, Turn
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.runners.base import Runner

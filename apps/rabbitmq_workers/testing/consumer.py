@@ -14,7 +14,7 @@ from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
-from rabbitmq_workers.consume.failures import annotate
+from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.parking import Turn, copy_for_turn
 from rabbitmq_workers.consume.retries import RetryPolicy, Split, is_final
 from rabbitmq_workers.consume.runners.event_loop import EventLoop

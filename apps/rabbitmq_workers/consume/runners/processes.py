@@ -26,9 +26,9 @@ from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.app import ConsumerSpec, load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
-from rabbitmq_workers.consume.runners.inspection import Inspector, Responder
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
+from rabbitmq_workers.consume.runners.side_channel import Inspector, Responder
 from rabbitmq_workers.consume.runners.threads import Handle, ThreadRunner
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
 from rabbitmq_workers.dispatch import NO_HANDLER
