@@ -15,7 +15,7 @@ from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App, check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
-from rabbitmq_workers.delays import Duration, to_seconds
+from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, MalformedPayloadError, Reject
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.periodic import create_manual_tick
@@ -399,7 +399,7 @@ class MemoryBroker:
 
     def _accept(self, queue: str, message: Message, delay: Duration | None) -> MessageResult:
         history = MessageResult(message)
-        due_at = self._now + timedelta(seconds=to_seconds(delay or 0))
+        due_at = self._now + timedelta(seconds=seconds_left(delay or 0))
         if due_at > self._now:
             self._delayed.setdefault(due_at, []).append((queue, history))
         else:

@@ -171,6 +171,13 @@ def test_delayed_message_waits_until_the_test_has_advanced_by_its_delay(log: lis
         assert log == ["place", "pay", "expire"]
 
 
+def test_message_with_a_negative_delay_is_handled_at_once() -> None:
+    with MemoryBroker({"orders": lambda _message: None}) as broker:
+        broker.publish("late", "orders", delay=-1)
+
+        assert len(broker.consumed("orders").acked) == 1
+
+
 def test_handler_that_schedules_itself_runs_once_per_delay_and_not_at_the_end() -> None:
     async def poll(body: str) -> None:
         await rabbitmq_workers.publish_async(body, "q", delay=60)
