@@ -66,14 +66,15 @@ class Acks:
         self.ack_every = max(1, prefetch // ACK_SHARE)
         self._audits = audits
         self._unaudited: list[Message] = []
-        self._session: Session | None = None
+        self.last_session: Session
+        """That of the latest `begin`, even if it is closing."""
+        self._has_session = False
         self._tags = OpenTags()
 
     @property
     def session(self) -> Session | None:
         """The current session, or None if it is closed."""
-        session = self._session
-        return session if session is not None and session.open else None
+        return self.last_session if self._has_session and self.last_session.open else None
 
     @property
     def is_due(self) -> bool:
@@ -87,13 +88,14 @@ class Acks:
 
     def begin(self, session: Session) -> None:
         """Switch to a new session. Delivery tags restart at 1."""
-        self._session = session
+        self.last_session = session
+        self._has_session = True
         self.held_bytes = 0
         self._tags = OpenTags()
 
     def end(self) -> None:
         """Forget unsettled messages: the broker redelivers them."""
-        self._session = None
+        self._has_session = False
 
     def expect(self, delivery: Delivery) -> None:
         """Track a delivery."""
@@ -118,14 +120,14 @@ class Acks:
     def reject(self, delivery: Delivery, requeue: bool) -> None:
         """Return a message as failed, or have the broker dead-letter it."""
         if delivery.session is self.session:
-            delivery.session.channel.basic_reject(delivery.tag, requeue=requeue)
+            self.last_session.channel.basic_reject(delivery.tag, requeue=requeue)
             self._forget(delivery)
 
     def requeue(self, deliveries: Iterable[Delivery]) -> None:
         """Return messages that have not failed."""
         for delivery in deliveries:
             if delivery.session is self.session:
-                delivery.session.channel.basic_nack(delivery.tag, requeue=True)
+                self.last_session.channel.basic_nack(delivery.tag, requeue=True)
                 self._forget(delivery)
 
     def flush(self) -> None:

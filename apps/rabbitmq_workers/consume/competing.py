@@ -18,7 +18,11 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 
 class CompetingConsumer(Consumer):
-    """Cancels and renews its subscription to fit the prefetch, and to run suspects alone."""
+    """Cancels and renews its subscription to fit the prefetch, and to run suspects alone.
+
+    When a worker dies, RabbitMQ counts a failure for every message that it held. So the
+    neighbours of a deadly message would reach the delivery limit with it.
+    """
 
     keeps_order = False
 
@@ -31,7 +35,10 @@ class CompetingConsumer(Consumer):
         quota: Quota,
     ) -> None:
         super().__init__(settings, runner, metrics, sender, quota)
-        self._isolation = Isolation()
+        self._suspects: deque[Delivery] = deque()
+        """They wait until everything else is settled."""
+        self._is_isolating = False
+        """True from a suspect's arrival until the last one has ended."""
         self._prefetch = Prefetch(
             self._subscription, self._acks, self._options["prefetch"], settings.prefetch_bytes
         )
@@ -43,8 +50,11 @@ class CompetingConsumer(Consumer):
         if session is None or self._draining:
             return
 
-        if self._isolation.is_on and self._is_settled and (suspect := self._isolation.take()):
-            self._run_alone(suspect)
+        if self._is_isolating and self._is_settled:
+            if self._suspects:
+                self._run_alone(self._suspects.popleft())
+            else:
+                self._is_isolating = False
 
         if self._subscription.is_active:
             self._make_room(session)
@@ -66,23 +76,27 @@ class CompetingConsumer(Consumer):
 
     @property
     def _wants_deliveries(self) -> bool:
-        return self._subscription.is_active or self._isolation.keeps_late_deliveries
+        if self._subscription.is_active:
+            return True
+        # What follows a suspect must stay if requeuing would count.
+        return bool(self._suspects) and self._acks.last_session.version < FREE_NACKS_SINCE
 
     def _accept(self, delivery: Delivery) -> None:
-        self._prefetch.adjust(delivery.session)
+        self._prefetch.adjust(self._acks.last_session)
         super()._accept(delivery)
 
     def _postpone(self, delivery: Delivery, turn: Turn) -> None:
-        self._prefetch.adjust(delivery.session)
+        self._prefetch.adjust(self._acks.last_session)
         super()._postpone(delivery, turn)
 
     def _isolate(self, suspect: Delivery) -> None:
-        self._subscription.cancel(suspect.session)
-        self._isolation.add(suspect)
+        self._subscription.cancel(self._acks.last_session)
+        self._suspects.append(suspect)
+        self._is_isolating = True
 
     @property
     def _may_resume(self) -> bool:
-        if self._subscription.is_cancelling or self._isolation.is_on:
+        if self._subscription.is_cancelling or self._is_isolating:
             return False
         return self._prefetch.has_room
 
@@ -95,7 +109,10 @@ class CompetingConsumer(Consumer):
             self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
 
     def _take_back(self) -> list[Delivery]:
-        return super()._take_back() + self._isolation.clear()
+        waiting = [*super()._take_back(), *self._suspects]
+        self._suspects.clear()
+        self._is_isolating = False
+        return waiting
 
     def _requeue(self, deliveries: list[Delivery]) -> None:
         self._acks.requeue(deliveries)
@@ -103,38 +120,3 @@ class CompetingConsumer(Consumer):
     def _give_back_running(self, deliveries: list[Delivery]) -> None:
         for delivery in deliveries:
             self.parking.send_to_tail(delivery)
-
-
-class Isolation:
-    """The suspects that wait until the consumer has finished everything else.
-
-    When a worker dies, RabbitMQ counts a failure for every message that it held. So the
-    neighbours of a deadly message would reach the delivery limit with it.
-    """
-
-    def __init__(self) -> None:
-        self.is_on = False
-        """True from a suspect's arrival until the last one has ended."""
-        self._suspects: deque[Delivery] = deque()
-
-    def add(self, suspect: Delivery) -> None:
-        """Keep a suspect for `take`."""
-        self.is_on = True
-        self._suspects.append(suspect)
-
-    @property
-    def keeps_late_deliveries(self) -> bool:
-        """True if what follows a suspect must stay, since requeuing would count."""
-        return bool(self._suspects) and self._suspects[0].session.version < FREE_NACKS_SINCE
-
-    def take(self) -> Delivery | None:
-        """Return the next suspect, or end the isolation. Call it when nothing runs."""
-        self.is_on = bool(self._suspects)
-        return self._suspects.popleft() if self.is_on else None
-
-    def clear(self) -> list[Delivery]:
-        """End the isolation, and return the suspects that still wait."""
-        suspects = list(self._suspects)
-        self._suspects.clear()
-        self.is_on = False
-        return suspects

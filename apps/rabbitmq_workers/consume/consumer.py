@@ -59,6 +59,7 @@ class Consumer(Role, ABC):
         self._options = options = runner.spec.options
         self._settings = settings
         self._runner = runner
+        self._dispatcher = runner.dispatcher
         self._metrics = metrics
         self._quota = quota
 
@@ -122,7 +123,7 @@ class Consumer(Role, ABC):
     def _accept(self, delivery: Delivery) -> None:
         # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
         if delivery.attempt > 1:
-            policy = self._failures.policy(self._runner.dispatcher.find_name(delivery.message))
+            policy = self._dispatcher.policy(self._dispatcher.find_name(delivery.message))
             delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
 
         if self._needs_backlog:
@@ -145,7 +146,7 @@ class Consumer(Role, ABC):
             f"workers have crashed or lost their connection {count} times while they held it, so it"
             " runs alone; if the worker dies now, this message is the likely cause"
         )
-        fields = logs.handler_fields(self.queue, self._runner.dispatcher.find_name(suspect.message))
+        fields = logs.handler_fields(self.queue, self._dispatcher.find_name(suspect.message))
         fields |= logs.message_fields(suspect.message)
         logs.event("isolating", logging.WARNING, **fields, detail=detail)
 
@@ -171,7 +172,7 @@ class Consumer(Role, ABC):
         self._metrics.count(handler, result, seconds)
 
         # The throttle saves retries. A handler that polls without a limit can't run out of them.
-        is_polling = result is Result.RETRY and self._failures.policy(handler).has_no_limit
+        is_polling = result is Result.RETRY and self._dispatcher.policy(handler).has_no_limit
         if not is_polling:
             self._throttle.count(result)
         if result is Result.HANDLED:
@@ -313,9 +314,9 @@ class Consumer(Role, ABC):
 
     def _split(self, batch: list[Outcome]) -> None:
         """Look for the bad messages of a failed batch, unless no handler may start any more."""
-        policy = self._failures.policy(batch[0].handler)
+        policy = self._dispatcher.policy(batch[0].handler)
         if not self._draining:
-            self._advance(Split(batch, policy, self.keeps_order))
+            self._advance(Split(self.queue, batch, policy, self.keeps_order))
             return
 
         for outcome in batch:

@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 from zlib import crc32
 
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.message import Message, Result
 
@@ -14,7 +13,8 @@ from rabbitmq_workers.message import Message, Result
 class Delivery(NamedTuple):
     """A message as it arrived. Handlers may change `message`, so copies use the other fields."""
 
-    session: Session
+    session: object
+    """Only tells it from the deliveries of other sessions."""
     method: Any
     properties: bytes
     body: bytes
@@ -74,3 +74,16 @@ class Outcome(NamedTuple):
     """The handler's duration, divided by the batch size."""
     failure: Failure | None = None
     handler: str = NO_HANDLER
+
+
+def to_outcomes(
+    job: list[Delivery], handler: str, failures: Failures, seconds: float
+) -> list[Outcome]:
+    """Return the outcome of each delivery of one call. Those without a failure are handled."""
+    outcomes = []
+    for delivery in job:
+        if failure := failures.get(delivery.message):
+            outcomes.append(Outcome(delivery, failure.result, seconds, failure, failure.handler))
+        else:
+            outcomes.append(Outcome(delivery, Result.HANDLED, seconds, None, handler))
+    return outcomes

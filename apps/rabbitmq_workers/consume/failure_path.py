@@ -15,7 +15,6 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
 from rabbitmq_workers.consume.parking import REMEMBERED, Copies, Parking, Turn, room_in_frame
-from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
@@ -49,17 +48,12 @@ class FailurePath:
         self._metrics = metrics
         self._dead_letters = Copies(sender, acks)
         self._dispatcher = runner.dispatcher
-        self._reporters = runner.dispatcher.reporters
         self._taken_back: set[Hashable] = set()
 
     @property
     def in_flight(self) -> int:
         """How many copies should be confirmed in a moment."""
         return self._parking.in_flight + len(self._dead_letters.pending)
-
-    def policy(self, handler: str) -> RetryPolicy:
-        """Return the retries of the handler with this name."""
-        return self._reporters[handler].policy
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """Settle a message that must not reach the handler, and return why. Otherwise None."""
@@ -73,14 +67,14 @@ class FailurePath:
         else:
             return None
 
-        reporter = self._reporters[self._dispatcher.find_name(message)]
+        reporter = self._dispatcher.reporters[self._dispatcher.find_name(message)]
         failure = reporter.report([message], error)[message]
         self.settle(delivery, failure)
         return failure
 
     def settle(self, delivery: Delivery, failure: Failure) -> None:
         """Retry a message, or dead-letter it if it was rejected or has no retry left."""
-        policy = self.policy(failure.handler)
+        policy = self._dispatcher.policy(failure.handler)
         if failure.result is Result.REJECTED or policy.is_last(delivery.attempt):
             self._dead_letter(delivery, failure)
             return
@@ -125,7 +119,7 @@ class FailurePath:
             default_key = f"{self._spec.queue}.dead"
         key = self._spec.options["dead_letter_routing_key"] or default_key
 
-        copy = annotate(delivery, failure, self._spec.queue)
+        copy = annotate(delivery, failure, self._spec.queue, self._acks.last_session.frame_max)
         self._dead_letters.publish(delivery, copy, exchange, key, then)
 
     def _finish_dead_letter(
@@ -149,7 +143,9 @@ class FailurePath:
         logs.event("given_up", logging.ERROR, **fields, reason=reason)
 
 
-def annotate(delivery: Delivery, failure: Failure, queue: str) -> VerbatimProperties:
+def annotate(
+    delivery: Delivery, failure: Failure, queue: str, frame_max: int
+) -> VerbatimProperties:
     """Return the properties of a dead letter. The traceback loses its start if it doesn't fit."""
     copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.drop_headers(headers.DUE_AT)
@@ -170,7 +166,7 @@ def annotate(delivery: Delivery, failure: Failure, queue: str) -> VerbatimProper
         copy.set_header(name, _encode(text).decode())
 
     copy.set_header(headers.EXCEPTION_STACKTRACE, "")  # Its name takes room too.
-    size = min(room_in_frame(delivery, copy), LONGEST_TRACEBACK)
+    size = min(room_in_frame(frame_max, copy), LONGEST_TRACEBACK)
     if size > 0:
         end = _encode(failure.traceback)[-size:]
         copy.set_header(headers.EXCEPTION_STACKTRACE, end.decode(errors="ignore"))

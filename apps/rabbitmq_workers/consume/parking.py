@@ -57,6 +57,7 @@ class Parking:
         self._keeps_order = keeps_order
         self._queue = queue
         self._acks = acks
+        self._sender = sender
         self._copies = Copies(sender, acks)
         self._waiting: dict[int, Delivery] = {}
         """The messages that wait in the worker, by tag."""
@@ -132,7 +133,7 @@ class Parking:
 
         self._has_new_stalls = True
         if not was_stalled:
-            detail = f"messages wait in this worker meanwhile: {self._copies.stall_reason}"
+            detail = f"messages wait in this worker meanwhile: {self._sender.stall_reason}"
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def claim_room(self) -> bool:
@@ -199,7 +200,7 @@ class Parking:
                 self._wait(delivery, turn, may_park)
 
         self._waiting[delivery.tag] = delivery
-        delivery.session.call_later(min(seconds, PARK_AGAIN_SECONDS), on_timer)
+        self._acks.last_session.call_later(min(seconds, PARK_AGAIN_SECONDS), on_timer)
 
     def _remember(self, delivery: Delivery, turn: Turn) -> None:
         key = identity(delivery.as_received())
@@ -239,16 +240,12 @@ class Copies:
         self._sender = sender
         self._acks = acks
 
-    @property
-    def stall_reason(self) -> str:
-        """Why confirms may be late."""
-        return self._sender.stall_reason
-
     def publish(
         self, delivery: Delivery, copy: VerbatimProperties, exchange: str, key: str, then: OnCopied
     ) -> None:
         """Publish a delivery's body with these properties, as mandatory."""
-        if room_in_frame(delivery, copy) < 0:
+        session = self._acks.last_session
+        if room_in_frame(session.frame_max, copy) < 0:
             then("its copy's headers would not fit into a frame")
             return
         if len(key.encode()) > LONGEST_SHORT_STRING:
@@ -260,7 +257,7 @@ class Copies:
         self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
 
         answered = partial(self._on_answered, confirm)
-        confirm.when_answered(partial(delivery.session.call_threadsafe, answered))
+        confirm.when_answered(partial(session.call_threadsafe, answered))
 
     def find_stalled(self) -> bool:
         """Move late and blocked copies to `stalled`. Returns True if there were any."""
@@ -296,6 +293,6 @@ class Copies:
         self._acks.flush()
 
 
-def room_in_frame(delivery: Delivery, copy: VerbatimProperties) -> int:
+def room_in_frame(frame_max: int, copy: VerbatimProperties) -> int:
     """Return how many more bytes of headers fit into the frame."""
-    return delivery.session.frame_max - FRAME_RESERVE - copy.size
+    return frame_max - FRAME_RESERVE - copy.size

@@ -77,8 +77,11 @@ class Split:
     overtake one that fails.
     """
 
-    def __init__(self, outcomes: list[Outcome], policy: RetryPolicy, keeps_order: bool) -> None:
+    def __init__(
+        self, queue: str, outcomes: list[Outcome], policy: RetryPolicy, keeps_order: bool
+    ) -> None:
         self.waiting = deque(outcomes)
+        self._queue = queue
         self._policy = policy
         self._max_failures = 0 if keeps_order else FAILURES_IN_A_ROW
         self._failures = 0
@@ -99,10 +102,13 @@ class Split:
         failed = [outcome for outcome in self.waiting if not is_final(outcome, self._policy)]
         self.waiting = deque(outcome for outcome in self.waiting if is_final(outcome, self._policy))
         if failed:
-            queue = failed[0].delivery.session.queue
             detail = "the rest of a failed batch waits for its retry"
             logs.event(
-                "batch_postponed", logging.WARNING, queue=queue, size=len(failed), detail=detail
+                "batch_postponed",
+                logging.WARNING,
+                queue=self._queue,
+                size=len(failed),
+                detail=detail,
             )
         return failed
 

@@ -5,18 +5,16 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 from itertools import count
-from types import SimpleNamespace
-from typing import NamedTuple, cast
+from typing import NamedTuple
 
 from pika import spec
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.delivery import Delivery, Outcome
+from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.parking import Turn, copy_for_turn
-from rabbitmq_workers.consume.retries import RetryPolicy, Split, is_final
+from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.message import Message, Result
@@ -103,11 +101,7 @@ class MemoryConsumer:
         self._is_async = consumer.is_async
         self._keeps_order = consumer.options["single_active_consumer"]
         self._batch = consumer.options["batch"]
-        self._dispatcher = Dispatcher(ConsumerSettings.model_construct(), consumer, loop)
-
-        # A dead letter's copy and a split need no more of a session than this.
-        session = SimpleNamespace(queue=self._queue, frame_max=spec.FRAME_MAX_SIZE)
-        self._session = cast(Session, session)
+        self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
 
         self.ready: deque[Delivery] = deque()
         self._tags = count(1)
@@ -146,7 +140,7 @@ class MemoryConsumer:
 
         copy = Message.delivered(method, properties, message.body)  # A handler may change it.
         copy.attempt = headers.read_count(copy.headers, headers.RETRIES) + 1
-        return Delivery(self._session, method, properties.encoded, copy.body, copy.attempt, copy)
+        return Delivery(None, method, properties.encoded, copy.body, copy.attempt, copy)
 
     def _take_batch(self) -> list[Delivery]:
         size = min(self._batch, len(self.ready))
@@ -163,7 +157,8 @@ class MemoryConsumer:
         if not shared:
             return outcomes
 
-        split = Split(shared, self._find_policy(shared[0]), self._keeps_order)
+        policy = self._dispatcher.policy(shared[0].handler)
+        split = Split(self._queue, shared, policy, self._keeps_order)
         outcomes += split.give_up()
         while split.waiting:
             [alone] = self._call([split.take()], caller)
@@ -176,13 +171,7 @@ class MemoryConsumer:
         if taken:
             failures = failures | caller.call(invocation, taken, self._is_async)
 
-        outcomes = []
-        for delivery in batch:
-            if failure := failures.get(delivery.message):
-                outcomes.append(Outcome(delivery, failure.result, 0.0, failure, failure.handler))
-            else:
-                outcomes.append(Outcome(delivery, Result.HANDLED))
-        return outcomes
+        return to_outcomes(batch, invocation.name, failures, seconds=0.0)
 
     def _settle(self, outcome: Outcome) -> Delivery | None:
         """Record an attempt, and return the message's retry if it gets one."""
@@ -193,9 +182,9 @@ class MemoryConsumer:
         if failure is None or outcome.result is Result.SKIPPED:
             return None
 
-        policy = self._find_policy(outcome)
+        policy = self._dispatcher.policy(outcome.handler)
         if is_final(outcome, policy):
-            letter = annotate(delivery, failure, self._queue)
+            letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
             history.dead = as_delivered(delivery.body, letter, f"{self._queue}.dead")
             return None
 
@@ -205,6 +194,3 @@ class MemoryConsumer:
 
         retry = copy_for_turn(delivery, Turn(delivery.attempt + 1, due_at=0.0))
         return self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
-
-    def _find_policy(self, outcome: Outcome) -> RetryPolicy:
-        return self._dispatcher.reporters[outcome.handler].policy

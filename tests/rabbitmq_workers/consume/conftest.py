@@ -7,12 +7,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from textwrap import dedent
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
 from rabbitmq_workers import Message
-from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.delivery import Delivery
 from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
@@ -85,4 +84,4 @@ def events(worker: WorkerProcess, *names: str) -> list[str]:
 
 def delivery(attempt: int = 1) -> Delivery:
     """Return an empty delivery without a session."""
-    return Delivery(cast(Session, None), None, b"", b"", attempt, Message(b""))
+    return Delivery(None, None, b"", b"", attempt, Message(b""))

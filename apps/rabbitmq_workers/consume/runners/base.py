@@ -13,11 +13,10 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 
 from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.delivery import Delivery, Failures, Outcome
+from rabbitmq_workers.consume.delivery import Delivery, Failures, Outcome, to_outcomes
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
-from rabbitmq_workers.message import Result
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
@@ -183,7 +182,7 @@ class Runner(ABC):
         self.problem = STUCK
         if self.is_retiring:  # Only in a drain, since the job still occupies its thread or task.
             messages = [delivery.message for delivery in job]
-            reporter = self.dispatcher.invocations[watch.handler].reporter
+            reporter = self.dispatcher.reporters[watch.handler]
             failures = reporter.report(messages, self._describe_overdue(watch))
             started = monotonic() - watch.overdue_seconds - watch.timeout
             self._announce(job, watch.handler, failures, started)
@@ -256,13 +255,7 @@ class Runner(ABC):
     def _announce(self, job: Job, handler: str, failures: Failures, started: float) -> None:
         """Hand a job's outcomes to the I/O thread."""
         seconds = (monotonic() - started) / len(job)
-        outcomes = []
-        for delivery in job:
-            failure = failures.get(delivery.message)
-            result = failure.result if failure else Result.HANDLED
-            name = failure.handler if failure else handler
-            outcomes.append(Outcome(delivery, result, seconds, failure, name))
-        self._finished.append((job, outcomes))
+        self._finished.append((job, to_outcomes(job, handler, failures, seconds)))
 
         is_due = self._waiting.empty() or len(self._finished) >= self._enough
         if is_due and not self._announced:

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Failures
 from rabbitmq_workers.consume.reports import Reporter
+from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop, finish
 from rabbitmq_workers.consume.runners.timeouts import current_watch
 from rabbitmq_workers.dispatch import NO_HANDLER, Handler
@@ -50,13 +51,13 @@ class Dispatcher:
 
         # A handler's `retries=0` must not dead-letter a type that a rollout is about to add.
         self._unclaimed = Reporter(settings, spec.queue, spec.options, in_batches=False)
+        own = {name: invocation.reporter for name, invocation in self.invocations.items()}
+        self.reporters = {NO_HANDLER: self._unclaimed, **own}
         self._first = self.invocations[self._table.handlers[0].name]
 
-    @property
-    def reporters(self) -> dict[str, Reporter]:
-        """Each handler's reporter by its name, and that of NO_HANDLER."""
-        own = {name: invocation.reporter for name, invocation in self.invocations.items()}
-        return {NO_HANDLER: self._unclaimed, **own}
+    def policy(self, handler: str) -> RetryPolicy:
+        """Return the retries of the handler with this name."""
+        return self.reporters[handler].policy
 
     def route(self, messages: list[Message]) -> Route:
         """Choose the handler, and fail the messages that have none."""

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import closing
-from typing import Any, cast
+from typing import Any
 
 import pytest
 
 from rabbitmq_workers import Message, PartialBatchFailure, Reject
-from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -30,7 +29,7 @@ def outcomes(handler: Callable[[Any], object], given: Message | list[Message]) -
         return handler(messages)
 
     messages = given if isinstance(given, list) else [given]
-    job = [Delivery(cast(Session, None), None, b"", b"", 1, each) for each in messages]
+    job = [Delivery(None, None, b"", b"", 1, each) for each in messages]
     spec = consumer_of("queue", in_batches if given is messages else handler)
     with (
         closing(EventLoop()) as loop,
