@@ -254,18 +254,9 @@ class Outgoing(NamedTuple):
 
     def with_headers(self, more: Mapping[str, Any]) -> Outgoing:
         """Return the same message with more headers."""
-        return self._replace(properties=with_headers(self.properties, more))
-
-    def republished(self) -> Outgoing:
-        """Return a copy that is marked as a possible duplicate."""
-        return self.with_headers({REPUBLISHED: True})
-
-
-def with_headers(properties: BasicProperties, more: Mapping[str, Any]) -> BasicProperties:
-    """Return a copy with more headers."""
-    changed = copy.copy(properties)
-    changed.headers = {**(properties.headers or {}), **more} or None
-    return changed
+        properties = copy.copy(self.properties)
+        properties.headers = {**(properties.headers or {}), **more} or None
+        return Outgoing(self.body, properties)
 
 
 class TraceContext(NamedTuple):

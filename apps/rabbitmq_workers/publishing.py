@@ -140,9 +140,9 @@ class Publisher:
         """
         message = _with_properties(body, properties)
         [publication] = self._encode([message], routing_key, exchange, mandatory)
-        [confirm] = self._sender.send([publication])
+        self._sender.send([publication])
         try:
-            await self._wait_async(confirm, timeout)
+            await self._wait_async(publication.confirm, timeout)
         except PublishError as shared:
             error = copy.copy(shared)
             error.unconfirmed = [_with_id(message, publication)]
@@ -178,15 +178,15 @@ class Publisher:
         timeout: float | None,
     ) -> None:
         publications = self._encode(bodies, routing_key, exchange, mandatory)
-        confirms = self._sender.send(publications)
+        self._sender.send(publications)
         try:
-            self._wait(confirms, timeout)
+            self._wait(publications, timeout)
         except PublishError as shared:
             error = copy.copy(shared)  # A refused login gives every caller the same exception.
             error.unconfirmed = [
                 _with_id(body, publication)
-                for body, publication, confirm in zip(bodies, publications, confirms, strict=True)
-                if confirm.is_cancelled or confirm.error
+                for body, publication in zip(bodies, publications, strict=True)
+                if publication.confirm.is_cancelled or publication.confirm.error
             ]
             raise error from None
 
@@ -222,17 +222,18 @@ class Publisher:
     def _encode_message(self, message: Body, app_id: str) -> Outgoing:
         return encode_message(message, _new_id(), app_id)
 
-    def _wait(self, confirms: list[Confirm], timeout: float | None) -> None:
+    def _wait(self, publications: list[Publication], timeout: float | None) -> None:
         try:
-            for confirm in confirms:
+            for publication in publications:
+                confirm = publication.confirm
                 if not confirm.wait(timeout):
                     raise self._timeout_error(timeout)
                 if confirm.error:
                     raise confirm.error
         except BaseException:
             # Don't send after the caller has given up. Backwards, so that no message is skipped.
-            for confirm in reversed(confirms):
-                confirm.cancel()
+            for publication in reversed(publications):
+                publication.confirm.cancel()
             raise
 
     async def _wait_async(self, confirm: Confirm, timeout: float | None) -> None:

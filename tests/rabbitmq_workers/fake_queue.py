@@ -18,7 +18,7 @@ from pika import spec
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.publisher import Confirm, Publication
+from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import App, check_app
 from rabbitmq_workers.consume.backlog import Quota
@@ -29,11 +29,11 @@ from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.service import consumer_class
 from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.headers import COUNTS, DUE_AT
-from rabbitmq_workers.message import Body, Message, with_headers
+from rabbitmq_workers.message import Body, Message, Outgoing
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
-from rabbitmq_workers.testing.capture import Capture, as_message, as_received, make_confirm
+from rabbitmq_workers.testing.capture import Capture, as_message, as_received
 from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 
 TAG = "consumer"
@@ -173,7 +173,8 @@ class Stored:
         added = {name: count for name, count in counts if count}
         if self.message.due_at:
             added[DUE_AT] = encode_due_time(time() - 1)  # Its delay is over.
-        return as_received(with_headers(self.message.properties, added))
+        sent = Outgoing(self.message.body, self.message.properties)
+        return as_received(sent.with_headers(added).properties)
 
 
 class Queue(FakeChannel):
@@ -248,9 +249,8 @@ class Queue(FakeChannel):
                 self._lose_after = None
                 self.session.lost = True
 
-    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
+    def send(self, publications: list[Publication]) -> None:
         """Accept and confirm retries and dead letters."""
-        confirms: list[Confirm] = []
         for publication in publications:
             body, properties = publication.message
             tag = self._find_original(properties.message_id)
@@ -262,8 +262,7 @@ class Queue(FakeChannel):
                 self._ready.append(Stored(self._histories[tag], copy))
             else:
                 self._histories[tag].dead = copy
-            confirms.append(make_confirm())
-        return confirms
+            publication.confirm.answer()
 
     def basic_qos(self, prefetch_count: int) -> None:
         """Set the prefetch."""

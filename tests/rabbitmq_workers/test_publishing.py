@@ -129,7 +129,9 @@ def test_refused_message_in_batch_fails_alone(
     bodies: list[Body] = [f"{n}" for n in range(20)]
     bodies.insert(10, Publishing("bad", headers={"CC": "no list"}))
     messages = [encode_message(body, f"{number}") for number, body in enumerate(bodies)]
-    confirms = background.send(Publication(each, harness.queue) for each in messages)
+    publications = [Publication(each, harness.queue) for each in messages]
+    background.send(publications)
+    confirms = [each.confirm for each in publications]
     assert all(each.wait(TIMEOUT) for each in confirms)
     assert isinstance(confirms.pop(10).error, rabbitmq_workers.RefusedError)
     assert [each.error for each in confirms] == [None] * 20

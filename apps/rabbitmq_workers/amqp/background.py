@@ -8,14 +8,14 @@ import os
 # gevent may patch these modules after this import, so look their names up at each use.
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.connection import Disconnect, reconnect
 from rabbitmq_workers.amqp.failures import Reconnect
 from rabbitmq_workers.amqp.loop import Forked
-from rabbitmq_workers.amqp.publisher import Confirm, ConfirmingPublisher, Publication
+from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
 from rabbitmq_workers.settings import ConnectionSettings
@@ -47,22 +47,15 @@ class PublisherRole(Role):
         session = self._session
         return session is not None and session.blocked
 
-    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
-        """Queue messages, and return the confirm of each."""
-        confirms = []
-        queued = list(publications)
-        for publication in queued:
-            publication.confirm = Confirm()
-            confirms.append(publication.confirm)
-        self._enqueue(queued)
+    def send(self, publications: list[Publication]) -> None:
+        """Queue messages. Each one's confirm gets the answer."""
+        self._enqueue(publications)
 
         # A wake-up is a system call, so one serves all callers.
         session = self._session
         if session is not None and not self._is_woken:
             self._is_woken = True
             session.call_threadsafe(self._flush)
-
-        return confirms
 
     def begin(self, session: Session) -> None:
         """Enable confirms, then publish."""
@@ -101,12 +94,12 @@ class PublisherRole(Role):
 
     def _drop_abandoned(self) -> None:
         waiting = self._publisher.waiting
-        while waiting and waiting[0].is_abandoned:
+        while waiting and waiting[0].confirm.is_cancelled:
             waiting.popleft()
 
     def _on_answered(self, publications: list[Publication]) -> None:
         for publication in publications:
-            _resolve(publication, publication.error)
+            publication.confirm.answer(publication.error)
         if self._publisher.waiting:
             self._flush()
 
@@ -191,9 +184,4 @@ class BackgroundPublisher(PublisherRole):
 
     def _fail_waiting(self, error: Exception) -> None:
         while self._publisher.waiting:
-            _resolve(self._publisher.waiting.popleft(), error)
-
-
-def _resolve(publication: Publication, error: Exception | None) -> None:
-    if publication.confirm:
-        publication.confirm.answer(error)
+            self._publisher.waiting.popleft().confirm.answer(error)

@@ -7,7 +7,7 @@ import threading  # gevent may patch it after this import, so look its names up 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import takewhile
 from time import monotonic, time
 from typing import Any, Generic, Protocol, TypeVar
@@ -19,6 +19,7 @@ from pika.spec import Basic
 from rabbitmq_workers import delays
 from rabbitmq_workers.amqp.encoding import check_text
 from rabbitmq_workers.errors import PublishError, RefusedError, UnroutableError
+from rabbitmq_workers.headers import REPUBLISHED
 from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
@@ -90,21 +91,16 @@ class Publication:
     exchange: str = ""
     mandatory: bool = True
     """False lets the broker drop a message that reaches no queue."""
-    confirm: Confirm | None = None
-    """For a caller in another thread. Once it is done, the message isn't sent."""
+    confirm: Confirm = field(default_factory=Confirm)
+    """For the caller, in another thread. Once it is cancelled, the message isn't sent."""
     sent_at: float = 0.0
     error: PublishError | None = None
     """Why the broker didn't take it; None after a confirm."""
     delay: delays.Duration | None = None
     """As the caller gave it, for a MemoryBroker's own clock."""
 
-    @property
-    def is_abandoned(self) -> bool:
-        """True if nobody waits for the answer any longer."""
-        return self.confirm is not None and self.confirm.is_done
 
-
-def route_to_queue(message: Outgoing, queue: str, mandatory: bool = True) -> Publication:
+def route_to_queue(message: Outgoing, queue: str, mandatory: bool) -> Publication:
     """Address a message to a queue, or to one of its delay queues if it is not due yet."""
     headers = message.properties.headers
     seconds = delays.read_due_time(headers) - time() if headers else 0
@@ -128,8 +124,8 @@ class Sender(Protocol):
     def blocked(self) -> bool:
         """True during a resource alarm."""
 
-    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
-        """Return the confirm of each message."""
+    def send(self, publications: list[Publication]) -> None:
+        """Queue messages. Each one's confirm gets the answer."""
 
 
 class ConfirmingPublisher:
@@ -177,7 +173,8 @@ class ConfirmingPublisher:
     def resend(self, publications: Iterable[Publication]) -> None:
         """Queue messages to go first, with the same ids and marked as possible duplicates."""
         for publication in reversed(list(publications)):
-            publication.message, publication.error = publication.message.republished(), None
+            publication.message = publication.message.with_headers({REPUBLISHED: True})
+            publication.error = None
             self.waiting.appendleft(publication)
 
     def flush(self) -> None:
@@ -192,7 +189,7 @@ class ConfirmingPublisher:
             publication = self.waiting.popleft()
             if self._suspects:
                 self._suspects -= 1
-            if publication.is_abandoned:
+            if publication.confirm.is_cancelled:
                 continue
 
             if self._metrics and publication.sent_at:

@@ -252,8 +252,10 @@ class Copies:
             then(f"the name {key!r} is too long for a queue")
             return
 
-        message = Outgoing(delivery.body, copy)
-        [confirm] = self._sender.send([Publication(message, key, exchange)])
+        publication = Publication(Outgoing(delivery.body, copy), key, exchange)
+        self._sender.send([publication])
+
+        confirm = publication.confirm
         self.pending[confirm] = Copy(delivery, monotonic() + CONFIRM_WITHIN, then)
 
         answered = partial(self._on_answered, confirm)

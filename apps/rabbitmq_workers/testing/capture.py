@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextvars import copy_context
 from typing import NamedTuple, ParamSpec, Self, TypeVar
 
@@ -13,7 +13,7 @@ from pika import BasicProperties, spec
 from rabbitmq_workers import delays, publishing
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.publisher import Confirm, Publication
+from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.errors import PublishError
 from rabbitmq_workers.message import Body, Message
 from rabbitmq_workers.testing.topology import Topology
@@ -61,17 +61,15 @@ class Capture:
         context.run(publishing.replacement.set, self)
         return context.run(function, *arguments, **options)
 
-    def send(self, publications: Iterable[Publication]) -> list[Confirm]:
-        """Keep the messages that a broker would take, and return their confirms."""
-        confirms: list[Confirm] = []
+    def send(self, publications: list[Publication]) -> None:
+        """Keep the messages that a broker would take, and refuse the others."""
         for publication in publications:
             try:
                 self._keep(publication)
             except PublishError as error:
-                confirms.append(make_confirm(error))
+                publication.confirm.answer(error)
             else:
-                confirms.append(make_confirm())
-        return confirms
+                publication.confirm.answer()
 
     def _keep(self, publication: Publication) -> None:
         queues = self._topology.route(publication) if self._topology else []
@@ -103,13 +101,6 @@ def as_delivered(body: bytes, properties: BasicProperties, key: str, exchange: s
 def as_received(properties: BasicProperties) -> ReceivedProperties:
     """Return properties as they would arrive over the network."""
     return ReceivedProperties().decode(b"".join(properties.encode()))
-
-
-def make_confirm(error: PublishError | None = None) -> Confirm:
-    """Return a confirm or a refusal that has arrived."""
-    confirm = Confirm()
-    confirm.answer(error)
-    return confirm
 
 
 def as_message(given: Body, number: int) -> Message:

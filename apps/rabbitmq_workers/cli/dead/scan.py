@@ -101,7 +101,8 @@ class Scan:
 
     def publish(self, publications: list[Publication]) -> list[BaseException | None]:
         """Publish, and return each error, or None for a confirm."""
-        confirms = self._publisher.send(publications)
+        self._publisher.send(publications)
+        confirms = [publication.confirm for publication in publications]
         for confirm in confirms:
             confirm.when_answered(self._wake_link)
         self.link.wait(lambda: all(confirm.is_done for confirm in confirms), self.link.timeout)
