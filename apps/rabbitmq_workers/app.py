@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -24,6 +23,7 @@ from rabbitmq_workers.options import (
     default_prefetch,
     parse_arguments,
     resolve,
+    suggest,
 )
 from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
@@ -408,9 +408,7 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
     """Return the consumers of these queues, or all if there are none. Raises ConfigError."""
     for queue in queues:
         if queue not in app.consumers:
-            nearest = difflib.get_close_matches(queue, app.consumers, n=1)
-            known = ", ".join(app.consumers)
-            hint = f"did you mean {nearest[0]!r}?" if nearest else f"it consumes {known}"
+            hint = suggest(queue, list(app.consumers))
             raise ConfigError(f"the app has no consumer for the queue {queue!r}; {hint}")
 
     return [app.consumers[queue] for queue in dict.fromkeys(queues or app.consumers)]
@@ -426,12 +424,8 @@ def _merge(earlier: ConsumerSpec, added: ConsumerSpec) -> ConsumerSpec:
                 " option, so set it once, or use another queue"
             )
 
-    return ConsumerSpec(
-        earlier.queue,
-        earlier.handlers + added.handlers,
-        earlier.options | added.options,
-        earlier.exchange_types,
-    )
+    options = earlier.options | added.options
+    return replace(earlier, handlers=earlier.handlers + added.handlers, options=options)
 
 
 def _check_consumer(spec: ConsumerSpec) -> None:
@@ -516,8 +510,6 @@ def _check_binding(exchange: str | None, routing_keys: Sequence[str]) -> None:
 
 
 def _check_text(what: str, text: object, least: int = 1) -> None:
-    if text is None:
-        raise ConfigError(f"the {what} is None; expected str")
     try:
         check_text(what, text, least)
     except BadMessageError as error:

@@ -27,6 +27,8 @@ from rabbitmq_workers.headers import (
 
 LONGEST_SHORT_STRING = 255
 """Bytes; AMQP 0-9-1 has one byte for the length of an id or a content type."""
+MAX_BODY_BYTES = 16 * 1024 * 1024
+"""RabbitMQ's default max_message_size."""
 
 
 class Message:

@@ -193,8 +193,6 @@ class Publisher:
     def _encode(
         self, messages: Iterable[Body], routing_key: str, exchange: str, mandatory: bool
     ) -> list[Publication]:
-        if routing_key is None or exchange is None:  # such as a missing reply_to
-            raise BadMessageError("the routing key or the exchange is None; expected str")
         check_text("routing key", routing_key, least=0)
         check_text("exchange name", exchange, least=0)
 

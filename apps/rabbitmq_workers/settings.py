@@ -24,6 +24,7 @@ from pydantic_core import ErrorDetails
 
 from rabbitmq_workers.address import SHAPE, Address, TlsFiles, parse_address
 from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.message import MAX_BODY_BYTES
 from rabbitmq_workers.options import QueueOptions, Seconds, explain, parse_options, suggest
 
 PREFIX = "MQ_"
@@ -159,7 +160,7 @@ class ProducerSettings(ProcessSettings):
         description="what to publish: counter or module:function",
     )
     max_body: int = Field(
-        default=16 * 1024 * 1024,
+        default=MAX_BODY_BYTES,
         ge=1,
         description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
     )

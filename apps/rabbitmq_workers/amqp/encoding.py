@@ -235,9 +235,9 @@ def _check_number(what: str, number: Any, kind: Any, highest: int) -> None:
 
 
 def check_text(what: str, text: object, least: int = 1) -> None:
-    """Raise BadMessageError unless it is None or an AMQP short string of at least `least` bytes."""
-    if text is None:
-        return
+    """Raise BadMessageError unless it is an AMQP short string of at least `least` bytes."""
+    if text is None:  # such as a missing reply_to
+        raise BadMessageError(f"the {what} is None; expected str")
     if not isinstance(text, str):
         raise BadMessageError(f"the {what} is of type {type(text).__name__}; expected str")
 

@@ -14,6 +14,8 @@ Entry = dict[str, Any]
 Definitions = dict[str, list[Entry]]
 Version = tuple[int, ...]
 
+DEAD_SUFFIX = ".dead"
+"""The dead-letter queue and exchange of `orders` are both `orders.dead`."""
 REGEX_CHARACTER = re.compile(r"[\\.+*?()|\[\]{}^$]")
 
 
@@ -26,7 +28,7 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
             _add_delay_queues(found, app, queue)
         if not is_dead_letter_queue(app, queue):
             _add_queue(found, app, queue, version)
-            _add_dead_letter_queue(found, f"{queue}.dead", version)
+            _add_dead_letter_queue(found, queue + DEAD_SUFFIX, version)
 
     for exchange, kind in app.exchanges.items():
         if exchange not in BUILT_IN_EXCHANGES:
@@ -41,7 +43,7 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
 
 def is_dead_letter_queue(app: App, queue: str) -> bool:
     """Return True if the queue holds the dead letters of another of the app's queues."""
-    return queue.endswith(".dead") and queue.removesuffix(".dead") in app.queues
+    return queue.endswith(DEAD_SUFFIX) and queue.removesuffix(DEAD_SUFFIX) in app.queues
 
 
 def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
@@ -60,7 +62,7 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
     # Arguments can never change, so whatever a policy can set goes there.
     arguments: Entry = {"x-queue-type": "quorum"}
     policy: Entry = {
-        "dead-letter-exchange": f"{queue}.dead",
+        "dead-letter-exchange": queue + DEAD_SUFFIX,
         "dead-letter-strategy": "at-least-once",
         "overflow": "reject-publish",  # at-least-once requires it
     }

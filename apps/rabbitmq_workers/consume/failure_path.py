@@ -13,6 +13,7 @@ from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks
+from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
 from rabbitmq_workers.consume.parking import REMEMBERED, Copies, Parking, Turn, room_in_frame
 from rabbitmq_workers.consume.runners.base import Runner
@@ -116,7 +117,7 @@ class FailurePath:
         exchange = self._spec.options["dead_letter_exchange"]
         default_key = delivery.as_received().original_routing_key
         if not exchange:
-            default_key = f"{self._spec.queue}.dead"
+            default_key = self._spec.queue + DEAD_SUFFIX
         key = self._spec.options["dead_letter_routing_key"] or default_key
 
         copy = annotate(delivery, failure, self._spec.queue, self._acks.last_session.frame_max)

@@ -12,6 +12,7 @@ from pika.channel import Channel
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.consume.acks import Acks
+from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.telemetry import logs
 
 RECENT = 100
@@ -176,11 +177,12 @@ def inspect_queue(session: Session) -> None:
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
         elif DEAD_LETTER_KEY in reply and "current is none" in reply:
             # Our definitions lead there by a policy, which AMQP can't see.
+            name = queue + DEAD_SUFFIX
             reason = (
-                f"it has no x-dead-letter-exchange, and '{queue}.dead' doesn't exist. Import the"
+                f"it has no x-dead-letter-exchange, and {name!r} doesn't exist. Import the"
                 " output of `workers definitions`; ignore this if a policy names another target"
             )
-            _check_target(session, DEAD_LETTER_KEY, f"{queue}.dead", reason)
+            _check_target(session, DEAD_LETTER_KEY, name, reason)
         elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
             probe(DEAD_LETTER_EXCHANGE, "")
         elif current:
@@ -203,11 +205,7 @@ def _check_target(session: Session, argument: str, name: str, reason: str) -> No
 
     def on_close(_channel: Channel, error: Any) -> None:
         if "NOT_FOUND" in str(error):
-            _warn_of_dropped_letters(session.queue, reason)
+            detail = f"dead letters of queue {session.queue!r} are dropped: {reason}"
+            logs.event("no_dead_letters", logging.WARNING, queue=session.queue, detail=detail)
 
     session.open_channel(declare_passively)
-
-
-def _warn_of_dropped_letters(queue: str, reason: str) -> None:
-    detail = f"dead letters of queue {queue!r} are dropped: {reason}"
-    logs.event("no_dead_letters", logging.WARNING, queue=queue, detail=detail)

@@ -13,6 +13,7 @@ from typing import Any, Self, TypeVar, Unpack, overload
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.app import App, check_app, wrap_functions
+from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
@@ -412,7 +413,7 @@ class MemoryBroker:
 
     def _dead_letter(self, queue: str, history: MessageResult, caller: Caller) -> None:
         if history.dead:
-            self._capture.routed.append(Routed(f"{queue}.dead", history.dead))
+            self._capture.routed.append(Routed(queue + DEAD_SUFFIX, history.dead))
 
         error = history.attempts[-1].error
         is_intended = isinstance(error, Reject) and not isinstance(error, MalformedPayloadError)

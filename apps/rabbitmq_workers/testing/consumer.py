@@ -11,6 +11,7 @@ from pika import spec
 
 from rabbitmq_workers import headers
 from rabbitmq_workers.app import ConsumerSpec
+from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.parking import Turn, copy_for_turn
@@ -185,7 +186,7 @@ class MemoryConsumer:
         policy = self._dispatcher.policy(outcome.handler)
         if is_final(outcome, policy):
             letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
-            history.dead = as_delivered(delivery.body, letter, f"{self._queue}.dead")
+            history.dead = as_delivered(delivery.body, letter, self._queue + DEAD_SUFFIX)
             return None
 
         if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:

@@ -11,12 +11,11 @@ from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, UnroutableError
+from rabbitmq_workers.message import MAX_BODY_BYTES
 
 OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
 """Names, or for each name its routing keys by exchange."""
 
-MAX_BODY_BYTES = 16 * 1024 * 1024
-"""RabbitMQ's default max_message_size."""
 HEADERS_EXCHANGES = ("amq.headers", "amq.match")
 """Every virtual host has them, but an app can't bind them."""
 
@@ -27,7 +26,7 @@ class Topology:
     Raises ConfigError.
     """
 
-    def __init__(self, app: App, others: OtherQueues = ()) -> None:
+    def __init__(self, app: App, others: OtherQueues) -> None:
         other_bindings = _read_bindings(others)
         self._named = list(dict.fromkeys([*app.queues, *other_bindings]))
         self._queues: set[str] = set()

@@ -12,8 +12,8 @@ from rabbitmq_workers import App, ConfigError, Message, Publisher, PublishError,
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.delays import find_owner
 from rabbitmq_workers.dispatch import key_matches
+from rabbitmq_workers.message import MAX_BODY_BYTES
 from rabbitmq_workers.testing import MemoryBroker
-from rabbitmq_workers.testing.topology import MAX_BODY_BYTES
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 if TYPE_CHECKING:

@@ -31,6 +31,7 @@ from rabbitmq_workers.cli.dead.actions import (
 )
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
+from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.subscription import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
@@ -42,8 +43,6 @@ from rabbitmq_workers.settings import (
     load_settings,
     reload_secrets,
 )
-
-SUFFIX = ".dead"
 
 Read = Callable[[str], LetterReader]
 """Starts a pass over a queue."""
@@ -152,16 +151,16 @@ def _find_dead_letter_queues() -> DeadLetterQueues:
         own = resolve(settings.options, {}, settings.queues.get(queue, {}))
         exchange, key = own["dead_letter_exchange"], own["dead_letter_routing_key"]
 
-        if exchange and exchange != f"{queue}{SUFFIX}":
+        if exchange and exchange != queue + DEAD_SUFFIX:
             problems.append(
                 f"{queue} dead-letters to the exchange {exchange}; name its queue, with --exact"
             )
         elif key and not exchange:
             names.append(key)
-        elif queue.endswith(SUFFIX):
+        elif queue.endswith(DEAD_SUFFIX):
             names.append(queue)  # A dead-letter queue has none of its own.
         else:
-            names.append(f"{queue}{SUFFIX}")
+            names.append(queue + DEAD_SUFFIX)
 
     return DeadLetterQueues(list(dict.fromkeys(names)), problems)
 
@@ -181,9 +180,10 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
     name: str = arguments.queue
     if arguments.exact:
         return name
-    if len(f"{name}{SUFFIX}".encode()) > LONGEST_SHORT_STRING:
-        raise ConfigError(f"{name}{SUFFIX} is too long for a queue's name. {ANOTHER_QUEUE}")
-    return f"{name}{SUFFIX}"
+    name += DEAD_SUFFIX
+    if len(name.encode()) > LONGEST_SHORT_STRING:
+        raise ConfigError(f"{name} is too long for a queue's name. {ANOTHER_QUEUE}")
+    return name
 
 
 def _check_not_auto_delete(link: Link, queue: str) -> None:
@@ -224,7 +224,7 @@ def _explain_refusal(
     reason = reasons.get(error.reply_code)
     if arguments.exact or reason is None:
         return None
-    if arguments.queue and arguments.queue.endswith(SUFFIX):
+    if arguments.queue and arguments.queue.endswith(DEAD_SUFFIX):
         return f"{reason}. To read {arguments.queue} itself, add --exact"
     return f"{reason}. {ANOTHER_QUEUE}"
 
