@@ -96,10 +96,6 @@ class TlsFiles:
     cert: Path | None = None
     key: Path | None = None
 
-    def __bool__(self) -> bool:
-        """Return True if any file is set."""
-        return any((self.ca, self.cert, self.key))
-
     def context(self) -> ssl.SSLContext:
         """Build a context from the current files, which may be rotated. Raises OSError."""
         context = ssl.create_default_context(cafile=self.ca)

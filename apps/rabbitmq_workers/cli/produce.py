@@ -65,7 +65,7 @@ def produce(_arguments: argparse.Namespace) -> Exit:
     # A daemon, so that a source that blocks can't hold up the exit.
     thread = Thread(target=producer.feed.run, name="source", daemon=True)
     thread.start()
-    code = Worker(connection, producer, drain, metrics, connection.refusal_grace).run()
+    code = Worker(connection, producer, drain, metrics).run()
     drain.request()
     thread.join(CLOSE_WITHIN)
     producer.feed.audit()
@@ -82,17 +82,24 @@ def open_source(spec: str) -> Iterable[Body]:
         reason = f"there is no such source; expected {COUNTER} or module:function"
         raise loader.config_error(VARIABLE, spec, reason)
 
-    function = loader.load(VARIABLE, spec)
+    function = loader.find(VARIABLE, spec)
 
     def invalid(reason: str) -> ConfigError:
         return loader.config_error(VARIABLE, spec, f"{reason}{loader.defined_at(function)}")
 
+    if not callable(function):
+        raise invalid(f"it is of type {type(function).__name__}; expected a function")
     if inspect.isasyncgenfunction(function) or inspect.iscoroutinefunction(function):
         raise invalid("it is asynchronous; expected a plain generator")
     if mismatch := loader.describe_mismatch(function, arguments=0):
         raise invalid(f"it {mismatch}; expected no parameters")
 
-    items: object = loader.call(VARIABLE, spec, function)
+    try:
+        items: object = function()
+    except (Exception, SystemExit) as error:
+        reason = f"it raised {type(error).__name__}: {error}{loader.raised_at(error)}"
+        raise loader.config_error(VARIABLE, spec, reason) from error
+
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
         raise invalid(f"it returned {type(items).__name__}; expected a generator of messages")
     return items

@@ -41,12 +41,14 @@ def wait(_arguments: argparse.Namespace) -> Exit:
     connection, settings = load_settings(ProcessSettings)
     logs.set_up(settings.log_level, settings.log_format)
     backoff = min(connection.reconnect_wait, MAX_BACKOFF_SECONDS)
-    connection = connection.model_copy(update={"reconnect_wait": backoff})
+    connection = connection.model_copy(
+        update={"reconnect_wait": backoff, "refusal_grace": TIMEOUT_SECONDS}
+    )
 
     drain = Drain(settings.shutdown_timeout, after=TIMEOUT_SECONDS)
     drain.listen()
     waiter = Waiter(settings.queue or "")
-    Worker(connection, waiter, drain, Metrics(), TIMEOUT_SECONDS).run()
+    Worker(connection, waiter, drain, Metrics()).run()
 
     if not waiter.found:
         logs.event("gave_up", queue=waiter.queue)

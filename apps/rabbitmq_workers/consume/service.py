@@ -109,10 +109,7 @@ class Service:
                 if restart.inherited:
                     consumer.parking.import_turns(restart.inherited.turns.get(queue, {}))
 
-                timeout = self._connection.refusal_grace
-                workers.append(
-                    Worker(self._connection, consumer, self._drain, metrics[queue], timeout)
-                )
+                workers.append(Worker(self._connection, consumer, self._drain, metrics[queue]))
 
             host, port = self._settings.health_host, self._settings.health_port
             server = health.serve(

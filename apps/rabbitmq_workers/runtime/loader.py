@@ -10,10 +10,10 @@ import pkgutil
 import sys
 import sysconfig
 import traceback
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
-from types import FrameType, SimpleNamespace, TracebackType
+from types import FrameType, ModuleType, SimpleNamespace, TracebackType
 from typing import Any, get_type_hints
 
 from rabbitmq_workers.errors import ConfigError
@@ -30,23 +30,12 @@ INTERNAL_PATHS = (
 LIBRARIES = ("site-packages", "dist-packages")
 
 
-def load(variable: str, spec: str) -> Callable[..., Any]:
-    """Like `find`, for something that must be callable."""
-    found = find(variable, spec)
-    if not callable(found):
-        reason = f"{spec.partition(':')[2]!r} is of type {type(found).__name__}, not a function"
-        raise config_error(variable, spec, reason)
-    return found
-
-
 def find(variable: str, spec: str) -> object:
     """Import `module:name`. Raises ConfigError with the cause and its file and line."""
     module_name, name = split(variable, spec)
 
     try:
         module = importlib.import_module(module_name)
-    except ImportError as error:
-        raise config_error(variable, spec, _explain_import_error(module_name, error)) from None
     except (Exception, SystemExit) as error:
         raise config_error(variable, spec, _explain_import_error(module_name, error)) from error
 
@@ -59,9 +48,7 @@ def find(variable: str, spec: str) -> object:
 
     found = getattr(module, name, None)
     if found is None:
-        file = getattr(module, "__file__", "")
-        reason = _explain_missing_name(module_name, name, vars(module), file)
-        raise config_error(variable, spec, reason)
+        raise config_error(variable, spec, _explain_missing_name(module, name))
     return found
 
 
@@ -73,21 +60,12 @@ def split(variable: str, spec: str) -> tuple[str, str]:
     return module_name, function
 
 
-def _explain_missing_name(module_name: str, function: str, names: Iterable[str], file: str) -> str:
-    """Explain that a module has only other names."""
-    nearest = difflib.get_close_matches(function, names, n=1)
+def _explain_missing_name(module: ModuleType, name: str) -> str:
+    nearest = difflib.get_close_matches(name, vars(module), n=1)
     hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
+    file = getattr(module, "__file__", "")
     place = f" ({file})" if file else ""
-    return f"module {module_name!r} has no {function!r}{hint}{place}"
-
-
-def call(variable: str, spec: str, function: Callable[..., Any], **arguments: Any) -> Any:
-    """Call a user function. Wraps its exceptions in ConfigError, with file and line."""
-    try:
-        return function(**arguments)
-    except (Exception, SystemExit) as error:
-        reason = f"it raised {type(error).__name__}: {error}{raised_at(error)}"
-        raise config_error(variable, spec, reason) from error
+    return f"module {module.__name__!r} has no {name!r}{hint}{place}"
 
 
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
@@ -130,7 +108,7 @@ def name(function: Callable[..., Any]) -> str:
     return getattr(inner, "__name__", type(inner).__name__)
 
 
-def describe_mismatch(function: Callable[..., Any], arguments: int = 1) -> str | None:
+def describe_mismatch(function: Callable[..., Any], arguments: int) -> str | None:
     """Describe a function's parameters, unless it can be called with this many arguments."""
     try:
         _signature(function).bind(*[None] * arguments)

@@ -19,22 +19,16 @@ NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
 
 
 class Worker:
-    """Runs a role in one session after another. Retries refusals for `timeout` seconds."""
+    """Runs a role in one session after another. Retries refusals for MQ_REFUSAL_GRACE."""
 
     def __init__(
-        self,
-        settings: ConnectionSettings,
-        role: Role,
-        drain: Drain,
-        metrics: Metrics,
-        timeout: float,
+        self, settings: ConnectionSettings, role: Role, drain: Drain, metrics: Metrics
     ) -> None:
         self._settings = settings
         self._role = role
         self._drain = drain
         self._status = metrics.status
         self._metrics = metrics
-        self._timeout = timeout
         self._refused_since: float | None = None
 
     def run(self) -> Exit:
@@ -119,12 +113,12 @@ class Worker:
             self._run_periodic_work()
 
     def _is_final(self, failure: ConnectionFailure, lasted: float) -> bool:
-        """Return True if a refusal is permanent. A stable session resets the timeout."""
+        """Return True if a refusal is permanent. A stable session renews the grace."""
         if lasted >= Backoff.stable or failure.reconnect is not Reconnect.FOR_A_WHILE:
             self._refused_since = None
         if failure.reconnect is Reconnect.FOR_A_WHILE:
             self._refused_since = self._refused_since or monotonic()
-            return monotonic() - self._refused_since >= self._timeout
+            return monotonic() - self._refused_since >= self._settings.refusal_grace
         return failure.reconnect is Reconnect.NEVER
 
     def _exit_code(self) -> Exit:

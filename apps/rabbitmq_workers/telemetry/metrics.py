@@ -113,11 +113,6 @@ class Metrics:
     def _counter(self, name: str, text: str, *labels: str) -> Counter:
         return Counter(name, text, labels, namespace=NAMESPACE, registry=self.registry)
 
-    def _histogram(self, name: str, text: str, *labels: str) -> Histogram:
-        return Histogram(
-            name, text, labels, namespace=NAMESPACE, registry=self.registry, buckets=LATENCIES
-        )
-
 
 class PublishMetrics:
     """What `publish` sends, and what the broker answers.
@@ -177,8 +172,13 @@ class ConsumerMetrics(Metrics):
         )
         self.stale = self._counter("stale_acks_total", "Messages finished too late for an ack")
         self.restarts = self._counter("restarts_total", "Restarts because of a stuck handler")
-        self.handler_seconds = self._histogram(
-            "handler_seconds", "How long a handler ran", "handler"
+        self.handler_seconds = Histogram(
+            "handler_seconds",
+            "How long a handler ran",
+            ["handler"],
+            namespace=NAMESPACE,
+            registry=self.registry,
+            buckets=LATENCIES,
         )
 
         self._results: dict[str, dict[Result, Counter]] = {}

@@ -262,7 +262,7 @@ class MemoryBroker:
             raise RuntimeError("the broker is already running")
 
         self._loop = loop
-        self._context = self._capture.run(copy_context)
+        self._context = self._capture.create_context()
         for queue, spec in self._app.consumers.items():
             self._consumers[queue] = MemoryConsumer(spec, loop)
 
@@ -270,7 +270,7 @@ class MemoryBroker:
             stack.enter_context(self._capture)
             stack.callback(loop.close)
 
-            lifespan = self._capture.run(RunningLifespan, self._app, loop)
+            lifespan = self._context.run(RunningLifespan, self._app, loop)
             if not lifespan.wait_until_started(self._timeout):
                 with suppress(TimeoutError):
                     lifespan.stop(0)  # It closes as soon as it opens.

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import copy
 from collections import deque
-from collections.abc import Callable
-from contextvars import copy_context
-from typing import NamedTuple, ParamSpec, Self, TypeVar
+from contextvars import Context, copy_context
+from typing import NamedTuple, Self
 
 from pika import BasicProperties, spec
 
@@ -17,9 +16,6 @@ from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.errors import PublishError
 from rabbitmq_workers.message import Body, Message
 from rabbitmq_workers.testing.topology import Topology
-
-Arguments = ParamSpec("Arguments")
-Returned = TypeVar("Returned")
 
 
 class Routed(NamedTuple):
@@ -50,16 +46,11 @@ class Capture:
     def __exit__(self, *_error: object) -> None:
         publishing.replacements.remove(self)
 
-    def run(
-        self,
-        function: Callable[Arguments, Returned],
-        *arguments: Arguments.args,
-        **options: Arguments.kwargs,
-    ) -> Returned:
-        """Call a function in a context that stays captured, even if its code outlives the block."""
+    def create_context(self) -> Context:
+        """Return a context that stays captured, even if its code outlives the block."""
         context = copy_context()
         context.run(publishing.replacement.set, self)
-        return context.run(function, *arguments, **options)
+        return context
 
     def send(self, publications: list[Publication]) -> None:
         """Keep the messages that a broker would take, and refuse the others."""

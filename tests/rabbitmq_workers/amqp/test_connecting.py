@@ -142,7 +142,7 @@ def test_connect_timeout_does_not_close_established_session() -> None:
 def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)
-        worker = Worker(settings(fake_broker.url), Waiter("queue"), drain, Metrics(), 60.0)
+        worker = Worker(settings(fake_broker.url), Waiter("queue"), drain, Metrics())
         assert worker.run() is Exit.DRAINED
         assert max(timers) <= CLOSE_WITHIN
 
@@ -157,7 +157,7 @@ def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setattr("rabbitmq_workers.amqp.connection.Backoff", backoff)
     configured = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
     with pytest.raises(ZeroDivisionError):
-        Worker(configured, Waiter("queue"), Drain(1.0), Metrics(), 60.0).run()
+        Worker(configured, Waiter("queue"), Drain(1.0), Metrics()).run()
     assert caps == [7.0]
 
 

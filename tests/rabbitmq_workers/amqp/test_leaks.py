@@ -141,7 +141,7 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     tracemalloc.start()
     try:
         with keep_raw_properties():
-            end = Worker(settings, unlucky, Drain(1.0), metrics, timeout=0.0).run()
+            end = Worker(settings, unlucky, Drain(1.0), metrics).run()
     finally:
         tracemalloc.stop()
     assert end is Exit.DRAINED

@@ -10,6 +10,7 @@ import pytest
 
 from rabbitmq_workers.address import TlsFiles
 from rabbitmq_workers.cli.dev.topology import Management, ManagementError
+from rabbitmq_workers.settings import load_connection
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.management import serving
 from tests.support.certificates import Authority, be_strict_like_python_3_13
@@ -72,11 +73,13 @@ def test_management_api_cert_is_verified_against_tls_server_name(
 ) -> None:
     name = "rabbit.example.com"
     authority = harness.broker.authority
-    files = TlsFiles(Path(harness.broker.tls()["tls_ca"]))
+    variables = {"MQ_TLS_CA": harness.broker.tls()["tls_ca"], "MQ_TLS_SERVER_NAME": name}
+    right = load_connection("amqps://guest:guest@host", variables)
+    wrong = right.model_copy(update={"tls_server_name": "other.example.com"})
     with serving({"/policy": (201, {})}, authority.issue("management", name)) as url:
-        Management(url, "guest", "guest", files, name).put("/policy", {})
+        Management(url, right).put("/policy", {})
         with pytest.raises(ManagementError, match="Hostname mismatch"):
-            Management(url, "guest", "guest", files, "other.example.com").put("/policy", {})
+            Management(url, wrong).put("/policy", {})
 
 
 def test_context_accepts_a_plain_private_ca_on_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:

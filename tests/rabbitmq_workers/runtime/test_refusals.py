@@ -86,8 +86,8 @@ class Declarer(Waiter):
 
 
 def test_conflicting_queue_declaration_is_fatal_immediately(harness: WorkerHarness) -> None:
-    settings = ConnectionSettings.model_validate({"url": harness.broker.url()})
-    worker = Worker(settings, Declarer(harness.queue), Drain(1.0), Metrics(), timeout=60.0)
+    settings = ConnectionSettings.model_validate({"url": harness.broker.url(), "refusal_grace": 60})
+    worker = Worker(settings, Declarer(harness.queue), Drain(1.0), Metrics())
     assert worker.run() is Exit.REFUSED
 
 

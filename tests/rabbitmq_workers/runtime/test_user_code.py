@@ -148,7 +148,7 @@ def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
 def test_monkey_patched_threading_raises_config_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("_thread.start_new_thread", lambda *_: None)
     with pytest.raises(ConfigError, match=r"replaces Python's threads.*gevent"):
-        loader.load("MQ_HANDLER", "json:loads")
+        loader.find("MQ_HANDLER", "json:loads")
 
 
 @pytest.mark.needs("broker")

@@ -23,10 +23,11 @@ def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) 
             "MQ_URL": f"amqp://user:password@{hosts}",
             "MQ_SECRETS_DIR": str(tmp_path),
             "MQ_RECONNECT_WAIT": "0.05",
+            "MQ_REFUSAL_GRACE": "0.05",
         }
     )
     metrics = Metrics()
-    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics, timeout=0.05)
+    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics)
     assert worker.run() is Exit.REFUSED
     attempts = metrics.registry.get_sample_value(
         "workers_disconnects_total", {"reason": "misconfigured"}

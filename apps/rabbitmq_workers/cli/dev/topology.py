@@ -6,7 +6,6 @@ import base64
 import json
 import logging
 from contextlib import closing, suppress
-from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,6 @@ from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
 from pika.spec import NOT_FOUND
 
-from rabbitmq_workers.address import Host, TlsFiles
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.consume.definitions import Definitions, Entry
 from rabbitmq_workers.errors import ConfigError, WorkersError
@@ -24,28 +22,23 @@ from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
 
 TIMEOUT_SECONDS = 10.0
-PORTS = {"http": 15672, "https": 15671}
+API_PORTS = {"http": 15672, "https": 15671}
 
 
 class ManagementError(WorkersError):
     """A request failed."""
 
 
-@dataclass(frozen=True)
 class Management:
     """RabbitMQ's HTTP API, since AMQP can't set a policy. Raises ConfigError for an invalid URL."""
 
-    url: str
-    username: str
-    password: str
-    files: TlsFiles
-    server_name: str | None
-    """The name to expect in the certificate; None for the URL's host."""
+    def __init__(self, url: str, settings: ConnectionSettings) -> None:
+        self.url = url
+        self._settings = settings
+        self._broker = settings.broker
 
-    def __post_init__(self) -> None:
-        """Validate the URL."""
-        parts = urlsplit(self.url)
-        if parts.scheme not in PORTS or not parts.hostname:
+        parts = urlsplit(url)
+        if parts.scheme not in API_PORTS or not parts.hostname:
             raise ConfigError(
                 f"--management: {self.url!r} is not a management URL; expected http://host:15672"
             )
@@ -54,7 +47,7 @@ class Management:
         """PUT a JSON document. Raises ManagementError."""
         status = self._send(path, json.dumps(document))
         if status in (401, 403):
-            raise ManagementError(f"{self.url} refuses the user {self.username} ({status})")
+            raise ManagementError(f"{self.url} refuses the user {self._broker.username} ({status})")
         if status not in (201, 204):
             raise ManagementError(f"{self.url}{path} answers {status}; expected 201 or 204")
 
@@ -62,34 +55,22 @@ class Management:
         """Return the status of the response. Raises ManagementError."""
         parts = urlsplit(self.url)
         host = parts.hostname or ""
-        port = parts.port or PORTS[parts.scheme]
-        login = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
+        port = parts.port or API_PORTS[parts.scheme]
+        credentials = f"{self._broker.username}:{self._broker.password}"
+        login = base64.b64encode(credentials.encode()).decode()
         headers = {"Authorization": f"Basic {login}", "Content-Type": "application/json"}
 
         with closing(HTTPConnection(host, port, timeout=TIMEOUT_SECONDS)) as connection:
             try:
                 if parts.scheme == "https":
                     connection.connect()
-                    connection.sock = self.files.context().wrap_socket(
-                        connection.sock, server_hostname=self.server_name or host
+                    connection.sock = self._settings.tls_files.context().wrap_socket(
+                        connection.sock, server_hostname=self._settings.tls_server_name or host
                     )
                 connection.request("PUT", f"{parts.path.rstrip('/')}{path}", body, headers)
                 return connection.getresponse().status
             except (OSError, HTTPException) as error:
                 raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
-
-
-def management_client(settings: ConnectionSettings, host: Host, url: str) -> Management:
-    """Return the API at `url`, or on the host's default port, with the login of the settings."""
-    broker = settings.broker
-    scheme = "https" if broker.tls else "http"
-    return Management(
-        url or f"{scheme}://{Host(host.name, PORTS[scheme])}",
-        broker.username or "",
-        broker.password or "",
-        settings.tls_files,
-        settings.tls_server_name,
-    )
 
 
 def declare(link: Link, api: Management | None, definitions: Definitions, state: Path) -> None:

@@ -24,10 +24,10 @@ from rabbitmq_workers.app import (
 )
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import (
+    API_PORTS,
     Management,
     ManagementError,
     declare,
-    management_client,
 )
 from rabbitmq_workers.cli.inspection import undeclared
 from rabbitmq_workers.cli.process import run_and_exit
@@ -106,9 +106,10 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
 
 def _find_api(settings: ConnectionSettings, host: Host, url: str) -> Management | None:
     # Beside a broker on an unusual port, the API's usual port may be another broker's.
-    if url or host.port in PORTS.values():
-        return management_client(settings, host, url)
-    return None
+    if not url and host.port in PORTS.values():
+        scheme = "https" if settings.broker.tls else "http"
+        url = f"{scheme}://{Host(host.name, API_PORTS[scheme])}"
+    return Management(url, settings) if url else None
 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
