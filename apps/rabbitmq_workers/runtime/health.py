@@ -23,8 +23,6 @@ from rabbitmq_workers.telemetry import logs
 PORT = 8080
 MAX_CONNECTIONS = 32
 
-IDLE_TIMEOUT = 5.0
-"""Seconds that a client may leave its connection idle."""
 PAUSE_SECONDS = 0.5
 """How long open requests may hold up a restart."""
 RESTART_SECONDS = 300.0
@@ -63,11 +61,8 @@ class Handler(BaseHTTPRequestHandler):
     """Answers one request."""
 
     server: Server
-
-    def setup(self) -> None:
-        """Limit how long a client may be silent."""
-        self.request.settimeout(IDLE_TIMEOUT)
-        super().setup()
+    timeout = 5.0
+    """Seconds that a client may leave its connection idle."""
 
     def do_GET(self) -> None:
         """Answer a probe or a scrape."""

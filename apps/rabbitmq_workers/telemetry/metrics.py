@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from time import monotonic
-from typing import Protocol
 
 from prometheus_client import (
     GC_COLLECTOR,
@@ -247,17 +246,10 @@ def _series(name: str, labels: Mapping[str, str]) -> str:
     return " ".join([name, *labels.values()])
 
 
-class Source(Protocol):
-    """A handler's process."""
-
-    def collect(self) -> list[Metric]:
-        """Return its metrics."""
-
-
 class UserMetrics(Collector):
     """The default registry, with the metrics of handlers' processes by their names."""
 
-    def __init__(self, processes: dict[str, Source]) -> None:
+    def __init__(self, processes: Mapping[str, Collector]) -> None:
         self._processes = processes
 
     def collect(self) -> Iterable[Metric]:

@@ -96,7 +96,7 @@ def test_health_host_of_another_machine_is_refused() -> None:
 def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(health, "IDLE_TIMEOUT", 2.0)
+    monkeypatch.setattr(health.Handler, "timeout", 2.0)
     port = health.serve(0, ProcessStatus({"": Status()}), CollectorRegistry()).port
     before = threading.active_count()
     clients = [socket.create_connection(("127.0.0.1", port)) for _ in range(3 * MAX_CONNECTIONS)]
@@ -105,7 +105,7 @@ def test_incomplete_requests_do_not_exhaust_threads_or_block_probes(
     assert ask(port, "/livez") == (200, "ok\n")
     assert threading.active_count() <= before + MAX_CONNECTIONS + 5
     for client in clients:
-        client.settimeout(health.IDLE_TIMEOUT + 10)
+        client.settimeout(health.Handler.timeout + 10)
         assert client.recv(1) == b"", "it is hung up on"
         client.close()
 

@@ -8,7 +8,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -167,8 +167,7 @@ def _watch_files() -> Iterator[list[str]]:
 def _stop(worker: subprocess.Popen[bytes] | None) -> None:
     """Stop a worker and wait for it. It exits within MQ_SHUTDOWN_TIMEOUT."""
     if worker:
-        with suppress(ProcessLookupError):
-            worker.terminate()
+        worker.terminate()
         worker.wait()
 
 

@@ -12,6 +12,8 @@ from math import ceil
 from queue import Empty, SimpleQueue
 from time import monotonic
 
+from prometheus_client.registry import Collector
+
 from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Delivery, Failures, Outcome, to_outcomes
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -20,7 +22,6 @@ from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, time
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
-from rabbitmq_workers.telemetry.metrics import Source
 
 Job = list[Delivery]
 """The deliveries of one call."""
@@ -89,7 +90,7 @@ class Runner(ABC):
         return any(age > LONG_JOB_SECONDS for age in self._ages_of_live_jobs())
 
     @property
-    def processes(self) -> Sequence[Source]:
+    def processes(self) -> Sequence[Collector]:
         """The processes that run its handlers, other than this one."""
         return []
 

@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import Any
 
 from prometheus_client import REGISTRY, Metric
+from prometheus_client.registry import Collector
 
 from rabbitmq_workers.telemetry.metrics import add_up, only_cumulative
 
@@ -20,7 +21,7 @@ ANSWER_SECONDS = 0.5
 MAX_UNANSWERED = 2
 
 
-class Inspector:
+class Inspector(Collector):
     """The worker's end, for one process and those that replace it. Thread-safe."""
 
     def __init__(self) -> None:

@@ -11,6 +11,7 @@ from contextvars import ContextVar
 from pathlib import Path
 from threading import Lock, get_ident
 from time import monotonic
+from traceback import walk_stack
 from types import FrameType, TracebackType
 from typing import Any, TypeVar
 
@@ -155,12 +156,8 @@ class Watch:
 
 def _thread_frames(thread_id: int) -> list[FrameType]:
     """Return a thread's frames, the innermost first."""
-    frames = []
-    frame = sys._current_frames().get(thread_id)  # noqa: SLF001 (it is documented)
-    while frame:
-        frames.append(frame)
-        frame = frame.f_back
-    return frames
+    innermost = sys._current_frames().get(thread_id)  # noqa: SLF001 (it is documented)
+    return [frame for frame, _ in walk_stack(innermost)] if innermost else []
 
 
 def _awaited_frames(task: asyncio.Task[Any]) -> list[FrameType]:
