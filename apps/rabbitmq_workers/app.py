@@ -27,9 +27,7 @@ from rabbitmq_workers.options import (
 )
 from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.settings import (
-    ConsumerSettings,
-)
+from rabbitmq_workers.settings import ConsumerSettings
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]

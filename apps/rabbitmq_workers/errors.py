@@ -1,4 +1,4 @@
-"""Every exception of the package.
+"""The exceptions that users raise or catch.
 
 WorkersError
     ConfigError

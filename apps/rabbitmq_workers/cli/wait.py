@@ -7,10 +7,7 @@ import argparse
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import (
-    ProcessSettings,
-    load_settings,
-)
+from rabbitmq_workers.settings import ProcessSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 

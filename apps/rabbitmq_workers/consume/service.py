@@ -26,11 +26,7 @@ from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import (
-    ConnectionSettings,
-    ConsumerSettings,
-    reload_secrets,
-)
+from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, UserMetrics
 

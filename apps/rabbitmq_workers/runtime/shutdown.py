@@ -21,7 +21,7 @@ class Exit(IntEnum):
     meaning: str
 
     DRAINED = 0, "success; no messages were left in flight"
-    FAILED = 1, "the command, its source, a lifespan or a check failed, or `wait` timed out"
+    FAILED = 1, "the command, its source or a lifespan failed, or `wait` timed out"
     MISCONFIGURED = 2, "the command line, a variable or the handler is invalid"
     REFUSED = 3, "the broker refused the login or an operation, and a retry cannot help"
     UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"

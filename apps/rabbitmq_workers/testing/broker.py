@@ -21,12 +21,7 @@ from rabbitmq_workers.errors import ConfigError, LifespanError, MalformedPayload
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.periodic import create_manual_tick
 from rabbitmq_workers.publishing import Publisher
-from rabbitmq_workers.testing.caller import (
-    BorrowedLoop,
-    Caller,
-    find_running_loop,
-    is_in_handler,
-)
+from rabbitmq_workers.testing.caller import BorrowedLoop, Caller, find_running_loop, is_in_handler
 from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
 from rabbitmq_workers.testing.topology import OtherQueues, Topology

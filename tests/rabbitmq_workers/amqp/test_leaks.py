@@ -25,11 +25,7 @@ from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
-from rabbitmq_workers.settings import (
-    ConnectionSettings,
-    ConsumerSettings,
-    ProducerSettings,
-)
+from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, ProducerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
 from tests.rabbitmq_workers.conftest import WorkerHarness, consumer_of
 

@@ -14,10 +14,7 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.cli.produce import MAX_LAG, Feed, Pace, open_source
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain
-from rabbitmq_workers.settings import (
-    ProducerSettings,
-    load_connection,
-)
+from rabbitmq_workers.settings import ProducerSettings, load_connection
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy

@@ -12,9 +12,7 @@ from rabbitmq_workers.consume.reports import Reporter, describe
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.options import resolve
-from rabbitmq_workers.settings import (
-    ConsumerSettings,
-)
+from rabbitmq_workers.settings import ConsumerSettings
 
 INSTALLED = "/venv/lib/python3.11/site-packages"
 

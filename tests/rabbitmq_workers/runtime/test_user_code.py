@@ -21,10 +21,7 @@ import pytest
 from rabbitmq_workers import TraceContext
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.settings import (
-    load_connection,
-    reload_secrets,
-)
+from rabbitmq_workers.settings import load_connection, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers.conftest import WorkerHarness
 

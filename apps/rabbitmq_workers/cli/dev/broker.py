@@ -23,9 +23,7 @@ from urllib.request import url2pathname
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.cli.terminal import ignore_signals
 from rabbitmq_workers.errors import ConfigError, WorkersError
-from rabbitmq_workers.settings import (
-    load_connection,
-)
+from rabbitmq_workers.settings import load_connection
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
 AMQP_PORT = 5672

@@ -19,11 +19,7 @@ from rabbitmq_workers.cli.dev.broker import DEFAULT_URL, BrokerError, dev_broker
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import (
-    SECRETS_DIR,
-    ConsumerSettings,
-    load_settings,
-)
+from rabbitmq_workers.settings import SECRETS_DIR, ConsumerSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 
 DEFAULTS = {

@@ -17,29 +17,16 @@ from pika.exceptions import ChannelClosedByBroker
 from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import LinkError, open_link
-from rabbitmq_workers.app import (
-    ConsumerSpec,
-    load_app,
-    select_consumers,
-)
+from rabbitmq_workers.app import ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.cli.dev.topology import (
-    API_PORTS,
-    Management,
-    ManagementError,
-    declare,
-)
+from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
 from rabbitmq_workers.cli.inspection import undeclared
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import (
-    ConnectionSettings,
-    ConsumerSettings,
-    load_settings,
-)
+from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 
 RETRIES = 3

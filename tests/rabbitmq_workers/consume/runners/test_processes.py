@@ -10,9 +10,7 @@ from rabbitmq_workers import Message
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.consume.runners.processes import Process, ProcessCrashError
-from rabbitmq_workers.settings import (
-    ConsumerSettings,
-)
+from rabbitmq_workers.settings import ConsumerSettings
 from tests.rabbitmq_workers.conftest import consumer_of
 
 APP = """\

@@ -13,9 +13,7 @@ from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
-from rabbitmq_workers.settings import (
-    ConsumerSettings,
-)
+from rabbitmq_workers.settings import ConsumerSettings
 from tests.rabbitmq_workers.conftest import consumer_of
 from tests.support.waiting import wait_until
 
