@@ -92,7 +92,7 @@ class ConsumerOptions(HandlerOptions, total=False):
 
     single_active_consumer: Annotated[bool, Field(default=False)]
     """Handle one message or batch at a time and in order, across all pods. The worker-wide
-    concurrency and prefetch then don't apply."""
+    concurrency and prefetch then don't apply. Raising the queue's own gives up the order."""
 
 
 class QueueOptions(ConsumerOptions, total=False):

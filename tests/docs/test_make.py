@@ -76,6 +76,6 @@ def test_make_soak_workers_loses_nothing_in_a_few_seconds() -> None:
 
 @pytest.mark.slow
 def test_make_coverage_reports_only_partly_covered_files(clone: Path) -> None:
-    report = make("coverage", "ONLY=tests/rabbitmq_workers/amqp/test_unconfirmed.py", folder=clone)
-    assert re.search(r"^apps/rabbitmq_workers/consume/runners/deadline.py +\d+ +\d+", report, re.M)
+    report = make("coverage", "ONLY=tests/rabbitmq_workers/amqp/test_publisher.py", folder=clone)
+    assert re.search(r"^apps/rabbitmq_workers/consume/runners/timeouts.py +\d+ +\d+", report, re.M)
     assert "apps/rabbitmq_workers/__init__.py" not in report

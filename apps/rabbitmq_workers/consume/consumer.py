@@ -143,7 +143,7 @@ class Consumer(Role, ABC):
         """Name a suspect before it runs: a crash leaves no other trace."""
         count = read_count(suspect.message.headers, DELIVERY_COUNT)
         detail = (
-            f"workers have crashed or lost their connection {count} times while they held it, so it"
+            f"workers have ended or lost their connection {count} times while they held it, so it"
             " runs alone; if the worker dies now, this message is the likely cause"
         )
         fields = logs.handler_fields(self.queue, self._dispatcher.find_name(suspect.message))

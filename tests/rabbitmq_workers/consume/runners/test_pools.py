@@ -52,6 +52,15 @@ def test_each_message_has_its_own_context_and_users_metrics_are_served(
     assert worker.ask("/metrics")[1].count("# TYPE shop_orders_total") == 1
 
 
+def test_process_without_a_limit_handles_every_message(shop: AppHarness) -> None:
+    shop.first.publish(b"1", b"2")
+    worker = shop.run(COUNTING.format(prefix=""), pool="processes")
+    worker.wait_for("got", body="2")
+
+    first, second = (line["pid"] for line in worker.find("got"))
+    assert first == second
+
+
 def test_recycled_process_closes_its_lifespan_and_keeps_its_counts(shop: AppHarness) -> None:
     shop.first.publish(b"1", b"2", b"3")
     worker = shop.run(COUNTING.format(prefix=""), pool="processes", max_messages_per_process=2)
