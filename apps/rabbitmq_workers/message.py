@@ -107,7 +107,7 @@ class Message:
     def original_routing_key(self) -> str:
         """The routing key before a retry or a redrive.
 
-        Whoever may publish to the default exchange can forge it, and `original_exchange` too.
+        Anyone who may publish to the default exchange can forge it, and `original_exchange`.
         """
         return self._read_origin(ORIGINAL_ROUTING_KEY, self.routing_key)
 

@@ -120,6 +120,14 @@ def test_idle_source_has_its_message_published_and_ends_on_sigterm(
     assert bodies(harness) == [b"one"]
 
 
+def test_expected_count_grows_at_the_rate_while_the_source_is_idle(harness: WorkerHarness) -> None:
+    producer = harness.start("produce", source="sources:blocks", rate=100)
+    producer.wait_for("confirmed")
+
+    producer.until(lambda: producer.metric("expected_published_total") >= 50, "50 due")
+    assert producer.metric("confirmed_total") == 1
+
+
 def test_sigterm_publishes_the_rest_of_a_list_regardless_of_the_rate(
     harness: WorkerHarness,
 ) -> None:
