@@ -27,8 +27,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -121,8 +119,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -174,8 +170,6 @@ spec:
         - produce
       env:
         - name: MQ_CH
-          value: ''
-        - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'

@@ -298,7 +298,7 @@ spec:
             team: orders
         - alert: ProducerReturned
           annotations:
-            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerreturned'
             summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="workers"}[10m])) > 0'
@@ -308,7 +308,7 @@ spec:
             team: orders
         - alert: ProducerRefused
           annotations:
-            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#producerrefused'
             summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="workers"}[10m])) > 0'

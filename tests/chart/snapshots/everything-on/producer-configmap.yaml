@@ -17,7 +17,6 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'true'
-  MQ_CHECKPOINT_FILE: /var/lib/workers/producer.json
   MQ_CONNECT_TIMEOUT: '7.5'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '30'

@@ -112,8 +112,6 @@ spec:
               mountPath: /src
             - name: temporary
               mountPath: /tmp
-            - name: resume
-              mountPath: /var/lib/workers
             - name: scratch
               mountPath: /scratch
         - name: tail
@@ -235,6 +233,4 @@ spec:
         - name: temporary
           emptyDir: {}
         - name: scratch
-          emptyDir: {}
-        - name: resume
           emptyDir: {}

@@ -71,8 +71,6 @@ stringData:
         "broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.",
         "broker.auth.password, broker.auth.workerPassword, broker.auth.scalerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
         "broker.service.type is LoadBalancer without broker.tls.enabled: passwords and messages leave the cluster unencrypted.",
-        "queues.orders.new.backoffSeconds has no effect, since no consumer lists orders.new in its queues. Correct the name, or remove the value.",
-        "queues.orders.new.maxMessagesPerProcess has no effect, since no consumer lists orders.new in its queues. Correct the name, or remove the value.",
         "audit is true: the workers log the id of every message. Turn it off in production."
       ]
     }

@@ -31,8 +31,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '7.5'
         - name: MQ_COUNT
@@ -130,8 +128,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '7.5'
         - name: MQ_COUNT
@@ -190,8 +186,6 @@ spec:
         - produce
       env:
         - name: MQ_CH
-          value: ''
-        - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '7.5'
@@ -278,6 +272,4 @@ spec:
     - name: temporary
       emptyDir: {}
     - name: scratch
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

@@ -14,7 +14,6 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
-  MQ_CHECKPOINT_FILE: /var/lib/workers/producer.json
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'

@@ -18,8 +18,6 @@ spec:
       app.kubernetes.io/component: producer
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
-  strategy:
-    type: Recreate
   template:
     metadata:
       annotations:
@@ -93,8 +91,6 @@ spec:
               mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
-            - name: resume
-              mountPath: /var/lib/workers
       enableServiceLinks: false
       initContainers:
         - name: install
@@ -202,6 +198,3 @@ spec:
           emptyDir: {}
         - name: temporary
           emptyDir: {}
-        - name: resume
-          persistentVolumeClaim:
-            claimName: producer

@@ -27,8 +27,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -127,8 +125,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -183,8 +179,6 @@ spec:
         - produce
       env:
         - name: MQ_CH
-          value: ''
-        - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
@@ -261,6 +255,4 @@ spec:
     - name: packages
       emptyDir: {}
     - name: temporary
-      emptyDir: {}
-    - name: resume
       emptyDir: {}

@@ -15,7 +15,6 @@ data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
   MQ_BACKOFF: 0.5,60
-  MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
@@ -23,7 +22,6 @@ data:
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_MAX_MESSAGES_PER_PROCESS: '1000'
-  MQ_POOL: threads
   MQ_QUEUE: orders.new
   MQ_QUEUES: '{"orders.new":{}}'
   MQ_REFUSAL_GRACE: '180'

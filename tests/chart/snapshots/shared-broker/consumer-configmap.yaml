@@ -14,14 +14,12 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
-  MQ_BATCH_WAIT: '0.1'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HANDLER: rabbitmq_workers.handlers:log_message
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
-  MQ_POOL: threads
   MQ_QUEUE: invoices
   MQ_QUEUES: '{"invoices":{}}'
   MQ_REFUSAL_GRACE: '180'

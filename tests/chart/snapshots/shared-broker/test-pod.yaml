@@ -27,8 +27,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -79,8 +77,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -128,8 +124,6 @@ spec:
         - produce
       env:
         - name: MQ_CH
-          value: ''
-        - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'

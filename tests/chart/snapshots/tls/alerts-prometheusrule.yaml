@@ -277,7 +277,7 @@ spec:
             severity: critical
         - alert: ProducerReturned
           annotations:
-            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
             runbook_url: 'docs/chart/alerts.md#producerreturned'
             summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
@@ -286,7 +286,7 @@ spec:
             severity: warning
         - alert: ProducerRefused
           annotations:
-            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. The producer retries them.'
+            description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
             runbook_url: 'docs/chart/alerts.md#producerrefused'
             summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'

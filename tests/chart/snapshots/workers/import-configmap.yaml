@@ -14,7 +14,6 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
-  MQ_CHECKPOINT_FILE: /var/lib/workers/import.json
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HEALTH_PORT: '8080'
   MQ_HEARTBEAT: '10'
@@ -27,5 +26,5 @@ data:
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'
-  MQ_SOURCE: lines:/import/mails.txt
+  MQ_SOURCE: mails:read
   MQ_TRACE: 'false'

@@ -18,8 +18,6 @@ spec:
       app.kubernetes.io/component: import
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
-  strategy:
-    type: Recreate
   template:
     metadata:
       annotations:
@@ -94,8 +92,6 @@ spec:
               mountPath: /opt/packages
             - name: temporary
               mountPath: /tmp
-            - name: resume
-              mountPath: /var/lib/workers
             - name: import
               mountPath: /import
           workingDir: /src
@@ -198,8 +194,6 @@ spec:
               mountPath: /import
           workingDir: /src
       securityContext:
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
         runAsGroup: 10001
         runAsNonRoot: true
         runAsUser: 10001
@@ -238,6 +232,3 @@ spec:
         - name: import
           configMap:
             name: mails-to-import
-        - name: resume
-          persistentVolumeClaim:
-            claimName: release-name-rabbitmq-workers-import-resume

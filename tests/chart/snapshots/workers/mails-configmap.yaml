@@ -14,7 +14,6 @@ metadata:
 data:
   MQ_APP_ID: release-name
   MQ_AUDIT: 'false'
-  MQ_BATCH_WAIT: '0.1'
   MQ_CONCURRENCY: '8'
   MQ_CONNECT_TIMEOUT: '10'
   MQ_HANDLER: mails.outgoing:send
@@ -22,7 +21,6 @@ data:
   MQ_HEARTBEAT: '10'
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
-  MQ_POOL: threads
   MQ_QUEUE: mails
   MQ_QUEUES: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead"}}'
   MQ_REFUSAL_GRACE: '180'

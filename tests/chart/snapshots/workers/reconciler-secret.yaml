@@ -21,7 +21,7 @@ stringData:
       ],
       "queues": [
         {"deadLetter":{"enabled":true},"name":"invoices","type":"quorum","vhost":"/"},
-        {"arguments":{"x-delivery-limit":3,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"described":true,"name":"ledger","type":"quorum","vhost":"/"},
+        {"arguments":{"x-delivery-limit":7,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"described":true,"name":"ledger","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true,"queue":"invoices.dead"},"described":true,"name":"mails","type":"classic","vhost":"/"},
         {"deadLetter":{"enabled":true,"exchange":"amq.topic","routingKey":"orders.failed"},"described":true,"name":"orders","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"}

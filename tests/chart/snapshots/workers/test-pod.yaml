@@ -27,8 +27,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -129,8 +127,6 @@ spec:
       env:
         - name: MQ_CH
           value: ''
-        - name: MQ_CHECKPOINT_FILE
-          value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
         - name: MQ_COUNT
@@ -180,8 +176,6 @@ spec:
         - produce
       env:
         - name: MQ_CH
-          value: ''
-        - name: MQ_CHECKPOINT_FILE
           value: ''
         - name: MQ_CONNECT_TIMEOUT
           value: '10'
