@@ -137,6 +137,7 @@ good ones a second, {GOOD} in all. The table has the longest wait of a good one,
   `autoretry_for` to retry at all, and `acks_late` to survive a crash.
 - After ten failures in a row we slow down to 20 attempts a second, so that an outage doesn't use up
   the retries of a whole backlog. `MQ_THROTTLE_RATE=0` turns that off.
+- We haven't found out why Celery waits about one retry delay, 180 s, behind 15 instant failures.
 """
 
 

@@ -131,6 +131,7 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     nobody = free_ports(1)[0]
     url = harness.broker.url().replace("127.0.0.1:", f"127.0.0.1:{nobody},127.0.0.1:")
     settings = ConnectionSettings.model_validate({"url": url})
+    settings = settings.model_copy(update={"refusal_grace": 0.0})  # Any refusal fails the test.
     footprint = Footprint(SESSIONS)
     role, metrics = role_of(settings, harness.queue)
     unlucky = Unlucky(role, SESSIONS, footprint.take)

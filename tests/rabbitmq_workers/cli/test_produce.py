@@ -120,7 +120,7 @@ def test_idle_source_has_its_message_published_and_ends_on_sigterm(
     assert bodies(harness) == [b"one"]
 
 
-def test_expected_count_grows_at_the_rate_while_the_source_is_idle(harness: WorkerHarness) -> None:
+def test_expected_count_grows_while_the_source_is_idle(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="sources:blocks", rate=100)
     producer.wait_for("confirmed")
 
