@@ -225,11 +225,12 @@ def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> No
 def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
     harness: WorkerHarness, prefetch: int, limit: int
 ) -> None:
+    # The timeout also runs while the dead letter awaits its confirm: seconds, on a busy disk.
+    harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=5000, x_delivery_limit=limit)
+    harness.publish(b"slow 60")
     # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.
-    harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=500, x_delivery_limit=limit)
-    harness.publish(b"slow 4")
     consumer = start(harness, retries=0, prefetch=prefetch, reconnect_wait=0.1)
-    assert dead_letter(harness)[1] == b"slow 4"
+    assert dead_letter(harness)[1] == b"slow 60"
     assert "consumer timeout" in consumer.wait_for("timeout")["detail"]
 
 
