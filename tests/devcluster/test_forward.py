@@ -1,8 +1,24 @@
-"""Connections forwarded into an isolated network."""
+"""Free ports, and connections forwarded into an isolated network."""
 
+import random
 import socket
 
-from devcluster.forward import forward_in_background, listen
+import pytest
+
+from devcluster.forward import LOOPBACK, forward_in_background, free_ports, listen
+
+
+def test_free_port_that_no_server_has_bound_yet_is_not_given_out_again(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def pick() -> list[int]:
+        monkeypatch.setattr(random, "choice", random.Random(0).choice)  # noqa: S311 - no secret
+        return free_ports(1)
+
+    first, second = pick(), pick()
+
+    assert first != second
+    socket.create_server((LOOPBACK, first[0])).close()
 
 
 def test_forward_skips_a_dead_target_and_delivers_the_reply_after_a_half_close() -> None:

@@ -23,12 +23,21 @@ Address = tuple[str, int]
 
 
 def free_ports(count: int) -> list[int]:
-    """Return different loopback ports that are free now."""
+    """Return free loopback TCP ports, which no other caller gets until this process ends.
+
+    A broker binds its ports seconds later, so a UDP socket with the same number reserves each.
+    """
     found: set[int] = set()
     while len(found) < count:
         port = random.choice(SERVER_PORTS)  # noqa: S311 - no secret
-        with socket.socket() as trial, suppress(OSError):
+        with (
+            socket.socket() as trial,
+            socket.socket(type=socket.SOCK_DGRAM) as reservation,
+            suppress(OSError),
+        ):
+            reservation.bind((LOOPBACK, port))
             trial.bind((LOOPBACK, port))
+            reservation.detach()  # Leaves it open.
             found.add(port)
     return list(found)
 
