@@ -179,7 +179,7 @@ def _chart_repository(folder: Path) -> Path:
     git(folder, "tag", "current")
 
     # Without this hook, Argo CD installs generated credentials, as in a sync without hooks.
-    guard = folder / "chart/templates/broker/credentials-guard.yaml"
+    guard = folder / "chart/templates/hooks/credentials-guard.yaml"
     guard.write_text(guard.read_text().replace(".Release.IsInstall", "false"))
     commit(folder)
     git(folder, "tag", "unguarded")
