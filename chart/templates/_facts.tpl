@@ -8,7 +8,9 @@ Computes what the templates share, once per render, and stores it in the root co
   labels, labelsText      the other labels of every object, as a map and as YAML
   liveStatefulSet         the brokers' StatefulSet, if Helm can reach the cluster
   terminating             whether that is being deleted
-  hasReplicas             whether the values set broker.replicas; templates see a number there either way
+  replicas, hasReplicas   the number of brokers; whether the values set it. Never read broker.replicas, which may be unset
+  testQueue               tests.queue, or its default
+  resources               {broker, reconciler}: their requests and limits
   keptReplicas            a sentence for the user, if that number is the live size
   tls                     {server, client, keys, serverName, names}: the broker's certificates
   ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
@@ -34,10 +36,10 @@ With hasReconciler, also:
   users                   the broker's users; none on an external broker
   queues                  every queue, in the format of `queues`
   bindings                those of `queues` and `exchanges`, as a list
-  brokerPod               the brokers' pod template and its hash; loaded on demand
-  ca                      the generated CA; loaded on demand
-  state, admin            what the reconciler reads, and the values of its pods; loaded on demand
-  preHook                 `admin` for the hooks before an upgrade; loaded with it
+  revision                {label: hash of the brokers' pod template}
+  ca                      the generated CA
+  state, admin            what the reconciler reads, and the values of its pods
+  preHook                 `admin` for the hooks before an upgrade
 Every manifest template starts with: include "rabbitmq-workers.facts" .
 */}}
 {{- define "rabbitmq-workers.facts" -}}
@@ -55,6 +57,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.listeners" . -}}
 {{- include "rabbitmq-workers.facts.clientService" . -}}
 {{- include "rabbitmq-workers.facts.tls" . -}}
+{{- include "rabbitmq-workers.facts.ca" . -}}
 {{- include "rabbitmq-workers.values.fitResources" . -}}
 {{- include "rabbitmq-workers.facts.memory" . -}}
 {{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
@@ -75,7 +78,14 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.bindings" . -}}
+{{- include "rabbitmq-workers.facts.admin" . -}}
+{{- include "rabbitmq-workers.facts.state" . -}}
 {{- end -}}
+
+{{- /* The StatefulSet, still without this label, has every input of the pods and nothing else. */ -}}
+{{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}
+{{- $hash := dig "spec" "template" dict $statefulSet | toJson | sha256sum | trunc 10 -}}
+{{- $_ := set .facts "revision" (dict "rabbitmq-workers/revision" $hash) -}}
 {{- end -}}
 {{- end -}}
 
@@ -86,7 +96,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- $_ := set .facts "isShared" $isShared -}}
 {{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
 {{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
-{{- $_ := set .Values.tests "queue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
+{{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
 {{- end -}}
 
 {{/* Sets `.facts.liveStatefulSet` and `terminating`. One that is being deleted doesn't count as live. */}}
@@ -101,11 +111,12 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{/* Sets `.facts.hasReplicas` and `keptReplicas`, and fills in an unset broker.replicas: a forgotten file must not remove brokers. */}}
 {{- define "rabbitmq-workers.facts.replicas" -}}
 {{- $_ := set .facts "hasReplicas" (hasKey .Values.broker "replicas") -}}
+{{- $_ := set .facts "replicas" (int .Values.broker.replicas) -}}
 {{- if not .facts.hasReplicas -}}
 {{- /* The ConfigMap still has the size after somebody has stopped the brokers, or deleted their StatefulSet. */ -}}
 {{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
 {{- $size := max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
-{{- $_ := set .Values.broker "replicas" $size -}}
+{{- $_ := set .facts "replicas" (int $size) -}}
 {{- if and .Values.broker.enabled (gt $size 1) -}}
 {{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" $size) -}}
 {{- end -}}

@@ -54,7 +54,7 @@ dnsConfig:
 {{/* Prints the pull Secrets' names as a JSON array. Server-side apply refuses a name that occurs twice. Usage: root */}}
 {{- define "rabbitmq-workers.imagePullSecrets" -}}
 {{- $names := list -}}
-{{- range concat (.Values.global.imagePullSecrets | default list) .Values.imagePullSecrets -}}
+{{- range concat ((.Values.global).imagePullSecrets | default list) .Values.imagePullSecrets -}}
 {{- if kindIs "map" . }}{{ $names = append $names .name }}{{ else }}{{ $names = append $names . }}{{ end -}}
 {{- end -}}
 {{- uniq $names | toJson -}}
@@ -75,12 +75,12 @@ dnsConfig:
 
 {{/*
 Pod labels and annotations. There is no version label, so a chart upgrade alone doesn't restart the broker. Pods restart
-when a fingerprint changes. Usage: SCOPE ["fingerprints" (dict NAME CONTENT)]
+when a fingerprint changes. Usage: SCOPE ["labels" MAP] ["fingerprints" (dict NAME CONTENT)]
 */}}
 {{- define "rabbitmq-workers.podMetadata" -}}
 labels:
   {{- include "rabbitmq-workers.selectorLabels" . | nindent 2 }}
-  {{- with merge (dict) .values.podLabels .root.Values.commonLabels }}
+  {{- with merge (dict) (.labels | default dict) .values.podLabels .root.Values.commonLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- if or .fingerprints .values.podAnnotations .root.Values.commonAnnotations }}
@@ -175,7 +175,7 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}
 {{- $name := compact (list .image.registry .image.repository) | join "/" -}}
-{{- with .root.Values.global.imageRegistry -}}
+{{- with (.root.Values.global).imageRegistry -}}
 {{- /* A mirror replaces only the host. As for Docker, that is localhost, or a first part with a dot or a colon. */ -}}
 {{- $name = printf "%s/%s" . (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
 {{- end -}}

@@ -5,7 +5,6 @@ Lets a later values file unset a key with null. Helm itself only does that for k
 until they have unset what it inherits. Usage: root
 */}}
 {{- define "rabbitmq-workers.values.dropNulls" -}}
-{{- $_ := set .Values "global" (.Values.global | default dict) -}}
 {{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
 {{- range $name, $worker := .Values.workers -}}
 {{- if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end -}}
@@ -75,9 +74,10 @@ Usage: dict "root" $ "path" PATH "template" TEXT
 {{/* Lets a request or limit of the broker or the reconciler be set alone, and starts `.facts.movedDefaults`. Usage: root */}}
 {{- define "rabbitmq-workers.values.fitResources" -}}
 {{- $_ := set .facts "movedDefaults" list -}}
-{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "broker" "resources" .Values.broker.resources
+{{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
+{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "broker" "resources" .facts.resources.broker
       "defaults" (dict "requests.cpu" "250m" "requests.memory" "1Gi" "limits.memory" "1Gi")) -}}
-{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "reconciler" "resources" .Values.reconciler.resources
+{{- include "rabbitmq-workers.fitResources" (dict "root" . "path" "reconciler" "resources" .facts.resources.reconciler
       "defaults" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")) -}}
 {{- end -}}
 

@@ -77,9 +77,9 @@ Sets `.facts.tls`:
 {{- $_ := set .facts "tls" $found -}}
 {{- end -}}
 
-{{/* Stores the generated CA in `.facts.ca`, on first use. With a new one, brokers would reject each other during the rollout. Usage: root */}}
+{{/* Stores the generated CA in `.facts.ca`. With a new one, brokers would reject each other during the rollout. Usage: root */}}
 {{- define "rabbitmq-workers.facts.ca" -}}
-{{- if not (hasKey .facts "ca") -}}
+{{- if and .Values.broker.enabled .Values.broker.tls.enabled (eq .Values.broker.tls.source "generated") -}}
 {{- $days := int .Values.broker.tls.validityDays -}}
 {{- $name := printf "%s-ca" .facts.broker -}}
 {{- $ca := dict -}}
@@ -99,7 +99,6 @@ Sets `.facts.tls`:
 {{/* Prints the certificate of the brokers' CA, if TLS is on and Helm can know it. Usage: root */}}
 {{- define "rabbitmq-workers.broker.caCertificate" -}}
 {{- if and .Values.broker.tls.enabled (eq .Values.broker.tls.source "generated") -}}
-{{- include "rabbitmq-workers.facts.ca" . -}}
 {{- .facts.ca.Cert -}}
 {{- else if and .Values.broker.tls.enabled .facts.tls.server -}}
 {{- include "rabbitmq-workers.lookup.secret" (dict "root" . "name" .facts.tls.server) | fromJson | dig "data" .facts.tls.keys.ca "" | b64dec -}}
@@ -123,7 +122,7 @@ Sets `.facts.memory`. The watermark is always absolute, because a broker in a co
 node's memory.
 */}}
 {{- define "rabbitmq-workers.facts.memory" -}}
-{{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .Values.broker.resources) -}}
+{{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .facts.resources.broker) -}}
 {{- $given := .Values.broker.memoryWatermark -}}
 {{- $watermark := "" -}}
 {{- if not (hasSuffix "%" $given) -}}

@@ -51,10 +51,10 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- if not $isDeadLetterQueue }}{{ $_ := set $queues $name $queue }}{{ end -}}
 {{- end -}}
 
-{{- if and .Values.tests.enabled (not (hasKey $queues .Values.tests.queue)) -}}
+{{- if and .Values.tests.enabled (not (hasKey $queues .facts.testQueue)) -}}
 {{- $vhost := "/" -}}
 {{- with .facts.frameworkWorkers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
-{{- $_ := set $queues .Values.tests.queue (dict "type" "quorum" "vhost" $vhost) -}}
+{{- $_ := set $queues .facts.testQueue (dict "type" "quorum" "vhost" $vhost) -}}
 {{- end -}}
 {{- $_ := set .facts "queues" $queues -}}
 {{- end -}}

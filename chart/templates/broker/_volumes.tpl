@@ -11,47 +11,6 @@ key: erlang-cookie
 {{- end -}}
 {{- end -}}
 
-{{- define "rabbitmq-workers.broker.volumes" -}}
-- name: config
-  configMap:
-    name: {{ .facts.broker }}
-{{- $cookie := include "rabbitmq-workers.cookie" . | fromYaml }}
-- name: secrets
-  secret:
-    secretName: {{ quote $cookie.secret }}
-    defaultMode: 0440
-    items:
-      - key: {{ quote $cookie.key }}
-        path: erlang-cookie
-# In memory, because it holds the cookie.
-- name: home
-  emptyDir:
-    medium: Memory
-    sizeLimit: 64Mi
-{{- with .Values.broker }}
-{{- if not (include "rabbitmq-workers.hasOwnTmp" (dict "root" $ "values" .)) }}
-- name: tmp
-  emptyDir: {}
-{{- end }}
-{{- if .tls.enabled }}
-- name: tls
-  secret:
-    {{- include "rabbitmq-workers.broker.certificateSource" $ | nindent 4 }}
-{{- end }}
-{{- if not .persistence.enabled }}
-- name: data
-  emptyDir: {}
-{{- else if .persistence.existingClaim }}
-- name: data
-  persistentVolumeClaim:
-    claimName: {{ quote .persistence.existingClaim }}
-{{- end }}
-{{- with .extraVolumes }}
-{{ include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}
-{{- end }}
-{{- end }}
-{{- end -}}
-
 {{/* The fields of a `secret` volume with the brokers' certificate. Usage: root */}}
 {{- define "rabbitmq-workers.broker.certificateSource" -}}
 secretName: {{ quote .facts.tls.server }}

@@ -6,7 +6,7 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
 {{ include "rabbitmq-workers.broker.files" . -}}
 {{- /* Not among the files above, whose checksum would restart the brokers. */}}
-  replicas: {{ int .Values.broker.replicas | quote }}
+  replicas: {{ .facts.replicas | quote }}
   version: {{ quote .facts.version }}
   management-url: {{ (include "rabbitmq-workers.guard.env" . | fromYaml).MANAGEMENT_URL | quote }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $budget := .Values.broker.podDisruptionBudget -}}
-{{- if and .Values.broker.enabled $budget.enabled (gt (int .Values.broker.replicas) 1) -}}
+{{- if and .Values.broker.enabled $budget.enabled (gt .facts.replicas 1) -}}
 {{- $scope := dict "root" . "component" "broker" -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,14 +1,13 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
 {{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
-{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- with .Values.broker -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .annotations) $scope) | nindent 2 }}
 spec:
-  replicas: {{ .replicas }}
+  replicas: {{ $.facts.replicas }}
   serviceName: {{ $.facts.broker }}-nodes
   # After a full shutdown, no broker is ready until a majority runs. Starting them in order would deadlock.
   podManagementPolicy: Parallel
@@ -17,41 +16,9 @@ spec:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
   template:
     metadata:
-      {{- $.facts.brokerPod.metadata | nindent 6 }}
+      {{- $fingerprints := dict "configmap" (include "rabbitmq-workers.broker.files" $) }}
+      {{- include "rabbitmq-workers.podMetadata" (merge (dict "labels" $.facts.revision "fingerprints" $fingerprints) $scope) | nindent 6 }}
     spec:
-      {{- $.facts.brokerPod.spec }}
-  {{- if and .persistence.enabled (not .persistence.existingClaim) }}
-  persistentVolumeClaimRetentionPolicy:
-    whenDeleted: {{ .persistence.retentionPolicy.whenDeleted }}
-    whenScaled: {{ .persistence.retentionPolicy.whenScaled }}
-  volumeClaimTemplates:
-    - {{ include "rabbitmq-workers.broker.volumeClaim" $ | indent 6 | trim }}
-  {{- end }}
-{{- end }}
-{{- end }}
-
-{{/*
-Stores the brokers' pod template in `.facts.brokerPod`, on first use. Usage: root
-  metadata, spec          as YAML
-  revision                {label: hash of both}; hooks can't read the hash that Kubernetes adds
-*/}}
-{{- define "rabbitmq-workers.facts.brokerPod" -}}
-{{- if not (hasKey .facts "brokerPod") -}}
-{{- $fingerprints := dict "configmap" (include "rabbitmq-workers.broker.files" .) -}}
-{{- $scope := dict "root" . "component" "broker" "values" .Values.broker "fingerprints" $fingerprints -}}
-{{- $spec := include "rabbitmq-workers.broker.podSpec" . -}}
-{{- $hash := print (include "rabbitmq-workers.podMetadata" $scope) $spec | sha256sum | trunc 10 -}}
-{{- $revision := dict "rabbitmq-workers/revision" $hash -}}
-{{- $values := dict "podLabels" (merge (dict) $revision .Values.broker.podLabels) "podAnnotations" .Values.broker.podAnnotations -}}
-{{- $metadata := include "rabbitmq-workers.podMetadata" (set $scope "values" $values) -}}
-{{- $_ := set .facts "brokerPod" (dict "metadata" $metadata "spec" $spec "revision" $revision) -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Indented for the StatefulSet. Usage: root */}}
-{{- define "rabbitmq-workers.broker.podSpec" -}}
-{{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
-{{- with .Values.broker }}
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
       {{- $apart := .podAntiAffinity }}
       {{- /* Also for one broker: nothing here may depend on their number, or growing would restart them. */}}
@@ -123,7 +90,12 @@ Stores the brokers' pod template in `.facts.brokerPod`, on first use. Usage: roo
                   - |
                     rabbitmq-upgrade await_online_quorum_plus_one -t {{ div .terminationGracePeriodSeconds 2 }}
                     rabbitmq-upgrade drain -t {{ div .terminationGracePeriodSeconds 4 }}
-          {{- include "rabbitmq-workers.resourcesAndSecurity" . | nindent 10 }}
+          {{- with $.facts.resources.broker }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          securityContext:
+            {{- toYaml .securityContext | nindent 12 }}
           volumeMounts:
             - name: config
               mountPath: /etc/rabbitmq/conf.d
@@ -148,6 +120,48 @@ Stores the brokers' pod template in `.facts.brokerPod`, on first use. Usage: roo
         {{- include "rabbitmq-workers.rendered" (dict "root" $ "value" .) | nindent 8 }}
         {{- end }}
       volumes:
-        {{- include "rabbitmq-workers.broker.volumes" $ | nindent 8 }}
+        - name: config
+          configMap:
+            name: {{ $.facts.broker }}
+        {{- $cookie := include "rabbitmq-workers.cookie" $ | fromYaml }}
+        - name: secrets
+          secret:
+            secretName: {{ quote $cookie.secret }}
+            defaultMode: 0440
+            items:
+              - key: {{ quote $cookie.key }}
+                path: erlang-cookie
+        # In memory, because it holds the cookie.
+        - name: home
+          emptyDir:
+            medium: Memory
+            sizeLimit: 64Mi
+        {{- if not (include "rabbitmq-workers.hasOwnTmp" $scope) }}
+        - name: tmp
+          emptyDir: {}
+        {{- end }}
+        {{- if .tls.enabled }}
+        - name: tls
+          secret:
+            {{- include "rabbitmq-workers.broker.certificateSource" $ | nindent 12 }}
+        {{- end }}
+        {{- if not .persistence.enabled }}
+        - name: data
+          emptyDir: {}
+        {{- else if .persistence.existingClaim }}
+        - name: data
+          persistentVolumeClaim:
+            claimName: {{ quote .persistence.existingClaim }}
+        {{- end }}
+        {{- with .extraVolumes }}
+        {{- include "rabbitmq-workers.rendered" (dict "root" $ "value" .) | nindent 8 }}
+        {{- end }}
+  {{- if and .persistence.enabled (not .persistence.existingClaim) }}
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: {{ .persistence.retentionPolicy.whenDeleted }}
+    whenScaled: {{ .persistence.retentionPolicy.whenScaled }}
+  volumeClaimTemplates:
+    - {{ include "rabbitmq-workers.broker.volumeClaim" $ | indent 6 | trim }}
+  {{- end }}
 {{- end }}
-{{- end -}}
+{{- end }}

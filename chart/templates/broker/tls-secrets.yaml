@@ -1,7 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with .Values.broker -}}
 {{- if and .enabled .tls.enabled (eq .tls.source "generated") -}}
-{{- include "rabbitmq-workers.facts.ca" $ -}}
 {{- $ca := $.facts.ca -}}
 {{- $days := int .tls.validityDays -}}
 # Upgrades use the CA key to sign new certificates. No pod mounts it.

@@ -4,7 +4,7 @@
 - the StatefulSet {{ .facts.broker }} from an earlier release is still being deleted: run `kubectl wait --namespace {{ .Release.Namespace }} --for=delete statefulset/{{ .facts.broker }} --timeout=10m`, then install again
 {{- end }}
 {{- with .Values.broker }}
-{{- $replicas := int .replicas }}
+{{- $replicas := $.facts.replicas }}
 {{- if eq (mod $replicas 2) 0 }}
 - broker.replicas is {{ $replicas }}: an even number of brokers tolerates no more failures than {{ sub $replicas 1 }}; use {{ sub $replicas 1 }} or {{ add $replicas 1 }}
 {{- end }}
@@ -176,7 +176,7 @@ With `values`, KEYS are those of its secretKeys.
 - broker.extraConfig has {{ $free }}, not below broker.persistence.size, {{ .persistence.size }}: the broker would always block publishers; lower the limit or use a larger volume
 {{- end }}
 {{- end }}
-{{- $given := dig "limits" "memory" nil .resources }}
+{{- $given := dig "limits" "memory" nil $.facts.resources.broker }}
 {{- $idleBytes := include "rabbitmq-workers.bytes" "64Mi" | int64 }}
 {{- if and $given (not (include "rabbitmq-workers.isQuantity" $given)) }}
 {{- /* Already reported as an invalid quantity. */}}
@@ -197,13 +197,13 @@ With `values`, KEYS are those of its secretKeys.
 {{- define "rabbitmq-workers.checks.placement" -}}
 {{- with .Values.broker }}
 {{- $away := .podDisruptionBudget.maxUnavailable }}
-{{- $spare := div (sub .replicas 1) 2 }}
+{{- $spare := div (sub $.facts.replicas 1) 2 }}
 {{- if and .podDisruptionBudget.enabled (gt $spare 0) (gt (int64 $away) $spare) }}
-- broker.podDisruptionBudget.maxUnavailable is {{ $away }}, but with broker.replicas {{ .replicas }} queues lose their quorum if more than {{ $spare }} can be down: use at most {{ $spare }}
+- broker.podDisruptionBudget.maxUnavailable is {{ $away }}, but with broker.replicas {{ $.facts.replicas }} queues lose their quorum if more than {{ $spare }} can be down: use at most {{ $spare }}
 {{- end }}
 {{- if .persistence.existingClaim }}
-{{- if gt (int .replicas) 1 }}
-- broker.persistence.existingClaim is set, but broker.replicas is {{ .replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
+{{- if gt $.facts.replicas 1 }}
+- broker.persistence.existingClaim is set, but broker.replicas is {{ $.facts.replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
 {{- end }}
 {{- if not .persistence.enabled }}
 - broker.persistence.existingClaim is set, but broker.persistence.enabled is false: enable persistence, or unset existingClaim

@@ -24,10 +24,10 @@ starting with a dash.
 {{- end }}
 {{- $components := .facts.workers }}
 {{- if .facts.hasReconciler }}
-{{- $components = prepend $components (dict "path" "reconciler" "values" .Values.reconciler) }}
+{{- $components = prepend $components (dict "path" "reconciler" "values" (merge (dict "resources" .facts.resources.reconciler) .Values.reconciler)) }}
 {{- end }}
 {{- if .Values.broker.enabled }}
-{{- $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}
+{{- $components = prepend $components (dict "path" "broker" "values" (merge (dict "resources" .facts.resources.broker) .Values.broker)) }}
 {{- end }}
 {{- $accounts := dict }}
 {{- range $components }}

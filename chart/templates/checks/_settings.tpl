@@ -58,8 +58,8 @@ setting are harmful, its pattern includes them.
 {{- end }}
 {{- with $env := .Values.broker.env }}
 {{- $node := get $env "RABBITMQ_NODENAME" | toString }}
-{{- if and $node (gt (int $.Values.broker.replicas) 1) (not (contains "$(POD_NAME)" $node)) }}
-- broker.env.RABBITMQ_NODENAME is set, but broker.replicas is {{ $.Values.broker.replicas }}: each broker needs a unique name; remove it
+{{- if and $node (gt $.facts.replicas 1) (not (contains "$(POD_NAME)" $node)) }}
+- broker.env.RABBITMQ_NODENAME is set, but broker.replicas is {{ $.facts.replicas }}: each broker needs a unique name; remove it
 {{- else if and (not $node) (eq (get $env "RABBITMQ_USE_LONGNAME" | toString) "false") }}
 - broker.env.RABBITMQ_USE_LONGNAME is false, but the chart uses long node names: remove it, or set broker.env.RABBITMQ_NODENAME too
 {{- end }}

@@ -41,8 +41,8 @@ broker: the reconciler reports what it refuses.
 {{- end }}
 {{- end }}
 
-{{- if hasPrefix "amq." .Values.tests.queue }}
-- tests.queue is {{ .Values.tests.queue }}: names that begin with amq. are reserved by RabbitMQ
+{{- if hasPrefix "amq." .facts.testQueue }}
+- tests.queue is {{ .facts.testQueue }}: names that begin with amq. are reserved by RabbitMQ
 {{- end }}
 {{- end -}}
 
@@ -83,7 +83,7 @@ broker: the reconciler reports what it refuses.
 {{- if and (include "rabbitmq-workers.queue.hasDeadLetterQueue" $queue) (hasKey $.Values.queues $dead) (hasKey $.facts.queues $dead) }}
 - queues.{{ $dead }} conflicts with the queue that the chart creates for the dead letters of {{ $name }}: choose another name, keep only bindings and its consumers' settings, or set queues.{{ $name }}.deadLetter.queue to {{ $dead }}
 {{- end }}
-{{- if and $.Values.tests.enabled (eq $name $.Values.tests.queue) (hasKey $.Values.queues $name) }}
+{{- if and $.Values.tests.enabled (eq $name $.facts.testQueue) (hasKey $.Values.queues $name) }}
 - queues.{{ $name }} conflicts with the queue that the chart creates for tests.queue: choose another name
 {{- end }}
 

@@ -98,7 +98,7 @@ Usage: dict "root" $ "present" LIVE_CLAIM_TEMPLATE "orphanCommand" COMMAND
 {{- $wanted := include "rabbitmq-workers.bytes" $size | int64 -}}
 {{- $small := list -}}
 {{- $found := "" -}}
-{{- range $ordinal := until (int .root.Values.broker.replicas) -}}
+{{- range $ordinal := until .root.facts.replicas -}}
 {{- $claim := printf "data-%s-%d" $root.facts.broker $ordinal -}}
 {{- $liveClaim := include "rabbitmq-workers.lookup.claim" (dict "root" $root "name" $claim) | fromJson -}}
 {{- with dig "spec" "resources" "requests" "storage" "" $liveClaim -}}
@@ -198,7 +198,7 @@ wait forever for their former peers. Needs access to the cluster.
 */}}
 {{- define "rabbitmq-workers.checks.keptVolumes" -}}
 {{- if and .Release.IsInstall .Values.broker.persistence.enabled -}}
-{{- $replicas := int .Values.broker.replicas -}}
+{{- $replicas := .facts.replicas -}}
 {{- $left := list -}}
 {{- $needed := 0 -}}
 {{- range $ordinal := untilStep $replicas 9 1 -}}
@@ -219,7 +219,7 @@ wait forever for their former peers. Needs access to the cluster.
 {{/* A restore that can't take place must not look like one that did. */}}
 {{- define "rabbitmq-workers.checks.restore" -}}
 {{- $persistence := .Values.broker.persistence -}}
-{{- $replicas := int .Values.broker.replicas -}}
+{{- $replicas := .facts.replicas -}}
 {{- with $persistence.restoreFrom }}
 {{- if or (not $persistence.enabled) $persistence.existingClaim }}
 - broker.persistence.restoreFrom is set, but the chart creates no claims: enable broker.persistence, and remove its existingClaim

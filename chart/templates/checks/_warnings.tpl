@@ -35,7 +35,7 @@ WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling 
 {{- if .persistence.restoreFrom }}
 WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted claim from that old backup. Remove it once the brokers run.
 {{- end }}
-{{- if eq (int .replicas) 1 }}
+{{- if eq $.facts.replicas 1 }}
 WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.
 {{- end }}
 {{- if not (dig "limits" "memory" nil .resources) }}
@@ -58,7 +58,7 @@ WARNING: broker.upgradeGuard.enabled is false: an unsupported RabbitMQ upgrade c
 {{- if and .upgradeGuard.enabled (not $.facts.version) }}
 WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: broker.image.tag {{ .image.tag }} has no version number, so set broker.upgradeGuard.version.
 {{- end }}
-{{- if gt (int .replicas) 1 }}
+{{- if gt $.facts.replicas 1 }}
 {{- if not .podDisruptionBudget.enabled }}
 WARNING: broker.podDisruptionBudget.enabled is false: draining nodes can stop all brokers at once.
 {{- end }}

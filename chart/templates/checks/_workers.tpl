@@ -85,7 +85,7 @@
 {{- $path := eq $.role "producer" | ternary "queue is" "queues has" }}
 {{- if hasPrefix "amq." . }}
 - $worker.{{ $path }} {{ . }}: names that begin with amq. are reserved by RabbitMQ
-{{- else if and $.root.Values.tests.enabled (eq . $.root.Values.tests.queue) }}
+{{- else if and $.root.Values.tests.enabled (eq . $.root.facts.testQueue) }}
 - $worker.{{ $path }} {{ . }}, which is tests.queue: `helm test` would take your messages; give it a queue of its own
 {{- end }}
 {{- end }}

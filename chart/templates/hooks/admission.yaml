@@ -1,7 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.isShared -}}
-{{- include "rabbitmq-workers.facts.state" . -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $events := "pre-install,pre-upgrade,pre-rollback" -}}
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
 {{- $metadata := include "rabbitmq-workers.metadata" (dict "root" . "component" "admission" "annotations" $annotations) -}}

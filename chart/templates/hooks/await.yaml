@@ -1,16 +1,13 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.state" . -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $timeout := int .Values.reconciler.timeoutSeconds -}}
 {{- $events := "post-install,post-upgrade,post-rollback" -}}
 {{- $command := list "wait" "--timeout" (toString $timeout) -}}
 {{- if .Values.broker.enabled -}}
-{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- /* A name of its own for each revision, or DNS could answer with the last one from its cache. */ -}}
-{{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.brokerPod.revision)) -}}
+{{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.revision)) -}}
 {{- $command = concat $command (list "--service" (printf "%s.%s.svc.%s." $service .Release.Namespace .Values.clusterDomain) "--hosts") -}}
-{{- range until (int .Values.broker.replicas) -}}
+{{- range until .facts.replicas -}}
 {{- $command = append $command (printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .))) -}}
 {{- end -}}
 # Lists the brokers that are updated and ready, for the Job below.
@@ -27,7 +24,7 @@ spec:
   {{- include "rabbitmq-workers.broker.ipFamilies" .Values.broker.service }}
   selector:
     {{- include "rabbitmq-workers.selectorLabels" (dict "root" . "component" "broker") | nindent 4 }}
-    {{- toYaml .facts.brokerPod.revision | nindent 4 }}
+    {{- toYaml .facts.revision | nindent 4 }}
   ports:
     - name: epmd
       port: 4369

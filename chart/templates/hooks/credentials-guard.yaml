@@ -4,7 +4,6 @@ without `lookup`, so it would replace generated credentials. Not before a rollba
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled .Release.IsInstall (include "rabbitmq-workers.generatedCredentials" . | fromJsonArray) -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $values := .facts.preHook -}}
 {{- $scope := dict "root" . "component" "credentials-guard" "values" $values -}}
 {{- $advice := include "rabbitmq-workers.credentialsGuard.advice" . | fromJson -}}

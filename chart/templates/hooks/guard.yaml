@@ -1,6 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- /* These hooks see the old Secrets, which match the running brokers. */ -}}
 {{- $files := print
       (include "rabbitmq-workers.admin.cookieSource" .)
@@ -13,7 +12,7 @@
 {{- with .facts.version }}{{ $version = list "--version" . }}{{ end -}}
 {{- $image := include "rabbitmq-workers.broker.image" . -}}
 {{- $liveImage := include "rabbitmq-workers.guard.liveImage" . -}}
-{{- $replicas := int .Values.broker.replicas -}}
+{{- $replicas := .facts.replicas -}}
 {{- $firstLeaving := printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" . "ordinal" $replicas)) -}}
 {{- $size := list "--replicas" (toString $replicas) "--first-leaving-host" $firstLeaving -}}
 # Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
@@ -60,7 +59,7 @@
 {{- if not .facts.liveStatefulSet -}}
 {{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
 true
-{{- else if gt $liveSize (int .Values.broker.replicas) -}}
+{{- else if gt $liveSize .facts.replicas -}}
 true
 {{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
 {{- /* A scale-down that Helm gave up on goes on until the next hook stops it. */ -}}

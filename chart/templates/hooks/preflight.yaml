@@ -4,16 +4,15 @@ Secrets and volumes may not exist yet, so the pod has none. Not before a rollbac
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
-{{- include "rabbitmq-workers.facts.brokerPod" . -}}
 {{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
-{{- if ne (toJson .facts.brokerPod.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
+{{- if ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
 {{- $scope := dict "root" . "component" "preflight" -}}
 {{- $pod := include "rabbitmq-workers.preflight.pod" . -}}
 {{- /* For an image that can't be pulled, Helm prints only the Job's name. */ -}}
 {{- $tag := regexReplaceAll "[^a-z0-9]+" (.Values.broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
 {{- $suffix := printf "-preflight-%s" $tag | trimSuffix "-" -}}
 {{- $prefix := trunc (sub 54 (len $suffix) | int) .facts.fullname | trimSuffix "-" -}}
-{{- $hash := print $pod (toJson .facts.brokerPod.revision) | sha256sum | trunc 8 -}}
+{{- $hash := print $pod (toJson .facts.revision) | sha256sum | trunc 8 -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -49,7 +48,6 @@ spec:
 
 {{/* The Job's pod: as small as the other hooks, but with the brokers' nodeSelector and tolerations. Usage: root */}}
 {{- define "rabbitmq-workers.preflight.pod" -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $broker := .Values.broker -}}
 {{- $values := omit .facts.preHook "nodeSelector" "tolerations" "serviceAccount" -}}
 {{- $_ := set $values "nodeSelector" $broker.nodeSelector -}}

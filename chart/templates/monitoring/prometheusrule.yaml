@@ -19,7 +19,7 @@
 {{- $isReconcilerScraped := and .facts.hasReconciler (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler) -}}
 {{- $hasQueueMetrics := and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
-{{- $replicas := int .Values.broker.replicas -}}
+{{- $replicas := .facts.replicas -}}
 {{- $words := dict
       "broker" $broker
       "counts" (.facts.isShared | ternary "rabbitmq_reconciler_queue" "rabbitmq_detailed_queue")

@@ -9,17 +9,16 @@ The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test
 */}}
 
 {{/*
-Stores their values in `.facts.admin`, on first use. They follow the broker's pod, so that values written for a cluster's
+Stores their values in `.facts.admin`. They follow the broker's pod, so that values written for a cluster's
 rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: root
 */}}
 {{- define "rabbitmq-workers.facts.admin" -}}
-{{- if not (hasKey .facts "admin") -}}
 {{- $own := .Values.reconciler -}}
 {{- $broker := .Values.broker -}}
 {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
 {{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
 {{- $_ := set .facts "admin" (dict
-      "resources" $own.resources
+      "resources" .facts.resources.reconciler
       "podLabels" $own.podLabels
       "podAnnotations" $own.podAnnotations
       "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
@@ -34,7 +33,6 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- /* A hook before an upgrade can't rely on the brokers' ServiceAccount, which may not exist yet. */ -}}
 {{- $noAccount := dict "create" false "name" "" "automount" false -}}
 {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
-{{- end -}}
 {{- end -}}
 
 {{/* A pod spec with one container, which the caller may go on with. Usage: ADMIN */}}

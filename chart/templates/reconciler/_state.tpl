@@ -1,12 +1,10 @@
 {{/* What the reconciler reads. charts/runtime/admin/desired.py and settings.py are the other end. */}}
 
-{{/* Stores `desired`, `release` and their `checksum` in `.facts.state`, on first use. Usage: root */}}
+{{/* Stores `desired`, `release` and their `checksum` in `.facts.state`. Usage: root */}}
 {{- define "rabbitmq-workers.facts.state" -}}
-{{- if not (hasKey .facts "state") -}}
 {{- $desired := printf "%s\n" (include "rabbitmq-workers.state.desired" .) -}}
 {{- $release := printf "%s\n" (include "rabbitmq-workers.state.release" .) -}}
 {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
-{{- end -}}
 {{- end -}}
 
 {{/* desired.json: the values, from which topology.py and permissions.py make RabbitMQ's definitions. Usage: root */}}
@@ -73,7 +71,7 @@
 {{- define "rabbitmq-workers.state.worker" -}}
 {{- $worker := pick . "role" "user" "vhost" "queues" -}}
 {{- if and .root.Values.tests.enabled (eq .component (first .root.facts.frameworkWorkers).component) -}}
-{{- $_ := set $worker "testQueue" .root.Values.tests.queue -}}
+{{- $_ := set $worker "testQueue" .root.facts.testQueue -}}
 {{- end -}}
 {{- range eq .role "consumer" | ternary .queues list -}}
 {{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
@@ -112,7 +110,7 @@ Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
 {{- define "rabbitmq-workers.state.release" -}}
 {{- $broker := .Values.broker -}}
 {{- $hosts := list -}}
-{{- range $ordinal := until ($broker.enabled | ternary (int $broker.replicas) 0) -}}
+{{- range $ordinal := until ($broker.enabled | ternary .facts.replicas 0) -}}
 {{- $hosts = append $hosts (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" $ordinal)) -}}
 {{- end -}}
 {{- $closedPorts := list -}}

@@ -1,7 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.state" . -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- $admin := dict
@@ -12,7 +10,7 @@
       "files" (include "rabbitmq-workers.reconciler.files" .) -}}
 {{- /* Helm's last hook reports a refusal, and `--wait` starts it once this pod is ready. Argo CD has only this pod's health. */ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
-{{- if and .Values.broker.enabled (gt (int .Values.broker.replicas) 1) -}}
+{{- if and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}

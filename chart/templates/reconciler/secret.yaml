@@ -1,6 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.state" . -}}
 apiVersion: v1
 kind: Secret
 metadata:

@@ -44,7 +44,7 @@ volumes:
 
 {{/* The variables that the test sets over the worker's, as YAML. An empty one counts as unset. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.test.variables" -}}
-MQ_QUEUE: {{ toJson .root.Values.tests.queue }}
+MQ_QUEUE: {{ toJson .root.facts.testQueue }}
 MQ_COUNT: 1
 # A changed password may take two minutes to arrive.
 MQ_REFUSAL_GRACE: 120

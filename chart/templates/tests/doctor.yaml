@@ -1,6 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /* A password in an existing Secret may take two minutes to arrive. */ -}}
 {{- $spec := include "rabbitmq-workers.admin.podSpec" (dict

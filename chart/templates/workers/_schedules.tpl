@@ -13,7 +13,7 @@ Usage: dict "worker" SCOPE "args" LIST
 {{- $root := $worker.root -}}
 {{- $values := omit $worker.values "envFrom" "topologySpreadConstraints" -}}
 {{- $_ := set $values "affinity" (pick ($values.affinity | default dict) "nodeAffinity") -}}
-{{- $_ := set $values "resources" $root.Values.reconciler.resources -}}
+{{- $_ := set $values "resources" $root.facts.resources.reconciler -}}
 {{- $_ := set $values "serviceAccount" (set (deepCopy $values.serviceAccount) "automount" false) -}}
 
 {{- /* Only what it takes to install `workers` and to connect. */ -}}
