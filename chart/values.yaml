@@ -1,62 +1,38 @@
 # yaml-language-server: $schema=values.schema.json
 
-# The values that name an object (existingSecret, existingClientSecret, existingClaim)
-# support templates, such as "{{ .Release.Name }}-rabbitmq".
+# Replicas, resources, image and Secret come first: for the producer, the consumer and the broker.
+# The name of an existing Secret or claim can be a template, such as "{{ .Release.Name }}-rabbitmq".
 
-# -- Settings that a parent chart shares with its subcharts
-global:
-  # -- A mirror that replaces the host of every image, and keeps its path
-  imageRegistry: ""
-  # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
-  imagePullSecrets: []
+# A worker takes any key of `workerDefaults`, and overrides it: maps merge, null removes a key from
+# a map, and lists other than envFrom replace. For example:
+#   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
+producer:
+  # -- (bool) Run this worker; null for workerDefaults.enabled
+  enabled: null
+  # -- (int) Number of pods; null for workerDefaults.replicas, which is 1
+  replicas: null
+  # -- Requests and limits, merged over workerDefaults.resources
+  resources: {}
+  # -- Image, such as {repository: shop, tag: "1.0"}; empty for workerDefaults.image. If it isn't
+  # built on rabbitmq-workers, also set `framework: none`
+  image: {}
+  # -- (string) Secret with environment variables, including MQ_URL; null for
+  # workerDefaults.existingSecret, or else a login that the chart makes
+  existingSecret: null
 
-# -- Override the chart name in object names and the app.kubernetes.io/name label
-nameOverride: ""
-# -- Prefix of every object's name; derived from the release and chart names if empty
-fullnameOverride: ""
-# -- Labels for every object and pod
-commonLabels: {}
-# -- Annotations for every object and pod
-commonAnnotations: {}
-# -- Image pull Secrets: names, or a list of `name: SECRET`
-imagePullSecrets: []
-# -- The cluster's DNS domain; brokers find each other by their full names
-clusterDomain: cluster.local
-# -- Log the ids of confirmed and handled messages, to verify that none were lost
-audit: false
-# -- Extra objects to install, as maps or YAML strings; supports templates. The default
-# namespace is the release's
-extraObjects: []
-
-# Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry
-# of `queues`, which apply to each queue whose type has them. Unused with an external broker.
-queueDefaults:
-  # -- quorum (replicated), classic (on one broker) or stream (an append-only log)
-  type: quorum
-  deadLetter:
-    # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
-    enabled: true
-
-# The reconciler keeps the broker as these say. `vhost` defaults to `/`. An entry that you remove
-# leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
-# -- Virtual hosts in addition to `/`
-vhosts: []
-# -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
-# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
-# owner, false to use it as it is), the limits `maxLength`, `maxLengthBytes`, `messageTtlSeconds`,
-# `maxAgeSeconds`, `overflow`, `deliveryLimit` and `consumerTimeoutSeconds`, and for the workers
-# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `timeoutSeconds`, `retries`,
-# `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
-queues: {}
-# -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
-# keys by source exchange), `arguments`, `vhost`
-exchanges: {}
-# -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
-# limits with policies of priority 0
-policies: {}
-# -- Application users by name: `tags`, `permissions` by virtual host, `username`, `password`
-# (generated once if empty) or `existingSecret` and `secretKeys`
-users: {}
+consumer:
+  # -- (bool) Run this worker; null for workerDefaults.enabled
+  enabled: null
+  # -- (int) Number of pods; null for workerDefaults.replicas, which is 1
+  replicas: null
+  # -- Requests and limits, merged over workerDefaults.resources
+  resources: {}
+  # -- Image, such as {repository: shop, tag: "1.0"}; empty for workerDefaults.image. If it isn't
+  # built on rabbitmq-workers, also set `framework: none`
+  image: {}
+  # -- (string) Secret with environment variables, including MQ_URL; null for
+  # workerDefaults.existingSecret, or else a login that the chart makes
+  existingSecret: null
 
 broker:
   # -- Run RabbitMQ in this release; set to false to use externalBroker
@@ -65,6 +41,14 @@ broker:
   # rollback that changes it moves the replicas of quorum queues and streams. With null, an install
   # has one broker, and an upgrade removes none
   replicas: null
+  # -- Requests and limits. Keep memory equal in both, so that brokers aren't evicted first under
+  # memory pressure
+  resources:
+    requests:
+      cpu: 250m
+      memory: 1Gi
+    limits:
+      memory: 1Gi
 
   # The official image with the management plugin, which the probes need.
   image:
@@ -80,6 +64,9 @@ broker:
     pullPolicy: IfNotPresent
 
   auth:
+    # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
+    # see docs/chart/gitops.md. Password changes apply within two minutes
+    existingSecret: ""
     # -- Administrator username
     username: admin
     # -- Administrator password; generated once if empty
@@ -94,9 +81,6 @@ broker:
     scalerPassword: ""
     # -- Shared secret that authenticates brokers to each other; generated once if empty
     erlangCookie: ""
-    # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
-    # see docs/chart/gitops.md. Password changes apply within two minutes
-    existingSecret: ""
     # Keys in the existing Secret. If worker and administrator share keys, they are one user.
     secretKeys:
       # -- Key of the administrator's name
@@ -113,6 +97,32 @@ broker:
       scalerPassword: scaler-password
       # -- Key of the Erlang cookie
       erlangCookie: erlang-cookie
+
+  persistence:
+    # -- Store messages on a volume. Without one, deleting the pod deletes its messages
+    enabled: true
+    # -- Size of each broker's volume: at least 3Gi, or 1.5 times the memory watermark if that is less
+    size: 8Gi
+    # -- Storage class; empty for the cluster's default
+    storageClass: ""
+    # -- Access modes
+    accessModes:
+      - ReadWriteOnce
+    # -- Labels of the volume claims. They cannot be changed after the install
+    labels: {}
+    # -- Annotations of the volume claims. They cannot be changed after the install
+    annotations: {}
+    # -- Existing volume claim to use; single broker only
+    existingClaim: ""
+    # -- Restore the brokers when installing: for each, in order, a claim's `dataSource`, such as
+    # {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: monday-0}
+    restoreFrom: []
+    # What happens to the volume claims.
+    retentionPolicy:
+      # -- When the release is uninstalled: Retain or Delete
+      whenDeleted: Retain
+      # -- When the cluster is scaled down: Retain or Delete
+      whenScaled: Retain
 
   tls:
     # -- Encrypt AMQP (port 5671), the management API (15671) and metrics (15691). The workers verify
@@ -163,43 +173,9 @@ broker:
       - tlsv1.3
       - tlsv1.2
 
-  persistence:
-    # -- Store messages on a volume. Without one, deleting the pod deletes its messages
-    enabled: true
-    # -- Size of each broker's volume: at least 3Gi, or 1.5 times the memory watermark if that is less
-    size: 8Gi
-    # -- Storage class; empty for the cluster's default
-    storageClass: ""
-    # -- Access modes
-    accessModes:
-      - ReadWriteOnce
-    # -- Labels of the volume claims. They cannot be changed after the install
-    labels: {}
-    # -- Annotations of the volume claims. They cannot be changed after the install
-    annotations: {}
-    # -- Existing volume claim to use; single broker only
-    existingClaim: ""
-    # -- Restore the brokers when installing: for each, in order, a claim's `dataSource`, such as
-    # {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: monday-0}
-    restoreFrom: []
-    # What happens to the volume claims.
-    retentionPolicy:
-      # -- When the release is uninstalled: Retain or Delete
-      whenDeleted: Retain
-      # -- When the cluster is scaled down: Retain or Delete
-      whenScaled: Retain
-
   # -- Memory use at which the broker blocks publishers: a percentage of the memory limit, such as
   # 60%, or a whole-number quantity. Up to 2Gi, it is also the minimum free disk space
   memoryWatermark: 60%
-  # -- Requests and limits. Keep memory equal in both, so that brokers aren't evicted first under
-  # memory pressure
-  resources:
-    requests:
-      cpu: 250m
-      memory: 1Gi
-    limits:
-      memory: 1Gi
   # -- Plugins to enable in addition to management, Prometheus and peer discovery
   plugins: []
   # -- Ports for plugin protocols: a list of `name` and `port`, such as mqtt and 1883
@@ -350,103 +326,35 @@ broker:
   # -- The pods' DNS settings, as in a pod's dnsConfig
   dnsConfig: {}
 
-# Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
-# contexts, node affinity, priority class and DNS settings from `broker`.
-reconciler:
-  # Any image with Python 3.11 or newer as `python3`. Workers without an image also start from it,
-  # and need its pip.
-  image:
-    # -- Registry
-    registry: docker.io
-    # -- Repository
-    repository: library/python
-    # -- Tag; empty for this chart version's default
-    tag: ""
-    # -- Digest (sha256:...) to pin the image to
-    digest: ""
-    # -- When to pull: Always, IfNotPresent or Never
-    pullPolicy: IfNotPresent
-  # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
-  # the values. Keep it 30 seconds or more below Helm's `--timeout`, so that Helm can print the reason
-  timeoutSeconds: 240
-  # -- Requests and limits, also of the hooks that check the brokers, and of `schedules`
-  resources:
-    requests:
-      cpu: 10m
-      memory: 64Mi
-    limits:
-      memory: 256Mi
-  # -- Labels of the pods
-  podLabels: {}
-  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
-  podAnnotations: *nativeSidecar
-  # -- Labels that a node must have; empty for broker.nodeSelector
-  nodeSelector: {}
-  # -- Taints that the pods tolerate; empty for broker.tolerations
-  tolerations: []
+# Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry
+# of `queues`, which apply to each queue whose type has them. Unused with an external broker.
+queueDefaults:
+  # -- quorum (replicated), classic (on one broker) or stream (an append-only log)
+  type: quorum
+  deadLetter:
+    # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
+    enabled: true
 
-# The broker to use when broker.enabled is false.
-externalBroker:
-  # -- Percent-encoded broker URL: amqp://user:password@host:5672/vhost. List several hosts as
-  # host,other:5672. Credentials missing from the URL come from existingSecret
-  url: ""
-  # -- Secret with the username and password, or with the full URL if `url` is empty
-  existingSecret: ""
-  secretKeys:
-    # -- Key of the full URL
-    url: MQ_URL
-    # -- Key of the username
-    username: username
-    # -- Key of the password
-    password: password
-  # With a login for the management API, the release declares its queues there, in the virtual host
-  # of the URL above. See docs/chart/shared-broker.md.
-  management:
-    # -- Secret with the login of a user that has the tag policymaker; empty to declare nothing
-    existingSecret: ""
-    # -- URL of the management API, such as https://broker:15671; empty for the one in the Secret
-    url: ""
-    secretKeys:
-      # -- Key of the URL
-      url: management_url
-      # -- Key of the username
-      username: username
-      # -- Key of the password
-      password: password
-    # -- Priority of the queues' policies. A queue obeys only the highest policy that matches it
-    policyPriority: 100
-  # For amqps:// and https:// URLs.
-  tls:
-    # -- Secret with the broker's CA certificate, unless the CA is publicly trusted
-    existingSecret: ""
-    secretKeys:
-      # -- Key of the CA certificate
-      ca: ca.crt
-      # -- Key of the workers' client certificate; empty for none
-      certificate: ""
-      # -- Key of that certificate's private key
-      key: ""
-    # -- Name to verify in the broker's certificate, if it differs from the URL's host
-    serverName: ""
-
-# `producer`, `consumer` and each entry in `workers` take any key of `workerDefaults`, and override
-# it: maps merge, null removes a key from a map, and lists other than envFrom replace. For example:
-#   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
-producer:
-  # -- (bool) Run this worker; null for workerDefaults.enabled
-  enabled: null
-  # -- (int) Number of pods; null for workerDefaults.replicas
-  replicas: null
-  # -- Requests and limits, merged over workerDefaults.resources
-  resources: {}
-
-consumer:
-  # -- (bool) Run this worker; null for workerDefaults.enabled
-  enabled: null
-  # -- (int) Number of pods; null for workerDefaults.replicas
-  replicas: null
-  # -- Requests and limits, merged over workerDefaults.resources
-  resources: {}
+# The reconciler keeps the broker as these say. `vhost` defaults to `/`. An entry that you remove
+# leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
+# -- Virtual hosts in addition to `/`
+vhosts: []
+# -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
+# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
+# owner, false to use it as it is), the limits `maxLength`, `maxLengthBytes`, `messageTtlSeconds`,
+# `maxAgeSeconds`, `overflow`, `deliveryLimit` and `consumerTimeoutSeconds`, and for the workers
+# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `timeoutSeconds`, `retries`,
+# `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
+queues: {}
+# -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
+# keys by source exchange), `arguments`, `vhost`
+exchanges: {}
+# -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
+# limits with policies of priority 0
+policies: {}
+# -- Application users by name: `tags`, `permissions` by virtual host, `username`, `password`
+# (generated once if empty) or `existingSecret` and `secretKeys`
+users: {}
 
 # -- More workers by name. Each sets its `role`, producer or consumer, and any key of workerDefaults
 workers: {}
@@ -685,6 +593,85 @@ workerDefaults:
   # -- Priority class of the pods
   priorityClassName: ""
 
+# The broker to use when broker.enabled is false.
+externalBroker:
+  # -- Percent-encoded broker URL: amqp://user:password@host:5672/vhost. List several hosts as
+  # host,other:5672. Credentials missing from the URL come from existingSecret
+  url: ""
+  # -- Secret with the username and password, or with the full URL if `url` is empty
+  existingSecret: ""
+  secretKeys:
+    # -- Key of the full URL
+    url: MQ_URL
+    # -- Key of the username
+    username: username
+    # -- Key of the password
+    password: password
+  # With a login for the management API, the release declares its queues there, in the virtual host
+  # of the URL above. See docs/chart/shared-broker.md.
+  management:
+    # -- Secret with the login of a user that has the tag policymaker; empty to declare nothing
+    existingSecret: ""
+    # -- URL of the management API, such as https://broker:15671; empty for the one in the Secret
+    url: ""
+    secretKeys:
+      # -- Key of the URL
+      url: management_url
+      # -- Key of the username
+      username: username
+      # -- Key of the password
+      password: password
+    # -- Priority of the queues' policies. A queue obeys only the highest policy that matches it
+    policyPriority: 100
+  # For amqps:// and https:// URLs.
+  tls:
+    # -- Secret with the broker's CA certificate, unless the CA is publicly trusted
+    existingSecret: ""
+    secretKeys:
+      # -- Key of the CA certificate
+      ca: ca.crt
+      # -- Key of the workers' client certificate; empty for none
+      certificate: ""
+      # -- Key of that certificate's private key
+      key: ""
+    # -- Name to verify in the broker's certificate, if it differs from the URL's host
+    serverName: ""
+
+# Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
+# contexts, node affinity, priority class and DNS settings from `broker`.
+reconciler:
+  # Any image with Python 3.11 or newer as `python3`. Workers without an image also start from it,
+  # and need its pip.
+  image:
+    # -- Registry
+    registry: docker.io
+    # -- Repository
+    repository: library/python
+    # -- Tag; empty for this chart version's default
+    tag: ""
+    # -- Digest (sha256:...) to pin the image to
+    digest: ""
+    # -- When to pull: Always, IfNotPresent or Never
+    pullPolicy: IfNotPresent
+  # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
+  # the values. Keep it 30 seconds or more below Helm's `--timeout`, so that Helm can print the reason
+  timeoutSeconds: 240
+  # -- Requests and limits, also of the hooks that check the brokers, and of `schedules`
+  resources:
+    requests:
+      cpu: 10m
+      memory: 64Mi
+    limits:
+      memory: 256Mi
+  # -- Labels of the pods
+  podLabels: {}
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
+  podAnnotations: *nativeSidecar
+  # -- Labels that a node must have; empty for broker.nodeSelector
+  nodeSelector: {}
+  # -- Taints that the pods tolerate; empty for broker.tolerations
+  tolerations: []
+
 # Monitors and rules need the Prometheus operator.
 monitoring:
   serviceMonitor:
@@ -827,3 +814,28 @@ tests:
   # -- Queue for that message, which no worker may use. Empty for test.helm-test, or with
   # externalBroker.management for a name of the release's own
   queue: ""
+
+# -- Settings that a parent chart shares with its subcharts
+global:
+  # -- A mirror that replaces the host of every image, and keeps its path
+  imageRegistry: ""
+  # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
+  imagePullSecrets: []
+
+# -- Override the chart name in object names and the app.kubernetes.io/name label
+nameOverride: ""
+# -- Prefix of every object's name; derived from the release and chart names if empty
+fullnameOverride: ""
+# -- Labels for every object and pod
+commonLabels: {}
+# -- Annotations for every object and pod
+commonAnnotations: {}
+# -- Image pull Secrets: names, or a list of `name: SECRET`
+imagePullSecrets: []
+# -- The cluster's DNS domain; brokers find each other by their full names
+clusterDomain: cluster.local
+# -- Log the ids of confirmed and handled messages, to verify that none were lost
+audit: false
+# -- Extra objects to install, as maps or YAML strings; supports templates. The default
+# namespace is the release's
+extraObjects: []

@@ -21,8 +21,8 @@ handlers of one probe, so the worker's choice first removes the shared one. Usag
 {{- $_ := unset $own . -}}
 {{- end -}}
 
-{{- /* values.yaml shows these two as null, which means "inherit". */ -}}
-{{- range $key := list "enabled" "replicas" -}}
+{{- /* values.yaml shows these as null, which means "inherit". */ -}}
+{{- range $key := list "enabled" "replicas" "existingSecret" -}}
 {{- if kindIs "invalid" (index $own $key) }}{{ $_ := unset $own $key }}{{ end -}}
 {{- end -}}
 
