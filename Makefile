@@ -108,7 +108,7 @@ lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the 
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
-	$(BIN)/lint-imports --no-cache --no-logo
+	PYTHONPATH=chart/charts/runtime $(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
 	$(BIN)/chartproof lint chart
 

@@ -89,7 +89,7 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- end -}}
 {{- end -}}
 
-{{/* Sets `.facts.isShared`, `hasReconciler` and `owner`, and fills in an empty tests.queue. See admin/marks.py. */}}
+{{/* Sets `.facts.isShared`, `hasReconciler` and `owner`, and fills in an empty tests.queue. See admin/topology/marks.py. */}}
 {{- define "rabbitmq-workers.facts.owner" -}}
 {{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
 {{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}

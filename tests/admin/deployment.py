@@ -6,12 +6,12 @@ import json
 from contextlib import closing
 from typing import Any
 
-from admin.findings import Finding
-from admin.management import Management, path
-from admin.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, PAUSED_SINCE, Notes
-from admin.settings import PRIVATE_VHOST, RECONCILER_USER, Login
-from admin.status import Status
-from admin.topology import delay_queue_names
+from admin.common.findings import Finding
+from admin.common.management import Management, path
+from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER, Login
+from admin.reconciler.status import Status
+from admin.topology.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, PAUSED_SINCE, Notes
+from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, render
 from devcluster.broker import install_newest
 from tests.admin.pod import Secrets

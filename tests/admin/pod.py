@@ -13,12 +13,12 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from admin.findings import Finding
-from admin.permissions import build_permissions
-from admin.reconciler import Reconciler
-from admin.settings import Settings
-from admin.status import Status, fetch_status
-from admin.topology import build_topology
+from admin.common.findings import Finding
+from admin.common.settings import Settings
+from admin.reconciler.reconciler import Reconciler
+from admin.reconciler.status import Status, fetch_status
+from admin.topology.objects import build_topology
+from admin.topology.permissions import build_permissions
 from chartproof import Release
 from devcluster.forward import free_ports
 from devcluster.process_group import ProcessGroup
@@ -85,6 +85,14 @@ def mounted(
     return files
 
 
+def mounted_code(release: Release, name: str = "reconciler") -> dict[str, str]:
+    """Return the files in a pod's volume `code`."""
+    (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "code")
+    source = volume["configMap"]
+    data = release.get("ConfigMap", source["name"]).body["data"]
+    return {item["path"]: data[item["key"]] for item in source["items"]}
+
+
 class ReconcilerPod:
     """A release's reconciler for a broker on loopback.
 
@@ -109,8 +117,7 @@ class ReconcilerPod:
         self.variables = variables(self._spec) | {"RECONCILER_URL": f"http://127.0.0.1:{self.port}"}
         if self._management_url:
             self.variables["MANAGEMENT_URL"] = self._management_url
-        code = release.get("ConfigMap", "reconciler").body["data"]
-        write_files(self._root / "code/admin", code)
+        write_files(self._root / "code/admin", mounted_code(release))
         self.mount(mounted(release, others))
         folders = {"SECRETS_DIR": str(self.folder), "PYTHONPATH": str(self._root / "code")}
         self._environment = self.variables | folders

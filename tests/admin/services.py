@@ -10,11 +10,11 @@ from typing import Any
 
 import yaml
 
-from admin.admission import admit
-from admin.findings import Finding
-from admin.management import path
-from admin.settings import Settings
-from admin.status import Status
+from admin.commands.admission import admit
+from admin.common.findings import Finding
+from admin.common.management import path
+from admin.common.settings import Settings
+from admin.reconciler.status import Status
 from chartproof import Chart, Release, RenderOptions, render
 from chartproof.chart.values import merge
 from devcluster import REPOSITORY

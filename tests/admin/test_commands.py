@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from admin import wait
-from admin.brokers import Broker, broker_findings
-from admin.doctor import Report, examine, show_report
-from admin.queues import Queue, queue_findings
-from admin.settings import Release
-from admin.wait import wait_for_match
+from admin.commands import wait
+from admin.commands.doctor import Report, examine, show_report
+from admin.commands.queues import Queue, queue_findings
+from admin.commands.wait import wait_for_match
+from admin.common.settings import Release
+from admin.reconciler.health import Broker, broker_findings
 from devcluster import REPOSITORY
 from tests.admin.deployment import AUTH, OPERATOR, Deployment, Values
 from tests.admin.pod import described

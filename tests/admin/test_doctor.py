@@ -15,12 +15,12 @@ from time import time
 
 import pytest
 
-from admin.brokers import DAY_SECONDS, Broker, broker_findings, read_brokers
-from admin.doctor import Report, examine, show_report
-from admin.errors import ApiError
-from admin.findings import Finding
-from admin.management import Management
-from admin.settings import Login, Release, Settings
+from admin.commands.doctor import Report, examine, show_report
+from admin.common.errors import ApiError
+from admin.common.findings import Finding
+from admin.common.management import Management
+from admin.common.settings import Login, Release, Settings
+from admin.reconciler.health import DAY_SECONDS, Broker, broker_findings, read_brokers
 from tests.admin.deployment import OPERATOR, Deployment
 from tests.support.certificates import Authority
 from tests.support.waiting import wait_until

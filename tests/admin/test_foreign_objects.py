@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from admin.findings import LEFTOVER, WAITING
-from admin.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED
+from admin.common.findings import LEFTOVER, WAITING
+from admin.topology.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED
 from tests.admin.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")

@@ -11,12 +11,12 @@ from pathlib import Path
 
 import pytest
 
-from admin import cli
-from admin.errors import AdminError
-from admin.guards import main
-from admin.lease import Lease, current_holder
-from admin.management import Management
-from admin.settings import Login, Settings
+from admin.brokers.lease import Lease, current_holder
+from admin.commands import cli
+from admin.common.errors import AdminError
+from admin.common.management import Management
+from admin.common.settings import Login, Settings
+from admin.guard.__main__ import main
 from tests.rabbitmq_workers.management import answers_of, serving
 from tests.support.broker import Broker
 from tests.support.certificates import Authority, be_strict_like_python_3_13
@@ -37,7 +37,7 @@ def guard(
     (tmp_path / "erlang-cookie").write_text("cookie")
     monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("DEFAULT_ADMINISTRATOR", "guest")
-    monkeypatch.setattr("admin.guards.signal.signal", lambda *_: None)  # This process is pytest's.
+    monkeypatch.setattr("signal.signal", lambda *_: None)  # This process is pytest's.
 
     def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
         monkeypatch.setenv("MANAGEMENT_URL", url)

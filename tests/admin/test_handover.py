@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from admin.findings import FOREIGN, REFUSED
-from admin.settings import PRIVATE_VHOST
+from admin.common.findings import FOREIGN, REFUSED
+from admin.common.settings import PRIVATE_VHOST
 from tests.admin.deployment import AUTH, Deployment, Values
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]

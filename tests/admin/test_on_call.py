@@ -8,11 +8,11 @@ from signal import SIGKILL
 import pytest
 from pika.exceptions import ConnectionClosedByBroker
 
-from admin import changes, deletions
-from admin.findings import DELETED, EDITED, REFUSED
-from admin.management import Management
-from admin.notes import Notes
-from admin.plan import Change
+from admin.common.findings import DELETED, EDITED, REFUSED
+from admin.common.management import Management
+from admin.reconciler import changes, deletions
+from admin.topology.notes import Notes
+from admin.topology.plan import Change
 from devcluster import REPOSITORY
 from tests.admin.deployment import AUTH, Deployment, Values
 from tests.admin.test_commands import deploy, metric

@@ -5,12 +5,12 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from admin.actual import Actual
-from admin.definitions import Body, Key, key_of
-from admin.desired import Desired
-from admin.marks import find_owned, mark, owner_exchange
-from admin.plan import Plan, make_plan
-from admin.settings import RECONCILER_USER
+from admin.common.definitions import Body, Key, key_of
+from admin.common.settings import RECONCILER_USER
+from admin.topology.actual import Actual
+from admin.topology.desired import Desired
+from admin.topology.marks import find_owned, mark, owner_exchange
+from admin.topology.plan import Plan, make_plan
 
 
 def queue(name: str, **arguments: object) -> Body:

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 from pika.exceptions import AMQPError
 
-from admin import reconciler
-from admin.errors import InputError, LoginError
-from admin.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
-from admin.settings import PRIVATE_VHOST, RECONCILER_USER
+from admin.common.errors import InputError, LoginError
+from admin.common.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
+from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER
+from admin.reconciler import reconciler
 from tests.admin.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.pod import mounted
 from tests.support.waiting import wait_until

@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from admin import tools
-from admin.cluster import Node
-from admin.definitions import Key
-from admin.errors import ToolError
-from admin.pods import ordinal
-from admin.replicas import Placement, missing_replicas
-from admin.shrink import refusals
-from admin.tools import run_tool
+from admin.brokers import tools
+from admin.brokers.cluster import Node
+from admin.brokers.pods import ordinal
+from admin.brokers.replicas import Placement, missing_replicas
+from admin.brokers.tools import run_tool
+from admin.common.definitions import Key
+from admin.common.errors import ToolError
+from admin.guard.shrink import refusals
 
 
 def queue(nodes: str, kind: str = "quorum", name: str = "q") -> Placement:

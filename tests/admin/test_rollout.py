@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from admin import rollout, wait
-from admin.rollout import Rollout
-from admin.settings import Settings
+from admin.commands import rollout, wait
+from admin.commands.rollout import Rollout
+from admin.common.settings import Settings
 
 HOSTS = [f"mq-{ordinal}.mq-nodes.shop.svc.cluster.local." for ordinal in range(3)]
 Follow = Callable[..., tuple[bool, str]]

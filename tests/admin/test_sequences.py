@@ -25,8 +25,8 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from admin.findings import EDITED, LEFTOVER, REFUSED
-from admin.pause import pause, resume
+from admin.common.findings import EDITED, LEFTOVER, REFUSED
+from admin.reconciler.pause import pause, resume
 from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
 
 PASSWORDS = ("one", "two", "three")

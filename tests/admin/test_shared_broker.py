@@ -14,13 +14,13 @@ import yaml
 from pika.adapters.blocking_connection import BlockingChannel
 from prometheus_client.parser import text_string_to_metric_families
 
-from admin import changes
-from admin.doctor import examine
-from admin.findings import EDITED, FOREIGN, LEFTOVER, REFUSED
-from admin.management import Management
-from admin.notes import Notes
-from admin.pause import pause, resume
-from admin.plan import Change
+from admin.commands.doctor import examine
+from admin.common.findings import EDITED, FOREIGN, LEFTOVER, REFUSED
+from admin.common.management import Management
+from admin.reconciler import changes
+from admin.reconciler.pause import pause, resume
+from admin.topology.notes import Notes
+from admin.topology.plan import Change
 from chartproof import Chart
 from tests.admin.deployment import EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, add_deployer, consuming, topology

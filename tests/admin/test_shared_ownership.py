@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from admin.findings import DIFFERS, FOREIGN, REFUSED
+from admin.common.findings import DIFFERS, FOREIGN, REFUSED
 from tests.admin.deployment import EVERYTHING, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, consuming
 

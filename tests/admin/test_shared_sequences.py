@@ -23,7 +23,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from admin.findings import REFUSED, Finding
+from admin.common.findings import REFUSED, Finding
 from tests.admin.deployment import Deployment, Values
 from tests.admin.services import Service, consuming, topology
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from admin.cluster import Node, Version
-from admin.upgrade import Cluster, Flag, rollback_refusals, route, upgrade_refusals
+from admin.brokers.cluster import Node, Version
+from admin.guard.upgrade import Cluster, Flag, rollback_refusals, route, upgrade_refusals
 
 GOOD = (Flag("khepri_db", enabled=True, stable=True), Flag("rabbitmq_4.2.0", True, True))
 

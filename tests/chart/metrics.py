@@ -10,10 +10,10 @@ from typing import Any
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from admin import server
-from admin.loop import Loop
-from admin.reconciler import Reconciler
-from admin.settings import Settings
+from admin.common.settings import Settings
+from admin.reconciler import server
+from admin.reconciler.loop import Loop
+from admin.reconciler.reconciler import Reconciler
 from chartproof import Release
 from devcluster.forward import free_ports
 from tests.rabbitmq_workers.worker_process import WorkerProcess, ask

@@ -12,8 +12,8 @@ from pathlib import Path
 import pika
 from pika.exceptions import AMQPConnectionError
 
-from admin.findings import Finding
-from admin.status import Status
+from admin.common.findings import Finding
+from admin.reconciler.status import Status
 from chartproof import Release
 from devcluster.processes import BROKER_HOME, SECRETS
 from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted

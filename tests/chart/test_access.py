@@ -11,7 +11,7 @@ import pytest
 import yaml
 from pika.exceptions import ChannelClosedByBroker
 
-from admin.topology import delay_queue_names
+from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release
 from chartproof import render as render_chart
 from rabbitmq_workers import Publisher, RefusedError

@@ -17,7 +17,7 @@ import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
 from chartproof.kubernetes.quantities import quantity
-from tests.admin.pod import mounted, pod_spec, variables
+from tests.admin.pod import mounted, mounted_code, pod_spec, variables, write_files
 from tests.chart.pods import container, helm_test_pod, pod_specs
 
 Render = Callable[..., Release]
@@ -160,14 +160,12 @@ def test_no_hook_container_gets_less_than_the_requests_that_a_limit_range_may_de
 
 
 @pytest.mark.parametrize(
-    ("name", "module"), [("reconciler", "admin"), ("upgrade-guard", "admin.guards")]
+    ("name", "module"), [("reconciler", "admin"), ("upgrade-guard", "admin.guard")]
 )
 def test_config_map_has_every_module_that_its_program_imports(
     release: Release, tmp_path: Path, name: str, module: str
 ) -> None:
-    (tmp_path / "admin").mkdir()
-    for file, text in release.get("ConfigMap", name).body["data"].items():
-        (tmp_path / "admin" / file).write_text(text)
+    write_files(tmp_path / "admin", mounted_code(release, name))
     subprocess.run([sys.executable, "-ESm", module, "--help"], cwd=tmp_path, check=True)
 
 

@@ -10,7 +10,7 @@ from urllib.parse import unquote, urlsplit
 
 import pytest
 
-from admin.topology import delay_queue_names
+from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, ValuesError, load_values, render
 from tests.admin.pod import desired
 from tests.chart.refusals import faults

@@ -35,11 +35,11 @@ BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
 # The reconciler's own client, which costs far less than rabbitmqctl.
 READ_DEFINITIONS = """
 import json, os
-from admin.management import log_in
-from admin.settings import Login, Settings
+from admin.common.management import log_in
+from admin.common.settings import Login, Settings
 settings = Settings.from_environment(os.environ)
 found = log_in(settings, settings.logins()).get("definitions")
-from admin.plan import changed_fields
+from admin.topology.plan import changed_fields
 print(json.dumps({
     "users": {
         user["name"]: [

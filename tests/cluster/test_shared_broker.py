@@ -33,8 +33,8 @@ FAILURE = '    if sum(event["order"].encode()) % 4 == 0:\n        raise ValueErr
 EVENT = re.compile(r"\b(placed|billed) (\S+)")
 PEEK = """
 import json, os
-from admin.management import log_in
-from admin.settings import Settings
+from admin.common.management import log_in
+from admin.common.settings import Settings
 settings = Settings.from_environment(os.environ)
 api = log_in(settings, settings.logins())
 options = {"count": 10000, "ackmode": "ack_requeue_true", "encoding": "auto"}

@@ -10,7 +10,7 @@ kind: ConfigMap
 metadata:
   {{- $metadata | nindent 2 }}
 data:
-  {{- include "rabbitmq-workers.admin.code" (dict "root" . "module" "__main__") | trim | nindent 2 }}
+  {{- include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**") | trim | nindent 2 }}
 ---
 apiVersion: v1
 kind: Secret

@@ -1,7 +1,7 @@
 {{/*
 The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
   root, component   as in any SCOPE
-  command           the arguments of `python3 -m admin`, or in a guard of `python3 -m admin.guards`
+  command           the arguments of `python3 -m admin`, or in a guard of `python3 -m admin.guard`
   env               variables, if any
   files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
   toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl. Only a hook gets the container here
@@ -40,11 +40,12 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $values := .root.facts.admin -}}
 {{- $code := printf "%s-reconciler" .root.facts.fullname -}}
 {{- $module := "admin" -}}
+{{- $packages := "**" -}}
 {{- $toolsValues := $values -}}
 {{- if .isPreHook -}}
 {{- $values = .root.facts.preHook -}}
 {{- $code = printf "%s-%s" .root.facts.fullname .component -}}
-{{- if eq .component "upgrade-guard" }}{{ $module = "admin.guards" }}{{ end -}}
+{{- if eq .component "upgrade-guard" }}{{ $module = "admin.guard" }}{{ $packages = "{common,brokers,guard}/*" }}{{ end -}}
 {{- end -}}
 {{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total of limits. */ -}}
 {{- if and .isPreHook .toolsImage -}}
@@ -56,6 +57,8 @@ volumes:
   - name: code
     configMap:
       name: {{ $code }}
+      items:
+        {{- include "rabbitmq-workers.admin.codeItems" (dict "root" .root "packages" $packages) | trim | nindent 8 }}
   {{- with .files }}
   - name: secrets
     projected:
@@ -142,31 +145,22 @@ spec:
 {{- end -}}
 
 {{/*
-A module and all that it imports, as a ConfigMap's data. The rest would only fill Helm's release Secret.
-Usage: dict "root" $ "module" "guards"
+The code, as a ConfigMap's data. A key can't hold a slash, so admin.codeItems restores the paths.
+Usage: dict "root" $ "packages" GLOB
 */}}
 {{- define "rabbitmq-workers.admin.code" -}}
-{{- $files := .root.Subcharts.runtime.Files -}}
-{{- $found := dict "__init__.py" ($files.Get "admin/__init__.py") "tools.sh" ($files.Get "admin/tools.sh") -}}
-{{- include "rabbitmq-workers.admin.addModule" (dict "files" $files "found" $found "module" .module) -}}
-{{- range $name, $text := $found }}
-{{ $name }}: |
-  {{- trim $text | nindent 2 }}
+{{- range $path, $bytes := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
+{{ trimPrefix "admin/" $path | replace "/" "." }}: |
+  {{- toString $bytes | trim | nindent 2 }}
 {{- end }}
 {{- end -}}
 
-{{/* Adds a module and its imports to `found`. Usage: dict "files" FILES "found" TEXT_BY_NAME "module" NAME */}}
-{{- define "rabbitmq-workers.admin.addModule" -}}
-{{- $name := printf "%s.py" .module -}}
-{{- if not (hasKey .found $name) -}}
-{{- $text := .files.Get (printf "admin/%s" $name) -}}
-{{- $_ := set .found $name $text -}}
-{{- range regexFindAll "from admin(\\.\\w+| import [\\w, ]+)" $text -1 -}}
-{{- range trimPrefix "from admin import" . | trimPrefix "from admin." | splitList "," -}}
-{{- include "rabbitmq-workers.admin.addModule" (dict "files" $.files "found" $.found "module" (trim .)) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
+{{/* The `items` of that ConfigMap's volume. Usage: the same */}}
+{{- define "rabbitmq-workers.admin.codeItems" -}}
+{{- range $path, $_ := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
+- key: {{ trimPrefix "admin/" $path | replace "/" "." }}
+  path: {{ trimPrefix "admin/" $path }}
+{{- end }}
 {{- end -}}
 
 {{/* The variables that lead to the management API, as YAML. Usage: dict "root" $ "host" (a name of the Service) */}}

@@ -1,4 +1,4 @@
-{{/* What the reconciler reads. charts/runtime/admin/desired.py and settings.py are the other end. */}}
+{{/* What the reconciler reads. charts/runtime/admin/topology/desired.py and settings.py are the other end. */}}
 
 {{/* Stores `desired`, `release` and their `checksum` in `.facts.state`. Usage: root */}}
 {{- define "rabbitmq-workers.facts.state" -}}

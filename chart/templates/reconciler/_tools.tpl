@@ -1,5 +1,5 @@
 {{/*
-The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/tools.py. It reaches the brokers as they reach each
+The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/brokers/tools.py. It reaches the brokers as they reach each
 other, so it has their image, settings and certificate.
 */}}
 
@@ -8,7 +8,7 @@ other, so it has their image, settings and certificate.
 - name: tools
   image: {{ quote .image }}
   imagePullPolicy: {{ .root.Values.broker.image.pullPolicy }}
-  command: [bash, /code/admin/tools.sh]
+  command: [bash, /code/admin/brokers/tools.sh]
   {{- $env := dict
         "ERL_MAX_PORTS" "1024"
         "HOME" "/run/tools"

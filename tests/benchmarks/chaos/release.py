@@ -37,9 +37,9 @@ def bursts():
 BURSTS_A_SECOND = 5
 HAVE_CAUGHT_UP = f"""
 import os
-from admin.management import log_in
-from admin.replicas import Replicas, read_placements
-from admin.settings import Settings
+from admin.common.management import log_in
+from admin.brokers.replicas import Replicas, read_placements
+from admin.common.settings import Settings
 settings = Settings.from_environment(os.environ)
 api = log_in(settings, settings.logins())
 for queue in read_placements(api):

@@ -142,7 +142,7 @@ await_peers() {
   done
 }
 
-# admin/shrink.py leaves the files named "removed", once the cluster has forgotten this broker.
+# admin/guard/shrink.py leaves the files named "removed", once the cluster has forgotten this broker.
 clear_data_if_removed() {
   [[ -e $data/removed ]] || return 0
   find "$data" -mindepth 1 -not -path "$data/removed" -delete

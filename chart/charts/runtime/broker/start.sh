@@ -33,7 +33,7 @@ sha256() {
   sha256sum | cut -d ' ' -f 1
 }
 
-# Prints the reconciler's login. admin/settings.py derives the same password from the cookie. As a
+# Prints the reconciler's login. admin/common/settings.py derives the same password from the cookie. As a
 # hash it passes any password rules: https://www.rabbitmq.com/docs/passwords#computing-password-hash
 reconciler_definitions() {
   local password digest hash

@@ -1,0 +1,85 @@
+"""The lease of a running scale-down, kept in the broker's global parameters.
+
+While it is held, the reconciler adds no replica. A Job goes on after Helm has given up on it, so
+the hook of the next upgrade or rollback asks the holder to stop.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from http import HTTPStatus
+from time import monotonic, sleep, time
+from uuid import uuid4
+
+from admin.brokers.cluster import read_nodes
+from admin.common.errors import AdminError, ApiError
+from admin.common.findings import show
+from admin.common.management import Management, path
+
+LEASE = path("global-parameters", "rabbitmq-workers.scale-down")
+"""The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
+STOP = path("global-parameters", "rabbitmq-workers.stop-scale-down")
+"""The id of a holder that is asked to stop. A request that arrives late can't hit the next one."""
+LEASE_SECONDS = 180
+PAUSE = 1.0
+
+
+def current_holder(api: Management) -> str | None:
+    """Return the id of the scale-down that is under way, if any."""
+    match _read_parameter(api, LEASE):
+        case {"holder": str(holder), "until": int(until)} if until > time():
+            # Any policymaker can write this parameter, but not hold up the cluster forever.
+            return holder if until < time() + 10 * LEASE_SECONDS else None
+    return None
+
+
+def stop_holder(api: Management) -> None:
+    """Ask an earlier scale-down to stop, and wait until it has. Raises AdminError."""
+    if current_holder(api):
+        show(f"waiting for an earlier scale-down to stop, up to {LEASE_SECONDS} s if it was killed")
+
+    while holder := current_holder(api):
+        if _read_parameter(api, STOP) != holder:
+            with suppress(ApiError):  # It may have left the cluster without a majority.
+                api.request("PUT", STOP, {"value": holder})
+        sleep(PAUSE)
+
+
+class Lease:
+    """The holder's side. Methods raise AdminError."""
+
+    def __init__(self, api: Management) -> None:
+        self._api = api
+        self._id = uuid4().hex
+        self._renew_at = monotonic()
+
+    def renew(self) -> None:
+        """Take or extend the lease, if that is due."""
+        if monotonic() < self._renew_at:
+            return
+
+        # With one of two brokers stopped, nothing can be written until that one is forgotten.
+        if all(node.running for node in read_nodes(self._api)):
+            lease = {"holder": self._id, "until": int(time()) + LEASE_SECONDS}
+            self._api.request("PUT", LEASE, {"value": lease})
+            self._renew_at = monotonic() + LEASE_SECONDS / 3
+
+    def stop_if_asked(self) -> None:
+        """Raise if another hook has taken over. Call it only where it is safe to stop."""
+        if _read_parameter(self._api, STOP) == self._id:
+            raise AdminError("a later upgrade or rollback has taken over")
+
+    def release(self) -> None:
+        """Give the lease up."""
+        self._api.request("DELETE", LEASE)
+        if _read_parameter(self._api, STOP):
+            self._api.request("DELETE", STOP)
+
+
+def _read_parameter(api: Management, parameter: str) -> object:
+    try:
+        return api.get(parameter)["value"]
+    except ApiError as error:
+        if error.status == HTTPStatus.NOT_FOUND:
+            return None
+        raise

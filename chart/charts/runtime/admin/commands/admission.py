@@ -1,0 +1,37 @@
+"""The hook before an install or upgrade on an external broker. It changes nothing.
+
+The reconciler would stop at the same conflicts, but by then the workers run, and could already
+consume from somebody else's queue.
+"""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+from admin.common.errors import AdminError, LoginError
+from admin.common.findings import show, show_findings
+from admin.common.settings import Settings
+from admin.topology.actual import read_actual
+from admin.topology.desired import read_desired
+from admin.topology.plan import make_plan
+from admin.topology.rights import connect, find_missing_rights, login_finding
+
+
+def admit(settings: Settings) -> bool:
+    """Print what keeps the values from being applied, and return whether nothing does."""
+    try:
+        release = settings.release()
+        with closing(connect(settings, release)) as api:
+            desired = read_desired(settings, release, api.version())
+            plan = make_plan(desired, read_actual(api, release))
+            findings = [*plan.conflicts.values(), *find_missing_rights(api, release, plan.changes)]
+    except LoginError as error:
+        findings = [login_finding(error, is_external=True)]
+    except AdminError as error:
+        # This revision may be the one that brings the Secret, or opens the way to the broker.
+        show(f"not checked: conflicts on the broker, and the login's rights: {error}")
+        return True
+
+    show_findings(findings)
+    show("Nothing was changed." if findings else "The values conflict with nothing on the broker.")
+    return not findings

@@ -1,0 +1,81 @@
+"""The command line: `python3 -m admin COMMAND`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import signal
+import sys
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from admin.commands.admission import admit
+from admin.commands.doctor import examine_until_healthy, show_report
+from admin.commands.rollout import Rollout
+from admin.commands.wait import wait_for_release
+from admin.common.command_line import add_timeout, run_command
+from admin.common.settings import Settings
+from admin.reconciler.loop import Loop
+from admin.reconciler.pause import pause, resume
+from admin.reconciler.reconciler import Reconciler
+from admin.reconciler.server import Server
+
+
+def main(argv: Sequence[str] | None = None) -> int:
+    """Run a command. Returns 0 on success, 1 on failure, and 2 for bad input."""
+    return run_command(_build_parser(), argv)
+
+
+def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
+    # As process 1 we would ignore SIGTERM, and the next reconciler waits for our end.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+
+    loop = Loop(Reconciler(settings))
+    Server(loop, arguments.host, arguments.port)
+    loop.run()
+
+
+def _doctor(settings: Settings, arguments: argparse.Namespace) -> bool:
+    report = examine_until_healthy(settings, arguments.timeout)
+    if arguments.json:
+        print(json.dumps(asdict(report), indent=2))
+    else:
+        show_report(report)
+    return not report.has_errors
+
+
+def _wait(settings: Settings, arguments: argparse.Namespace) -> bool:
+    rollout = Rollout(arguments.service, arguments.hosts)
+    return wait_for_release(settings, rollout, arguments.timeout)
+
+
+def _build_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="python3 -m admin")
+    commands = parser.add_subparsers(required=True, metavar="COMMAND")
+
+    doctor = commands.add_parser("doctor", help="report on brokers, queues and drift")
+    doctor.add_argument("--json", action="store_true", help="print JSON")
+    add_timeout(doctor, 0)
+    doctor.set_defaults(run=_doctor)
+
+    pause_command = commands.add_parser("pause", help="stop the reconciler until `resume`")
+    pause_command.set_defaults(run=lambda settings, _: pause(settings))
+
+    resume_command = commands.add_parser("resume", help="let a paused reconciler go on")
+    resume_command.set_defaults(run=lambda settings, _: resume(settings))
+
+    reconcile = commands.add_parser("reconcile", help="make the broker match the values")
+    reconcile.add_argument("--host", default="", help="IPv4 address to listen on; default: all")
+    reconcile.add_argument("--port", type=int, default=8080, help="port of /status and /metrics")
+    reconcile.set_defaults(run=_reconcile)
+
+    admit_command = commands.add_parser("admit", help="look for conflicts on an external broker")
+    admit_command.set_defaults(run=lambda settings, _: admit(settings))
+
+    wait = commands.add_parser("wait", help="wait until the brokers are updated and match")
+    wait.add_argument("--service", default="", help="the DNS name of the updated, ready brokers")
+    wait.add_argument("--hosts", nargs="*", default=[], help="the brokers whose rollout to follow")
+    add_timeout(wait, 240)
+    wait.set_defaults(run=_wait)
+
+    return parser

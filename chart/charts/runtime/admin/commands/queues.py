@@ -1,0 +1,193 @@
+"""The doctor's view of the queues. The broker's figures are up to five seconds old."""
+
+from __future__ import annotations
+
+import shlex
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from admin.brokers.replicas import DEFAULT_REPLICAS
+from admin.common.definitions import Body, Key
+from admin.common.findings import RETIRE, Finding
+from admin.common.management import Management, scoped
+from admin.common.settings import Release
+from admin.topology.marks import PREFIX
+from admin.topology.objects import delay_queue_names, delayed_queue
+
+COLUMNS = (
+    "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
+    "messages,messages_ready,messages_unacknowledged,messages_delayed,"
+    "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
+)
+BINDING_COLUMNS = "vhost,source,destination,destination_type"
+HEALTHY_STATES = ("running", "idle", "flow")
+
+Name = tuple[str, str]
+"""A virtual host, and the name of a queue or exchange in it."""
+
+
+@dataclass(frozen=True)
+class Queue:
+    """A queue's figures. Rates are messages per second, and None means not known yet."""
+
+    vhost: str
+    name: str
+    type: str
+    state: str
+    ready: int | None
+    unacknowledged: int | None
+    delayed: int
+    """Messages that wait, in its delay queues or for RabbitMQ's own delayed retry."""
+    dead: int
+    """Messages in the queues that it dead-letters to."""
+    consumers: int
+    publish_rate: float
+    deliver_rate: float
+    replicas: int
+    replicas_online: int
+    dead_letter_queues: tuple[str, ...] = ()
+    """The queues that hold the `dead` messages."""
+    delays_for: str = ""
+    """For a delay queue, the queue that counts its messages as `delayed`."""
+    expires: bool = False
+    """Whether a policy deletes it once it has had no consumer for some time."""
+    exchanges: tuple[str, ...] = ()
+    """Those that route to it, unless it is there for dead letters."""
+
+
+def read_queues(api: Management, release: Release) -> list[Queue]:
+    """Fetch every queue of the broker or of the release's virtual host, owned or not."""
+    found = api.get(f"{scoped('queues', release)}?columns={COLUMNS}")
+    rows = {(row["vhost"], row["name"]): row for row in found}
+
+    bound: dict[Name, set[str]] = defaultdict(set)
+    sources: dict[Name, set[str]] = defaultdict(set)
+    for binding in api.get(f"{scoped('bindings', release)}?columns={BINDING_COLUMNS}"):
+        vhost, source, queue = binding["vhost"], binding["source"], binding["destination"]
+        if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
+            bound[vhost, source].add(queue)
+            sources[vhost, queue].add(source)
+
+    for row in found:
+        for dead in _dead_letter_queues(row, bound):
+            sources.pop((row["vhost"], dead), None)
+
+    return [_parse_queue(rows[name], rows, bound, sources[name]) for name in sorted(rows)]
+
+
+def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
+    """On an external broker, leave out other releases' queues: their errors are not ours."""
+    if not release.is_external:
+        return list(queues)
+
+    names = {name + suffix for name in release.queues for suffix in ("", ".dead")}
+    return [queue for queue in queues if (queue.delays_for or queue.name) in names]
+
+
+def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Finding]:
+    """Name bound queues that nobody reads. Once one is full, its exchange refuses every message."""
+    for queue in queues:
+        is_abandoned = queue.exchanges and queue.ready and not queue.consumers
+        is_reported = [queue.vhost, queue.name] in release.consumed_queues
+        if is_abandoned and queue.type != "stream" and not is_reported:
+            subject = str(Key("queue", queue.vhost, queue.name))
+            message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
+            step = "Once it is full, publishing there fails. If its service is gone, delete it."
+            yield Finding("warning", "abandoned", subject, message, step, RETIRE)
+
+
+def _parse_queue(
+    row: Body, rows: Mapping[Name, Body], bound: Mapping[Name, set[str]], sources: set[str]
+) -> Queue:
+    vhost, name = row["vhost"], row["name"]
+    delay_queues = [rows.get((vhost, delay), {}) for delay in delay_queue_names(name)]
+    waiting = sum(delay_queue.get("messages", 0) for delay_queue in delay_queues)
+    target = delayed_queue(name)
+
+    dead_letters = {
+        dead: rows.get((vhost, dead), {}).get("messages", 0)
+        for dead in sorted(_dead_letter_queues(row, bound))
+    }
+    rates = row.get("message_stats") or {}
+    replicas = len(row.get("members") or [name])
+
+    return Queue(
+        vhost,
+        name,
+        type=row["type"],
+        state=row.get("state", "running"),
+        ready=row.get("messages_ready"),
+        unacknowledged=row.get("messages_unacknowledged"),
+        delayed=row.get("messages_delayed", 0) + waiting,
+        dead=sum(dead_letters.values()),
+        consumers=row.get("consumers", 0),
+        publish_rate=rates.get("publish_details", {}).get("rate", 0.0),
+        deliver_rate=rates.get("deliver_get_details", {}).get("rate", 0.0),
+        replicas=replicas,
+        replicas_online=len(row["online"]) if "online" in row else replicas,
+        dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
+        delays_for=target if (vhost, target) in rows else "",
+        expires="expires" in (row.get("effective_policy_definition") or {}),
+        exchanges=tuple(sorted(sources)),
+    )
+
+
+def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
+    # RabbitMQ ignores other arguments, so anyone can put anything there.
+    arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
+    settings = (row.get("effective_policy_definition") or {}) | arguments
+    # By convention, NAME.retry holds messages for a while and then returns them to NAME.
+    is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
+    if "dead-letter-exchange" not in settings or delayed_queue(row["name"]) or is_retry_queue:
+        return set()
+
+    exchange = settings["dead-letter-exchange"]
+    if exchange:
+        return bound.get((row["vhost"], exchange), set())
+    return {settings.get("dead-letter-routing-key", "")}
+
+
+def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
+    """Yield what is wrong with one queue."""
+    subject = str(Key("queue", queue.vhost, queue.name))
+    start_brokers = f"Start all brokers, then read their logs: {release.kubectl('get', 'pods')}"
+    if release.is_external:
+        start_brokers = "Tell the broker's owner."
+
+    if queue.state not in HEALTHY_STATES:
+        yield Finding("error", "queue", subject, f"its state is {queue.state}", start_brokers)
+
+    if queue.replicas_online < queue.replicas:
+        message = f"only {queue.replicas_online} of its {queue.replicas} replicas are online"
+        yield Finding("error", "replicas", subject, message, start_brokers)
+
+    wanted = min(len(release.hosts), DEFAULT_REPLICAS)
+    if queue.type != "classic" and queue.replicas < wanted:
+        message = f"it has {queue.replicas} of {wanted} replicas, so one failure can lose it"
+        step = "The reconciler adds more, unless the queue's arguments ask for fewer."
+        yield Finding("warning", "replicas", subject, message, step)
+
+    if queue.delays_for and queue.expires:
+        message = "a policy has `expires`, so the broker will delete it with its waiting messages"
+        policies = release.on_broker("rabbitmqctl", "list_policies", f"--vhost={queue.vhost}")
+        step = f"Narrow the pattern of that policy or operator policy: {policies}"
+        yield Finding("error", "expires", subject, message, step)
+
+    is_consumed = [queue.vhost, queue.name] in release.consumed_queues
+    if is_consumed and queue.ready is not None and not queue.consumers:
+        message = f"it has no consumer, and its backlog is {queue.ready}"
+        step = f"Look at the consumers' pods and logs: {release.kubectl('get', 'pods')}"
+        yield Finding("error" if queue.ready else "warning", "consumers", subject, message, step)
+
+    if queue.dead:
+        where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"
+        commands = [_list_command(queue.name, target) for target in queue.dead_letter_queues]
+        step = f"List them by cause, {where}: {'; '.join(commands)}"
+        yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)
+
+
+def _list_command(queue: str, dead_letter_queue: str) -> str:
+    if dead_letter_queue == f"{queue}.dead":
+        return f"workers dead list {shlex.quote(queue)}"
+    return f"workers dead list {shlex.quote(dead_letter_queue)} --exact"

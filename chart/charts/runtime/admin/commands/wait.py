@@ -1,0 +1,94 @@
+"""The hook after an install, upgrade or rollback: `--wait` alone would only time out."""
+
+from __future__ import annotations
+
+from time import monotonic, sleep
+
+from admin.commands.rollout import Rollout
+from admin.common.errors import UnreachableError
+from admin.common.findings import (
+    DIFFERS,
+    EDITED,
+    FOREIGN,
+    PAUSED,
+    REFUSED,
+    WAITING,
+    Finding,
+    show,
+    show_findings,
+)
+from admin.common.settings import Settings
+from admin.reconciler.status import Status, fetch_status
+
+PAUSE = 0.5
+CONFIRMATIONS = 3
+"""How many passes in a row must see a refusal. One may have met a broker that was restarting."""
+MATCH_GRACE = 30.0
+"""Seconds for the match after a rollout has used up the timeout, since a broker may be starting."""
+
+
+def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bool:
+    """Follow the brokers' rollout, and then wait for the match. Print both, and return success."""
+    deadline = monotonic() + timeout
+    while (pending := rollout.pending_hosts()) and monotonic() < deadline:
+        sleep(PAUSE)
+
+    findings = rollout.findings(pending, timeout)
+    if any(finding.severity == "error" for finding in findings):
+        show_findings([*revision_status(settings).findings, *findings])
+        return False
+
+    show_findings(findings)
+    return wait_for_match(settings, max(round(deadline - monotonic()), min(timeout, MATCH_GRACE)))
+
+
+def wait_for_match(settings: Settings, timeout: float) -> bool:
+    """Wait until the broker matches this revision, print the findings, and return whether it does.
+
+    Gives up on a refusal, or after `timeout` seconds.
+    """
+    deadline = monotonic() + timeout
+    refusals = 0
+    while True:
+        status = revision_status(settings)
+        is_refused = any(finding.code == REFUSED for finding in status.findings)
+        refusals = refusals + 1 if is_refused else 0
+        if not status.drift or refusals >= CONFIRMATIONS or monotonic() > deadline:
+            break
+        sleep(PAUSE)
+
+    show_findings(status.findings)
+    show(_verdict(status, timeout))
+    return not status.drift
+
+
+def _verdict(status: Status, timeout: float) -> str:
+    codes = {finding.code for finding in status.findings}
+    if REFUSED in codes:
+        return "The broker does not match the values. What is not held back was applied."
+    if WAITING in codes:
+        return (
+            f"The broker does not match the values after {timeout:g} s (reconciler.timeoutSeconds)."
+        )
+    if PAUSED in codes:
+        return "The reconciler is paused. The values apply once it is resumed."
+    if EDITED in codes or FOREIGN in codes:
+        return "The broker follows the values, apart from the differences above."
+    if DIFFERS in codes:
+        return "The broker matches the values, apart from the settings above that can't change."
+    return "The broker matches the values."
+
+
+def revision_status(settings: Settings) -> Status:
+    """Fetch the reconciler's status, or a finding that explains why this revision has none."""
+    try:
+        status = fetch_status(settings.reconciler_url)
+    except UnreachableError as error:
+        message = str(error)
+    else:
+        if not settings.checksum or status.checksum == settings.checksum:
+            return status
+        message = "it still runs with other values"
+
+    step = "Look at its pod: kubectl describe pod --selector app.kubernetes.io/component=reconciler"
+    return Status(settings.checksum, [Finding("error", WAITING, "reconciler", message, step)])

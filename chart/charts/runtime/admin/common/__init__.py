@@ -1,0 +1,1 @@
+"""What every command needs: settings, errors, findings and the management API."""

@@ -1,0 +1,233 @@
+"""The check before an upgrade or a rollback.
+
+Sources: https://www.rabbitmq.com/docs/upgrade, and the release notes of 4.0.1 and 4.3.0.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import closing
+from dataclasses import dataclass, replace
+from time import monotonic, sleep
+
+from admin.brokers.cluster import Node, Series, Version, read_nodes
+from admin.common.errors import AdminError, ApiError, LoginError, NoHostError, UnreachableError
+from admin.common.findings import ROLLBACK, UPGRADE, show
+from admin.common.management import log_in
+from admin.common.settings import Settings
+
+OFF = "set broker.upgradeGuard.enabled to false"
+REFUSAL = "upgrade guard: upgrade refused; the brokers are unchanged"
+SOURCES: Mapping[Series, tuple[Series, ...]] = {
+    (4, 0): ((3, 13),),
+    (4, 1): ((4, 0), (3, 13)),
+    (4, 2): ((4, 1), (4, 0), (3, 13)),
+    (4, 3): ((4, 2),),
+}
+"""Maps each release series to those that can upgrade to it in place."""
+NO_WAY = "there is no known upgrade path"
+ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
+KHEPRI = "khepri_db"
+"""The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
+PAUSE = 2.0
+WAY_OUT = (
+    "If `helm history` shows the release as pending-rollback, `helm rollback` to the revision "
+    "before that. Then undo your other changes with `helm upgrade`. "
+    f"Runbook: {ROLLBACK}"
+)
+
+
+@dataclass(frozen=True)
+class Flag:
+    """A feature flag as the broker lists it."""
+
+    name: str
+    enabled: bool
+    stable: bool
+    """Stable flags must be enabled before an upgrade."""
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """The members of a cluster and its feature flags."""
+
+    nodes: list[Node]
+    flags: tuple[Flag, ...] = ()
+
+    @property
+    def versions(self) -> list[Version]:
+        """The versions that run, oldest first."""
+        running = {node.version for node in self.nodes if node.version}
+        return sorted(running, key=lambda version: (version.series, version.patch))
+
+
+def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
+    """Print whether the running brokers can be upgraded to a version, and return that.
+
+    The upgrade may be the repair of brokers that can't be asked within `timeout` seconds, so then
+    only a newer release series is refused.
+    """
+    recorded = settings.recorded("version")
+    previous = Version.parse(recorded) if recorded else None
+    try:
+        cluster = read_cluster(settings, timeout)
+    except NoHostError as error:
+        show(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
+        return True
+    except (UnreachableError, ApiError, LoginError) as error:
+        return _check_silent_upgrade(previous, target, error)
+
+    reasons = list(upgrade_refusals(cluster, target, previous))
+    if reasons:
+        show(REFUSAL, *(f"- {reason}" for reason in reasons), f"Runbook: {UPGRADE}")
+        return False
+    show(f"upgrade guard: {', '.join(map(str, cluster.versions))} can be upgraded to {target}")
+    return True
+
+
+def _check_silent_upgrade(previous: Version | None, target: Version, error: AdminError) -> bool:
+    if previous is None or target.series <= previous.series:
+        show(f"upgrade guard: nothing was checked ({error})")
+        return True
+
+    show(
+        REFUSAL,
+        f"- the brokers can't be asked ({error}), and an upgrade from {previous} to {target} can't "
+        f"be undone. Repair them on {previous} first. If they never ran {previous}, {OFF}",
+    )
+    return False
+
+
+def check_rollback(settings: Settings, target: Version | None) -> bool:
+    """Print whether the brokers can go back to a version, and return that.
+
+    A rollback is often the repair, so it passes unless the harm is proven.
+    """
+    try:
+        cluster = read_cluster(settings, timeout=0)
+    except (UnreachableError, ApiError, LoginError) as error:
+        show(f"rollback guard: nothing was checked ({error})")
+        return True
+    reasons = list(rollback_refusals(cluster, target))
+    if not reasons:
+        show("rollback guard: the version of RabbitMQ allows the rollback")
+        return True
+    show(
+        "rollback guard: rollback refused; the brokers are unchanged",
+        *(f"- {reason}" for reason in reasons),
+        WAY_OUT,
+    )
+    return False
+
+
+def read_cluster(settings: Settings, timeout: float) -> Cluster:
+    """Fetch the cluster's state, retrying for `timeout` seconds. Raises AdminError."""
+    deadline = monotonic() + timeout
+    while True:
+        try:
+            return _read_cluster(settings)
+        except (UnreachableError, ApiError) as error:
+            if isinstance(error, NoHostError) or monotonic() >= deadline:
+                raise
+        sleep(PAUSE)
+
+
+def _read_cluster(settings: Settings) -> Cluster:
+    with closing(log_in(settings, settings.logins())) as api:
+        version = Version.parse(api.get("overview")["rabbitmq_version"])
+        nodes = read_nodes(api)
+        flags = api.get("feature-flags")
+    return Cluster(
+        [
+            replace(node, version=node.version or version) if node.running else node
+            for node in nodes
+        ],
+        tuple(
+            Flag(flag["name"], flag["state"] == "enabled", flag.get("stability") != "experimental")
+            for flag in flags
+        ),
+    )
+
+
+def upgrade_refusals(
+    cluster: Cluster, target: Version, previous: Version | None = None
+) -> Iterator[str]:
+    """Yield each reason against an upgrade, with its fix. Patch upgrades always pass.
+
+    `previous` is the last revision's version. Once the rollout of a series has begun, the brokers
+    needn't be healthy: this upgrade may be what repairs it.
+    """
+    others = [version for version in cluster.versions if version.series != target.series]
+    if not others:
+        return
+    is_downgrade = others[-1].series > target.series
+    running = others[-1] if is_downgrade else others[0]
+    yield from _jump(running, target)
+    if not any(each and each.series == target.series for each in [previous, *cluster.versions]):
+        yield from _health(cluster.nodes)
+    yield from _flags(cluster.flags, running, target)
+
+
+def rollback_refusals(cluster: Cluster, target: Version | None) -> Iterator[str]:
+    """Yield each proof that a rollback would leave the brokers unable to start."""
+    newer = [each for each in cluster.versions if target and each.series > target.series]
+    if newer:
+        yield f"{target} is older than the running {newer[-1]}: RabbitMQ can't be downgraded"
+
+
+def route(running: Series, target: Series) -> tuple[Series, ...]:
+    """Return the fewest upgrades that lead from one series to another; empty if none do."""
+    ways: list[tuple[Series, ...]] = [(target,)]
+    for way in ways:
+        if way[0] == running:
+            return way[1:]
+        ways += [(source, *way) for source in SOURCES.get(way[0], ())]
+    return ()
+
+
+def _jump(running: Version, target: Version) -> Iterator[str]:
+    if target.series < running.series:
+        yield (
+            f"{target} is older than the running {running}: RabbitMQ can't be downgraded. "
+            f"Set broker.image.tag to {running} or newer"
+        )
+    elif target.series not in SOURCES:
+        if target.series != (running.series[0], running.series[1] + 1):
+            yield (
+                f"this chart doesn't know if {running} can be upgraded to {target}: "
+                f"read https://www.rabbitmq.com/docs/upgrade, and if it allows the jump {OFF}"
+            )
+    elif running.series not in SOURCES[target.series]:
+        steps = [str(Version(step)) for step in route(running.series, target.series)]
+        way = f"upgrade to {', then to '.join(steps)}" if steps else NO_WAY
+        yield f"{running} cannot be upgraded to {target} in one step: {way}"
+
+
+def _health(nodes: list[Node]) -> Iterator[str]:
+    if down := [node.name for node in nodes if not node.running]:
+        yield (
+            f"not running: {', '.join(down)}. A queue may lose its quorum when "
+            "another broker stops for its upgrade. Start all brokers first"
+        )
+    for node in nodes:
+        for alarm in node.alarms:
+            yield f"{alarm} alarm on {node.name}: free memory or disk first"
+
+
+def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterator[str]:
+    khepri = next((flag for flag in flags if flag.name == KHEPRI), None)
+    if running.series == (3, 13) and khepri and khepri.enabled:
+        yield (
+            f"{KHEPRI} is enabled in {running}, where it was experimental: 4.x can't read "
+            "its data. Move to a new cluster (https://www.rabbitmq.com/docs/blue-green-upgrade)"
+        )
+        return
+    off = [flag.name for flag in flags if flag.stable and not flag.enabled]
+    if target.series >= (4, 3) and khepri and not khepri.enabled and KHEPRI not in off:
+        off.append(KHEPRI)
+    if off:
+        also = f" and `rabbitmqctl enable_feature_flag {KHEPRI}`" if KHEPRI in off else ""
+        yield (
+            f"{running} has disabled feature flags: {', '.join(sorted(off))}. "
+            f"{target} may not start without them: {ENABLE}{also}"
+        )

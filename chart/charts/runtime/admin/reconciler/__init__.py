@@ -1,0 +1,1 @@
+"""The loop that applies plans, and its HTTP endpoints."""

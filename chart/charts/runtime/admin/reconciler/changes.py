@@ -1,0 +1,129 @@
+"""Sends one change to the broker, and describes it for the log."""
+
+from __future__ import annotations
+
+import json
+from http import HTTPStatus
+
+from admin.common.definitions import SECTIONS, Body, Key, key_of
+from admin.common.errors import ApiError
+from admin.common.management import Management, path
+from admin.topology.imports import split_import, without_values
+from admin.topology.marks import is_claim
+from admin.topology.notes import IMPORTED, Notes
+from admin.topology.plan import Change, changed_fields
+
+COLLECTIONS = {
+    "vhost": "vhosts",
+    "exchange": "exchanges",
+    "queue": "queues",
+    "policy": "policies",
+    "user": "users",
+    "permission": "permissions",
+}
+OMITTED_FIELDS = ("name", "vhost", "role")
+
+
+def apply(api: Management, notes: Notes, change: Change, first_node: str) -> None:
+    """Make the change. Raises ApiError with the broker's reason, or UnreachableError.
+
+    A classic queue can't move, so it is declared on `first_node`, which no scale-down removes.
+    That is empty for an external broker.
+    """
+    if change.key.kind == "import":
+        _import(api, notes, change)
+    elif change.action == "release":
+        _release(api, change)
+    elif change.action == "delete":
+        _delete(api, change.key, change.old)
+    elif change.key.kind == "binding":
+        fields = {name: change.new[name] for name in ("routing_key", "arguments")}
+        api.request("POST", _bindings_path(change.new), fields)
+    else:
+        fields = {name: value for name, value in change.new.items() if name not in OMITTED_FIELDS}
+        if first_node and fields.get("arguments", {}).get("x-queue-type") == "classic":
+            fields["node"] = first_node
+        api.request("PUT", _path(change.key), fields)
+
+
+def describe(change: Change) -> str:
+    """Describe an applied change for the log, without a password."""
+    if change.key.kind == "import":
+        verb = "forgot" if change.action == "delete" else "imported"
+        return f"{verb} the {change.key}"
+    if change.action == "release":
+        return f"handed the {change.key} over to broker.definitions"
+    if is_claim(change.new):
+        return f"claimed the {Key('queue', change.key.vhost, change.new['destination'])}"
+    if change.action != "update":
+        return f"{change.action}d {change.key}"
+
+    fields = changed_fields(change.key.kind, change.new, change.old)
+    details = (_describe_field(change, name) for name in fields)
+    return f"updated {change.key}: {'; '.join(details)}"
+
+
+def _describe_field(change: Change, name: str) -> str:
+    if name == "password":
+        return "new password"
+    return f"{name} {json.dumps(change.old[name])} is now {json.dumps(change.new[name])}"
+
+
+def _import(api: Management, notes: Notes, change: Change) -> None:
+    checksums = notes.read().get(IMPORTED) or {}
+    if change.action == "delete":
+        checksums.pop(change.key.name, None)
+    else:
+        for secret_part, document in split_import(change.key, change.new["definitions"]):
+            _post_definitions(api, document, secret_part)
+        checksums[change.key.name] = change.new["checksum"]
+
+    notes.write(IMPORTED, checksums)
+
+
+def _release(api: Management, change: Change) -> None:
+    kind = change.key.kind
+    (section,) = (section for section in SECTIONS if SECTIONS[section] == kind)
+    _post_definitions(api, {section: [change.new]}, "its users" if kind == "user" else "")
+
+    # The entry has replaced a user or permission. The others are now there twice.
+    if kind in ("binding", "policy"):
+        _delete(api, change.key, change.old)
+
+
+def _post_definitions(api: Management, document: Body, secret_part: str) -> None:
+    try:
+        api.request("POST", "definitions", document)
+    except ApiError as error:
+        if not secret_part:
+            raise
+        raise ApiError(error.status, f"{secret_part}: {without_values(str(error))}") from None
+
+
+def _delete(api: Management, key: Key, body: Body) -> None:
+    try:
+        if key.kind == "binding":
+            _unbind(api, key, body)
+        else:
+            api.request("DELETE", _path(key))
+    except ApiError as error:
+        if error.status != HTTPStatus.NOT_FOUND:
+            raise
+
+
+def _unbind(api: Management, key: Key, binding: Body) -> None:
+    """Delete a binding by its `properties_key`, which only the broker can compute."""
+    bindings_path = _bindings_path(binding)
+    for candidate in api.get(bindings_path):
+        if key_of("binding", candidate) == key:
+            api.request("DELETE", f"{bindings_path}/{path(candidate['properties_key'])}")
+
+
+def _path(key: Key) -> str:
+    return path(COLLECTIONS[key.kind], *filter(None, [key.vhost, key.name]))
+
+
+def _bindings_path(binding: Body) -> str:
+    source = ("e", binding["source"])
+    destination = (binding["destination_type"][0], binding["destination"])
+    return path("bindings", binding["vhost"], *source, *destination)

@@ -1,0 +1,141 @@
+"""Runs the reconciler in a loop, and logs new findings."""
+
+from __future__ import annotations
+
+from threading import Condition, Event
+from time import monotonic, sleep, time
+
+from admin.common.errors import AdminError, LoginError
+from admin.common.findings import (
+    DELETED,
+    LEFTOVER,
+    SILENT_BROKER,
+    WAITING,
+    Finding,
+    show,
+    show_findings,
+)
+from admin.reconciler.reconciler import Reconciler
+from admin.reconciler.status import PASS_TIMEOUT, Status
+from admin.topology.rights import login_finding
+
+MIN_PAUSE = 0.5
+"""Seconds between two passes, however often someone asks for one."""
+RETRY_PAUSE = 1.0
+DEFAULT_PAUSE = 5.0
+MAX_PAUSE = 30.0
+IDLE_FACTOR = 10
+"""A pass over many objects is followed by a pause this many times as long, to spare the broker."""
+
+
+class Loop:
+    """The passes of one reconciler. Other threads may read it and call `fresh_status`."""
+
+    def __init__(self, reconciler: Reconciler) -> None:
+        self.reconciler = reconciler
+        self.status = self._waiting_status("the first pass has not ended")
+        self.is_ready = False
+        """True after the first pass that reached the broker, even if it refused something."""
+        self.failed_passes = 0
+        self.matched_at = 0.0
+        """When the broker last matched the values, as Unix time."""
+        self._is_external = False
+        self._started = 0
+        self._finished = 0
+        self._pass_finished = Condition()
+        self._wake = Event()
+
+    def run(self) -> None:
+        """Reconcile until the process ends."""
+        while True:
+            pause = self.run_once()
+            sleep(MIN_PAUSE)
+            self._wake.wait(pause - MIN_PAUSE)
+
+    def run_once(self) -> float:
+        """Run one pass, and return the seconds until the next."""
+        with self._pass_finished:
+            self._wake.clear()
+            self._started += 1
+
+        start = monotonic()
+        applied_before = self.reconciler.applied
+        status = self._reconcile()
+        self._log(status)
+
+        with self._pass_finished:
+            self.status = status
+            self._finished = self._started
+            self._pass_finished.notify_all()
+        if not status.drift and not status.is_paused:
+            self.matched_at = time()
+
+        # Workers wait for an empty broker to be filled, so look for it often.
+        if any(finding.subject == "brokers" for finding in status.drift):
+            return RETRY_PAUSE
+        if self.reconciler.applied > applied_before:
+            return DEFAULT_PAUSE
+        # Many releases may share it, and none of them has a password to revoke there.
+        if self._is_external and not status.drift:
+            return MAX_PAUSE
+        pause = IDLE_FACTOR * (monotonic() - start)
+        return min(max(DEFAULT_PAUSE, pause), MAX_PAUSE)
+
+    def fresh_status(self) -> Status:
+        """Return the result of a pass that begins after this call: a broker may have restarted."""
+        with self._pass_finished:
+            wanted = self._started + 1
+            self._wake.set()
+            if self._pass_finished.wait_for(lambda: self._finished >= wanted, PASS_TIMEOUT):
+                return self.status
+
+        return self._waiting_status(
+            f"a pass has been running for more than {PASS_TIMEOUT:g} seconds"
+        )
+
+    def _reconcile(self) -> Status:
+        try:
+            self._is_external = self.reconciler.settings.release().is_external
+            findings = self.reconciler.reconcile()
+        except LoginError as error:
+            failure = login_finding(error, self._is_external)
+        except AdminError as error:
+            failure = self._explain_failure(error)
+        except Exception as error:  # An answer that we don't understand may not come again.
+            message = f"a pass failed: {type(error).__name__}: {error}"
+            failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
+        else:
+            self.is_ready = True
+            return Status(self.reconciler.settings.checksum, findings + self.reconciler.deletions)
+
+        self.failed_passes += 1
+        self.reconciler.queues = []  # Old counts would hide a backlog.
+        return Status(self.reconciler.settings.checksum, [failure, *self.reconciler.deletions])
+
+    def _explain_failure(self, error: AdminError) -> Finding:
+        if self._is_external:
+            step = "Check externalBroker.management, and that this pod can reach that address."
+            return Finding("error", WAITING, "brokers", str(error), step)
+
+        step = "Check that the brokers' pods are ready. One that waits says why in its log."
+        return Finding("error", WAITING, "brokers", str(error), step, SILENT_BROKER)
+
+    def _log(self, status: Status) -> None:
+        known = set(map(_identity, self.status.findings))
+        new = [finding for finding in status.findings if _identity(finding) not in known]
+        show_findings(finding for finding in new if finding.code != DELETED)  # Logged when done.
+
+        if status.drift or status.is_paused:
+            return
+        if self.status.drift or self.status.is_paused:
+            show("the broker matches the values")
+
+    def _waiting_status(self, message: str) -> Status:
+        step = "If the brokers answer, read its log. Deleting its pod is safe, and restarts it."
+        finding = Finding("error", WAITING, "reconciler", message, step)
+        return Status(self.reconciler.settings.checksum, [finding])
+
+
+def _identity(finding: Finding) -> tuple[str, str]:
+    """A leftover is not news each time that its message count changes."""
+    return finding.subject, LEFTOVER if finding.code == LEFTOVER else finding.message

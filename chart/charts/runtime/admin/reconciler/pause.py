@@ -1,0 +1,76 @@
+"""`pause` and `resume`. The state is in the broker, so it outlives the reconciler's pod."""
+
+from __future__ import annotations
+
+from contextlib import closing, suppress
+from time import gmtime, strftime
+
+from admin.common.errors import AdminError, UnreachableError
+from admin.common.findings import PAUSED, Finding, show, show_findings
+from admin.common.settings import Release, Settings
+from admin.reconciler.status import fetch_status
+from admin.topology.notes import PAUSED_SINCE, Notes
+from admin.topology.plan import Plan
+from admin.topology.rights import connect
+
+MAX_LISTED_CHANGES = 10
+
+
+def pause(settings: Settings) -> bool:
+    """Stop the reconciler, and return whether it has stopped."""
+    release = settings.release()
+    try:
+        _write(settings, release, strftime("%Y-%m-%d %H:%M UTC", gmtime()))
+    except AdminError as error:
+        show(f"error: the reconciler is not paused: {error}")
+        return False
+
+    # A pass that is under way could still undo what the caller does next.
+    with suppress(UnreachableError):
+        status = fetch_status(settings.reconciler_url)
+        if not status.is_paused:
+            show_findings(status.findings)
+            show("The reconciler has not confirmed the pause yet. Run this again.")
+            return False
+
+    show(f"The reconciler is paused. To end that: {_resume_command(release)}")
+    return True
+
+
+def resume(settings: Settings) -> bool:
+    """Let the reconciler go on, and print the findings of its first pass."""
+    release = settings.release()
+    try:
+        _write(settings, release, None)
+    except AdminError as error:
+        show(f"error: the reconciler has not resumed: {error}")
+        return False
+
+    with suppress(UnreachableError):
+        show_findings(fetch_status(settings.reconciler_url).findings)
+    show("The reconciler has resumed.")
+    return True
+
+
+def paused_finding(since: object, plan: Plan, release: Release) -> Finding:
+    """Say that the reconciler is paused, and what it would do otherwise."""
+    message = f"paused since {since}, so it applies no values"
+
+    changes = [f"{change.action} {change.key}" for change in plan.changes]
+    if len(changes) > MAX_LISTED_CHANGES:
+        changes[MAX_LISTED_CHANGES:] = [f"and {len(changes) - MAX_LISTED_CHANGES} more"]
+    if changes:
+        message += f". Once resumed, it will {', '.join(changes)}"
+
+    step = f"Ask who paused it, and replace any leaked password first: {_resume_command(release)}"
+    return Finding("error", PAUSED, "reconciler", message, step)
+
+
+def _write(settings: Settings, release: Release, since: str | None) -> None:
+    with closing(connect(settings, release)) as api:
+        Notes(api, release).write(PAUSED_SINCE, since)
+
+
+def _resume_command(release: Release) -> str:
+    reconciler = f"deploy/{release.broker.removesuffix('-broker')}-reconciler"
+    return release.kubectl("exec", reconciler, "--", "python3", "-m", "admin", "resume")

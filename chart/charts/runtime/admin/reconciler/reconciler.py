@@ -1,0 +1,383 @@
+"""One pass: read both states, plan, and apply what can be applied."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import closing
+from http import HTTPStatus
+from time import monotonic
+
+from admin.brokers.cluster import Node, Version, read_nodes
+from admin.brokers.pods import ordinal
+from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
+from admin.common.errors import ApiError, InputError
+from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
+from admin.common.management import Management, log_in, path
+from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+from admin.reconciler import changes
+from admin.reconciler.deletions import record_deletions
+from admin.reconciler.growth import Growth
+from admin.reconciler.health import find_removed_members
+from admin.reconciler.pause import paused_finding
+from admin.topology import imports, marks
+from admin.topology.actual import Actual, format_applied, read_actual
+from admin.topology.dependencies import admits_clients, find_blocker
+from admin.topology.desired import Desired, read_desired
+from admin.topology.notes import APPLIED_POLICIES, MATCHED, PAUSED_SINCE, Notes
+from admin.topology.notices import read_notices
+from admin.topology.plan import Change, Plan, make_plan
+from admin.topology.rights import connect, find_missing_rights
+
+HANDOVER_SECONDS = 60.0
+"""How long a renamed user outlives its successor's creation while clients still use it."""
+SETTLED_SECONDS = 15.0
+"""A broker that has run this long is not in the middle of a rollout."""
+FIND_UNEXPORTABLE = (
+    "[D || L <- maps:values(rabbit_definitions:all_definitions()), is_list(L), D <- L,"
+    " element(1, rabbit_json:try_encode(D)) == error]."
+)
+
+
+class Reconciler:
+    """Makes the broker match the mounted files. It may be stopped at any moment."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self.applied = 0
+        """How many changes it has made."""
+        self.obsolete_since: dict[Key, float] = {}
+        """When each renamed user was first due for deletion, in monotonic seconds."""
+        self.deletions: list[Finding] = []
+        """What this revision has deleted, as of the last pass that could tell."""
+        self.queues: list[Body] = []
+        """On an external broker, the release's queues with their counts, from the last pass."""
+        self._last_login: Login | None = None
+        self._leaders_need_spreading = True
+        self._growth = Growth(settings.tools_folder)
+
+    def reconcile(self) -> list[Finding]:
+        """Run one pass. The broker matches if no finding is REFUSED, WAITING, PAUSED or EDITED.
+
+        Raises AdminError if the files or the broker can't be read.
+        """
+        release = self.settings.release()
+        if release.is_external:
+            with closing(connect(self.settings, release)) as api:
+                desired = read_desired(self.settings, release, api.version())
+                return self._run_pass(api, desired, release, nodes=[])
+
+        desired = read_desired(self.settings, release)
+        with closing(self._log_in()) as api:
+            nodes = read_nodes(api)
+            running = sum(node.running for node in nodes)
+            if running <= len(nodes) / 2:
+                return [_waiting_for_majority(nodes, release)]
+            return self._run_pass(api, desired, release, nodes)
+
+    def _run_pass(
+        self, api: Management, desired: Desired, release: Release, nodes: list[Node]
+    ) -> list[Finding]:
+        this_pass = Pass(self, api, desired, release, nodes)
+        plan, actual = this_pass.converge()
+        if release.is_external:
+            self.queues = [actual.objects[key] for key in plan.queues if key in actual.objects]
+        if PAUSED_SINCE in actual.notes:
+            return [*desired.findings, paused_finding(actual.notes[PAUSED_SINCE], plan, release)]
+
+        for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
+            del self.obsolete_since[key]
+
+        findings = [*desired.findings, *this_pass.findings(plan)]
+        if actual.topology_error:
+            return list(dict.fromkeys([*findings, _unreadable_topology(actual, release)]))
+
+        if len(release.hosts) > 1:
+            scaling = self._scale(api, release, nodes)
+            self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
+            findings += scaling
+
+        return [*dict.fromkeys(findings), *read_notices(api, plan, release)]
+
+    def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
+        """Give new brokers their replicas, and return what keeps the cluster from its size."""
+        findings = self._growth.advance(api, nodes)
+        if len(nodes) < len(release.hosts):
+            findings.append(_waiting_to_join(nodes, release))
+        return findings
+
+    def _log_in(self) -> Management:
+        """Connect with our own login. Restore it first if it was deleted, or the cookie changed."""
+        login = self.settings.reconciler_login()
+        if login is None:
+            raise InputError("the Erlang cookie is empty; set it in the broker's Secret")
+
+        candidates = dict.fromkeys([login, self._last_login or login, *self.settings.logins()])
+        api = log_in(self.settings, list(candidates))
+        if api.login != login:
+            with closing(api):
+                user = {"password": login.password, "tags": ["administrator"]}
+                api.request("PUT", path("users", RECONCILER_USER), user)
+            show(f"restored the user {RECONCILER_USER}, logged in as {api.login.username}")
+            api.login = login
+
+        self._last_login = login
+        return api
+
+    def _spread_leaders(
+        self, api: Management, release: Release, nodes: list[Node], has_new_replicas: bool
+    ) -> None:
+        """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
+        is_complete = len(nodes) >= len(release.hosts)
+        is_settled = is_complete and all(node.uptime >= SETTLED_SECONDS for node in nodes)
+        if has_new_replicas or not is_settled:
+            self._leaders_need_spreading = True
+        elif self._leaders_need_spreading:
+            api.request("POST", "rebalance/queues", {})
+            show("rebalancing queue leaders")
+            self._leaders_need_spreading = False
+
+
+class Pass:
+    """Tries each change once, and remembers why some were not applied."""
+
+    def __init__(
+        self,
+        reconciler: Reconciler,
+        api: Management,
+        desired: Desired,
+        release: Release,
+        nodes: list[Node],
+    ) -> None:
+        self._reconciler = reconciler
+        self._api = api
+        self._desired = desired
+        self._release = release
+        self._nodes = nodes
+        self._first_node = min((node.name for node in nodes), key=ordinal, default="")
+        self._notes = Notes(api, release)
+        self._conflicts: Mapping[Key, Finding] = {}
+        self._missing_rights: Sequence[Finding] = ()
+        self._tried: set[tuple[str, Key]] = set()
+        self._unapplied: dict[Key, Change] = {}
+        self._reasons: dict[Key, Finding] = {}
+        self._topology_delay: Finding | None = None
+        self.declared_queues = False
+
+    def converge(self) -> tuple[Plan, Actual]:
+        """Apply plans until one has nothing new or a pause begins. Return it, with its state.
+
+        The last plan proves the result.
+        """
+        deleted: list[Key] = []
+        while True:
+            actual = read_actual(self._api, self._release)
+            plan = make_plan(self._desired, actual)
+            if PAUSED_SINCE in actual.notes:
+                return plan, actual
+
+            self._conflicts = plan.conflicts
+            if self._release.is_external and not (self._conflicts or self._tried):
+                self._missing_rights = find_missing_rights(self._api, self._release, plan.changes)
+            # On an external broker, the notes are in the virtual host that must stay unchanged.
+            if not (self._release.is_external and (self._conflicts or self._missing_rights)):
+                self._write_notes(plan, actual)
+            self._reconciler.deletions = record_deletions(
+                self._notes, actual, deleted, self._desired.checksum
+            )
+            if actual.topology_error:
+                self._topology_delay = _unreadable_topology(actual, self._release)
+
+            untried = [each for each in plan.changes if (each.action, each.key) not in self._tried]
+            if not untried:
+                return plan, actual
+
+            done = [each for each in _up_to_claims(untried) if self._try_change(each, actual)]
+            deleted = [change.key for change in done if _left_the_values(change, actual)]
+
+    def findings(self, plan: Plan) -> Iterator[Finding]:
+        """Explain each change that the last plan still has. Changes may share a reason."""
+        yield from (*self._conflicts.values(), *self._missing_rights)
+        for change in plan.changes:
+            yield self._reasons.get(change.key) or _not_kept(change)
+
+    def _write_notes(self, plan: Plan, actual: Actual) -> None:
+        if plan.applied != actual.applied:
+            self._notes.write(APPLIED_POLICIES, format_applied(plan.applied))
+
+        is_matched = not (plan.changes or plan.conflicts or actual.topology_error)
+        if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
+            self._notes.write(MATCHED, self._desired.checksum)
+
+    def _try_change(self, change: Change, actual: Actual) -> bool:
+        self._tried.add((change.action, change.key))
+        reason = self._reason_to_wait(change, actual) or self._apply(change)
+        if reason is None:
+            return True
+
+        self._unapplied[change.key] = change
+        self._reasons[change.key] = reason
+        if reason.code == WAITING and _declares_queues(change):
+            self._topology_delay = reason
+        return False
+
+    def _apply(self, change: Change) -> Finding | None:
+        try:
+            changes.apply(self._api, self._notes, change, self._first_node)
+        except ApiError as error:
+            return self._explain_refusal(change, error)
+
+        show(changes.describe(change))
+        self._reconciler.applied += 1
+        self.declared_queues |= _declares_queues(change)
+        return None
+
+    def _explain_refusal(self, change: Change, error: ApiError) -> Finding:
+        """Distinguish a refusal from a transient failure. Some invalid values get a bare 500."""
+        message = f"the broker refuses to {change.action} it: {error}"
+        if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
+            return Finding("error", WAITING, str(change.key), message)
+
+        rollout = self._pending_rollout(error)
+        if rollout:
+            step = f"It may accept it later: {rollout}."
+            return Finding("error", WAITING, str(change.key), message, step)
+
+        step = "Correct the values and upgrade again, or roll back."
+        return Finding("error", REFUSED, str(change.key), message, step)
+
+    def _pending_rollout(self, error: ApiError) -> str:
+        """Return why the brokers are not yet the ones that the values were written for."""
+        target = Version.parse(self._release.version).series if self._release.version else (0, 0)
+        for node in self._nodes:
+            if not node.running:
+                if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
+                    return f"{node.name} is not running"
+                continue
+
+            missing_plugins = sorted(set(self._release.plugins) - node.applications)
+            if missing_plugins:
+                return f"{node.name} does not run {', '.join(missing_plugins)}"
+            if node.version and node.version.series < target:
+                return f"{node.name} still runs RabbitMQ {node.version}"
+        return ""
+
+    def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
+        if self._missing_rights:
+            return self._missing_rights[0]
+        for key, conflict in self._conflicts.items():
+            if _is_held_back(change, key.vhost, actual):
+                return conflict
+        if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
+            return _waiting_to_join(self._nodes, self._release)
+        if self._topology_delay and admits_clients(change):
+            return self._topology_delay
+
+        blocker = find_blocker(change, self._unapplied, actual.objects)
+        if blocker:
+            reason = self._reasons[blocker.key]
+            if reason == self._topology_delay or marks.is_claim(change.new):
+                return reason
+            return _postponed(change, f"it waits for the {blocker.key}")
+
+        if change.action == "delete" and change.key.kind == "user":
+            return self._wait_for_handover(change, actual)
+        return None
+
+    def _wait_for_handover(self, change: Change, actual: Actual) -> Finding | None:
+        """Delay the deletion of a renamed user, which would close its connections."""
+        new_roles = self._desired.unknown_roles - {IMPORT_ROLE, *actual.owned.values()}
+        if new_roles:
+            return _postponed(change, f"the new user {min(new_roles)} may be its successor")
+
+        role = change.old["role"]
+        users = of_kind(self._desired.objects, "user")
+        successors = [
+            Login(key.name, user["password"]) for key, user in users if user["role"] == role
+        ]
+        if not successors:
+            return None
+        if role == ADMINISTRATOR and not self._can_log_in(successors[0]):
+            return _postponed(
+                change, f"the new administrator {successors[0].username} can't log in"
+            )
+
+        since = self._reconciler.obsolete_since.setdefault(change.key, monotonic())
+        is_early = monotonic() - since < HANDOVER_SECONDS
+        if is_early and self._api.get(path("connections", "username", change.key.name)):
+            return _postponed(
+                change, f"its clients have {HANDOVER_SECONDS:g} seconds to switch over"
+            )
+        return None
+
+    def _can_log_in(self, login: Login) -> bool:
+        with closing(Management(self._reconciler.settings, login)) as api:
+            return api.accepts_login()
+
+
+def _up_to_claims(untried: list[Change]) -> list[Change]:
+    """Stop after the new claims: only the next read shows whether another release was faster."""
+    claims = [number for number, change in enumerate(untried) if marks.is_claim(change.new)]
+    return untried[: claims[-1] + 1] if claims else untried
+
+
+def _is_held_back(change: Change, vhost: str, actual: Actual) -> bool:
+    """Return whether a conflict in this virtual host stops a change.
+
+    A tenant can cause one, so it stops no revocation. A claim that lost a race must go too.
+    """
+    if change.key.vhost != vhost:
+        return change.key.kind == "import"
+    if change.action != "delete":
+        return True
+    if not marks.is_claim(change.old):
+        return change.key.kind != "permission"
+
+    queue = Key("queue", vhost, change.old["destination"])
+    return change.key not in actual.owned or queue in actual.owned
+
+
+def _left_the_values(change: Change, actual: Actual) -> bool:
+    is_listed = change.key.kind != "import" and not marks.is_claim(change.old)
+    return change.action == "delete" and change.key in actual.owned and is_listed
+
+
+def _declares_queues(change: Change) -> bool:
+    if change.action == "delete":
+        return False
+    return change.key.kind == "queue" or change.key == imports.TOPOLOGY
+
+
+def _waiting_for_majority(nodes: list[Node], release: Release) -> Finding:
+    down = [node.name for node in nodes if not node.running]
+    removed = find_removed_members(down, release)
+    if removed:
+        return removed
+
+    message = f"{len(nodes) - len(down)} of {len(nodes)} are running, and changes need a majority"
+    step = f"See why: {release.kubectl('get', 'pods')}"
+    return Finding("error", WAITING, "brokers", message, step, SILENT_BROKER)
+
+
+def _waiting_to_join(nodes: list[Node], release: Release) -> Finding:
+    replicas = len(release.hosts)
+    message = f"{len(nodes)} of {replicas} have joined; new queues wait to get all replicas"
+    missing = min(set(range(replicas)) - {ordinal(node.name) for node in nodes})
+    step = f"See why: {release.kubectl('logs', f'{release.broker}-{missing}')}"
+    return Finding("error", WAITING, "brokers", message, step)
+
+
+def _unreadable_topology(actual: Actual, release: Release) -> Finding:
+    message = f"RabbitMQ can't export it, so only existing users change: {actual.topology_error}"
+    command = release.on_broker("rabbitmqctl", "eval", FIND_UNEXPORTABLE)
+    step = f"An argument whose name isn't UTF-8 does that. Delete what this lists: {command}"
+    return Finding("error", WAITING, "topology", message, step)
+
+
+def _postponed(change: Change, reason: str) -> Finding:
+    return Finding("error", WAITING, str(change.key), f"not {change.action}d yet: {reason}")
+
+
+def _not_kept(change: Change) -> Finding:
+    message = f"it was {change.action}d, but the broker has something else again"
+    step = "Look for another tool that manages it, or for characters that RabbitMQ drops."
+    return Finding("error", REFUSED, str(change.key), message, step)

@@ -1,0 +1,1 @@
+"""From the values and what the broker has to a plan of changes."""

@@ -1,0 +1,129 @@
+"""The actual state: what the broker has, and which of it is this release's."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import Any
+
+from admin.common.definitions import ACCESS_KINDS, IMPORT_ROLE, Body, Definitions, Key, index
+from admin.common.errors import ApiError, UnreachableError
+from admin.common.management import Management, path
+from admin.common.settings import PRIVATE_VHOST, Release
+from admin.topology.marks import find_owned
+from admin.topology.notes import APPLIED_POLICIES, IMPORTED, MATCHED, Notes
+
+QUEUE_COLUMNS = (
+    "vhost,name,type,durable,auto_delete,arguments,"
+    "messages,messages_ready,messages_unacknowledged,consumers"
+)
+
+Owned = Mapping[Key, str]
+"""The role of each owned object; empty for topology."""
+Applied = Mapping[Key, list[Body]]
+"""Each policy as the values had it when it was last applied, then versions that were sent since."""
+
+
+@dataclass(frozen=True)
+class Actual:
+    """A broker's definitions at one moment."""
+
+    objects: Definitions = field(default_factory=dict)
+    owned: Owned = field(default_factory=dict)
+    applied: Applied = field(default_factory=dict)
+    notes: Mapping[str, Any] = field(default_factory=dict)
+    is_unmarked: bool = False
+    """Whether this is the release's own broker, and has never matched the values.
+
+    Then another tool has made whatever is there, and the release adopts what its values name.
+    """
+    topology_error: str = ""
+    """Why only users and permissions could be read, if so."""
+
+    def covers(self, key: Key) -> bool:
+        """Return whether objects of this kind could be read."""
+        return not self.topology_error or key.kind in ACCESS_KINDS
+
+
+def read_actual(api: Management, release: Release) -> Actual:
+    """Fetch the whole broker if it is the release's, and else its virtual host."""
+    notes = Notes(api, release).read()
+    if release.is_external:
+        document, topology_error = _read_vhost(api, release.vhost), ""
+    else:
+        document, topology_error = _read_broker(api)
+
+    objects = {key: body for key, body in index(document).items() if not is_private(key)}
+    owned = find_owned(objects, release.owner)
+
+    for name, checksum in _imported(notes).items():
+        objects[Key("import", "", name)] = {"checksum": checksum}
+        owned[Key("import", "", name)] = IMPORT_ROLE
+
+    is_unmarked = not release.is_external and MATCHED not in notes
+    applied = _parse_applied(notes.get(APPLIED_POLICIES))
+    return Actual(objects, owned, applied, notes, is_unmarked, topology_error)
+
+
+def is_private(key: Key) -> bool:
+    """Return whether this is the virtual host of the notes, or in it."""
+    return key.vhost == PRIVATE_VHOST or key == Key("vhost", "", PRIVATE_VHOST)
+
+
+def format_applied(applied: Applied) -> list[object]:
+    """Return the note that holds the applied policies."""
+    return [[key.vhost, key.name, applied[key]] for key in sorted(applied)]
+
+
+def _read_broker(api: Management) -> tuple[Body, str]:
+    """Fetch everything in one request, which needs no statistics and no answer from any queue."""
+    try:
+        return api.get("definitions"), ""
+    except (ApiError, UnreachableError) as error:
+        # Any client can break the export, so read enough to revoke its login anyway.
+        return {section: api.get(section) for section in ("users", "permissions")}, str(error)
+
+
+def _read_vhost(api: Management, vhost: str) -> Body:
+    """Fetch what a policymaker may read. The export is only for administrators."""
+    queues = _list(api, "queues", vhost, f"?columns={QUEUE_COLUMNS}")
+    exchanges = _list(api, "exchanges", vhost, "?disable_stats=true")
+    bindings = _list(api, "bindings", vhost)
+    return {
+        "vhosts": [{"name": vhost}],
+        "queues": queues,
+        "exchanges": exchanges,
+        "bindings": [binding for binding in bindings if binding["source"]],
+        "policies": _list(api, "policies", vhost),
+    }
+
+
+def _list(api: Management, collection: str, vhost: str, query: str = "") -> list[Body]:
+    try:
+        return list(api.get(path(collection, vhost) + query))
+    except ApiError as error:
+        reason = f"RabbitMQ can't list the {collection} of the virtual host {vhost}: {error}"
+        if error.status == HTTPStatus.INTERNAL_SERVER_ERROR:
+            reason += (
+                ". A name that isn't UTF-8 does that, or a routing key with ~ and arguments."
+                f" The broker's owner finds it with rabbitmqctl list_{collection}"
+            )
+        raise ApiError(error.status, reason) from None
+
+
+def _imported(notes: Body) -> Body:
+    found = notes.get(IMPORTED)
+    return found if isinstance(found, dict) else {}
+
+
+def _parse_applied(rows: object) -> Applied:
+    applied: dict[Key, list[Body]] = {}
+    for row in rows if isinstance(rows, list) else []:
+        with suppress(ValueError, TypeError, KeyError):
+            vhost, name, versions = row
+            applied[Key("policy", vhost, name)] = [
+                {**version, "definition": dict(version["definition"])} for version in versions
+            ]
+    return applied

@@ -1,0 +1,105 @@
+"""Which changes must wait when another one was not applied. All others go ahead."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from admin.common.definitions import ACCESS_KINDS, Body, Definitions, Key, matches
+from admin.common.settings import RECONCILER_USER
+from admin.topology import imports
+from admin.topology.plan import Change
+
+
+def find_blocker(
+    change: Change, unapplied: Mapping[Key, Change], actual: Definitions
+) -> Change | None:
+    """Return a change that this one needs, or that was to replace what this one removes."""
+    for key in _references(change):
+        if key in unapplied and unapplied[key].action == "create":
+            return unapplied[key]
+
+    if change.action in ("create", "release"):
+        return None
+
+    for other in unapplied.values():
+        if other.action in ("create", "update") and _replaces(other, change, actual):
+            return other
+    return None
+
+
+def admits_clients(change: Change) -> bool:
+    """Return whether a change lets new clients in, so that the topology has to be there first."""
+    kind, _, name = change.key
+    if kind == "import":
+        return change.key == imports.USERS
+    return change.action == "create" and kind in ACCESS_KINDS and name != RECONCILER_USER
+
+
+def _references(change: Change) -> Iterator[Key]:
+    """Yield the objects that the new body names."""
+    kind, vhost, name = change.key
+    body = change.new
+    if not body or change.action == "release":
+        return
+
+    yield Key("vhost", "", vhost)
+    if kind == "permission":
+        yield Key("user", "", name)
+    elif kind == "binding":
+        yield Key("exchange", vhost, body["source"])
+        yield Key(body["destination_type"], vhost, body["destination"])
+    elif kind == "policy":
+        definition = body["definition"]
+        yield Key("exchange", vhost, str(definition.get("alternate-exchange")))
+        if definition.get("dead-letter-exchange"):
+            yield Key("exchange", vhost, str(definition["dead-letter-exchange"]))
+        else:
+            yield Key("queue", vhost, str(definition.get("dead-letter-routing-key")))
+    elif change.key == imports.USERS:
+        yield imports.TOPOLOGY
+
+
+def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
+    """Return whether `other` may be the successor of something that `change` takes away."""
+    kinds = (other.key.kind, change.key.kind)
+    is_same_vhost = other.key.vhost == change.key.vhost
+
+    if change.action == "update":
+        return is_same_vhost and _switches_to(change, other)
+
+    if kinds == ("binding", "binding"):
+        ends = ("source", "destination")
+        return is_same_vhost and any(other.new[end] == change.old[end] for end in ends)
+    if kinds == ("policy", "policy"):
+        return is_same_vhost and _policies_overlap(other.new, change.old, actual)
+    if kinds == ("permission", "permission"):
+        return other.key.name == change.key.name
+
+    # Any new login could be the successor: the key in `users` may have changed with the name.
+    return other.key.kind in ACCESS_KINDS and change.key.kind == "user" and other.action == "create"
+
+
+def _switches_to(update: Change, other: Change) -> bool:
+    """Return whether an update moves workers or dead letters to something that isn't there yet."""
+    kinds = (update.key.kind, other.key.kind)
+    if kinds == ("permission", "queue"):
+        queue = other.key.name
+        return matches(update.new["read"], queue) and not matches(update.old["read"], queue)
+    if kinds == ("policy", "binding"):
+        old = update.old["definition"].get("dead-letter-exchange")
+        new = update.new["definition"].get("dead-letter-exchange")
+        return bool(new != old and new == other.new["source"])
+    return False
+
+
+def _policies_overlap(new: Body, old: Body, actual: Definitions) -> bool:
+    if new["pattern"] == old["pattern"]:
+        return True
+    if not new["definition"].keys() & old["definition"].keys():
+        return False
+
+    return any(
+        matches(old["pattern"], key.name) and matches(new["pattern"], key.name)
+        for key in actual
+        if key.kind in ("queue", "exchange") and key.vhost == old["vhost"]
+    )

@@ -1,0 +1,175 @@
+"""The desired state: desired.json from the chart, and the Secrets that it refers to."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from admin.common.definitions import IMPORT_ROLE, Body, Key, index, key_of, of_kind
+from admin.common.errors import InputError
+from admin.common.findings import REFUSED, WAITING, Finding
+from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+from admin.topology import imports, marks
+from admin.topology.objects import Family, build_topology, find_families
+from admin.topology.permissions import build_permissions
+
+MIN_COOKIE_LENGTH = 16
+
+
+@dataclass
+class Desired:
+    """What the broker should have."""
+
+    objects: dict[Key, Body] = field(default_factory=dict)
+    """With their marks. Users, their permissions and imports also have a `role`."""
+    owner: str = marks.BROKER_OWNER
+    checksum: str = ""
+    families: list[Family] = field(default_factory=list)
+    listed_policies: list[Key] = field(default_factory=list)
+    """The entries of `policies`, by their names without the mark."""
+    unknown_roles: set[str] = field(default_factory=set)
+    """Roles whose Secret is missing or unusable. Their objects stay as they are."""
+    findings: list[Finding] = field(default_factory=list)
+
+
+def read_desired(settings: Settings, release: Release, version: str = "") -> Desired:
+    """Read the mounted files. Raises InputError if they belong to another revision.
+
+    `version` is that of an external broker, which the values don't know.
+    """
+    text = settings.read("desired.json")
+    if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
+        raise InputError("the mounted values are not those of this pod's revision")
+
+    values = json.loads(text)
+    if release.is_external:
+        values = _move_to_vhost(values, release.vhost) | {"version": version}
+        return _build_desired(values, release.owner, settings.checksum)
+
+    desired = _build_desired(values, release.owner, settings.checksum)
+
+    # The administrator comes first, so it keeps its name if another user has the same.
+    for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
+        permissions = build_permissions(user, values)
+        _add_user(desired, {**user, "permissions": permissions}, settings)
+
+    if values.get("importSecret"):
+        _add_import(desired, values["importSecret"], settings.read("import.json"))
+
+    desired.findings += _cookie_warnings(settings)
+    return desired
+
+
+def _move_to_vhost(values: Body, vhost: str) -> dict[str, object]:
+    sections = ("exchanges", "queues", "bindings", "workers")
+    moved = {name: [entry | {"vhost": vhost} for entry in values[name]] for name in sections}
+    return {**values, **moved, "vhosts": [vhost]}
+
+
+def _build_desired(values: Body, owner: str, checksum: str) -> Desired:
+    topology = build_topology(values)
+    topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
+    plain = index(topology)
+
+    desired = Desired(owner=owner, checksum=checksum, families=list(find_families(values)))
+    for key, body in plain.items():
+        marked = marks.mark(key.kind, body, owner)
+        desired.objects[key_of(key.kind, marked)] = marked
+
+    listed = {policy["name"] for policy in values["policies"]}
+    desired.listed_policies = [key for key, _ in of_kind(plain, "policy") if key.name in listed]
+    return desired
+
+
+def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
+    role = user["role"]
+    login = _read_login(user, settings)
+    if isinstance(login, Finding):
+        _set_unknown(desired, role, login)
+        return
+
+    key = Key("user", "", login.username)
+    existing = desired.objects.get(key, {})
+    if existing.get("password") == login.password and existing["role"] == ADMINISTRATOR:
+        return  # A Secret with one login for everything.
+
+    problem = _check_username(user, login, existing)
+    if problem:
+        step = "Choose another username."
+        _set_unknown(desired, role, Finding("error", REFUSED, user["path"], problem, step))
+        return
+
+    desired.findings += _whitespace_warnings(user, login)
+    body = {"role": role, "password": login.password, "tags": user["tags"]}
+    desired.objects[key] = marks.mark("user", body, desired.owner)
+    for vhost, patterns in user["permissions"].items():
+        desired.objects[Key("permission", vhost, login.username)] = {"role": role, **patterns}
+
+
+def _set_unknown(desired: Desired, role: str, finding: Finding) -> None:
+    desired.unknown_roles.add(role)
+    desired.findings.append(finding)
+
+
+def _read_login(user: Body, settings: Settings) -> Login | Finding:
+    if "password" in user:
+        return Login(user["username"], user["password"])
+
+    secret = f"the Secret {user['secret']}"
+    try:
+        username = settings.read(f"users/{user['role']}/username").decode()
+        password = settings.read(f"users/{user['role']}/password").decode()
+    except UnicodeDecodeError:
+        message = f"the login in {secret} is not UTF-8 text"
+        return Finding("error", REFUSED, user["path"], message, "Store it as text.")
+
+    if not password:
+        message = f"{secret} is missing, or its key {user['passwordKey']} is missing or empty"
+        step = "Create it. The user follows within two minutes."
+        return Finding("error", WAITING, user["path"], message, step)
+
+    return Login(username or user["username"], password)
+
+
+def _check_username(user: Body, login: Login, existing: Body) -> str:
+    """Return why the name can't be used, if so. `existing` is an earlier user of that name."""
+    if existing:
+        return f"the username {login.username} is also that of the user {existing['role']}"
+    if login.username == RECONCILER_USER:
+        return f"the username {RECONCILER_USER} is the reconciler's"
+    if ":" in login.username and user["role"] == ADMINISTRATOR:
+        return f"the username {login.username} has a colon, so it can't use the management API"
+    return ""
+
+
+def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
+    for part, text in login._asdict().items():
+        if text != text.strip():
+            message = f"the {part} begins or ends with a newline or space, and clients must send it"
+            step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
+            yield Finding("warning", "whitespace", user["path"], message, step)
+
+
+def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
+    if len(settings.read("erlang-cookie")) < MIN_COOKIE_LENGTH:
+        message = "it is short enough to guess, and the reconciler's password is derived from it"
+        step = f"Use at least {MIN_COOKIE_LENGTH} random characters."
+        yield Finding("warning", "cookie", "the Erlang cookie", message, step)
+
+
+def _add_import(desired: Desired, secret: str, text: bytes) -> None:
+    role = IMPORT_ROLE
+    if not text:
+        message = f"the Secret {secret} is missing, or its key is missing or empty"
+        step = "Create it. The import follows within two minutes."
+        _set_unknown(desired, role, Finding("error", WAITING, role, message, step))
+        return
+
+    try:
+        desired.objects |= imports.parse_import(text)
+    except ValueError as error:
+        step = "Use the output of `rabbitmqctl export_definitions`."
+        finding = Finding("error", REFUSED, role, f"the Secret {secret} {error}", step)
+        _set_unknown(desired, role, finding)

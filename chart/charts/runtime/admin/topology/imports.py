@@ -1,0 +1,121 @@
+"""broker.definitions: a file that is imported when it changes, and never overrides the chart."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Container, Iterator
+
+from admin.common.definitions import EVERYTHING, IMPORT_ROLE, SECTIONS, Body, Key, index, key_of
+from admin.common.settings import RECONCILER_USER
+from admin.topology import marks
+from admin.topology.actual import is_private
+
+TOPOLOGY, USERS = Key("import", "", "topology"), Key("import", "", "users")
+IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
+"""Sections that wait for the chart's users. Parameters start shovels, which publish."""
+PARAMETER_PREFIX = "rabbitmq-workers."
+
+
+def parse_import(text: bytes) -> dict[Key, Body]:
+    """Split a definitions file in two imports. Raises ValueError with a readable reason.
+
+    Each has its `checksum`, its `definitions` without the chart's marks, and in `exported` the keys
+    of those that had one, since the file is an export of a release.
+    """
+    try:
+        document = json.loads(text)
+        exported = _remove_marks(document)
+        for parameter in document.get("parameters", []):
+            _parameter_key(parameter)
+        document["global_parameters"] = [
+            parameter
+            for parameter in document.get("global_parameters", [])
+            if not parameter["name"].startswith(PARAMETER_PREFIX)
+        ]
+    except json.JSONDecodeError as error:
+        raise ValueError(f"is not JSON: line {error.lineno}: {error.msg}") from None
+    except (ValueError, KeyError, TypeError, AttributeError):
+        raise ValueError("holds no valid definitions") from None
+
+    access = {section: document.pop(section, []) for section in IMPORTED_LAST}
+    # The broker lets us define a shovel only where we have permissions.
+    for vhost in document.get("vhosts", []):
+        own_permission = {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
+        access["permissions"].append(own_permission)
+
+    checksum = hashlib.sha256(text).hexdigest()
+    common = {"role": IMPORT_ROLE, "checksum": checksum, "exported": exported}
+    return {TOPOLOGY: {**common, "definitions": document}, USERS: {**common, "definitions": access}}
+
+
+def _remove_marks(document: dict[str, list[Body]]) -> set[Key]:
+    """Make an export's objects nobody's, drop the reconciler's own, and return what was marked."""
+    own_exchange = f"{marks.PREFIX}{marks.BROKER_OWNER}"
+    exported = set()
+    for section in document.keys() & SECTIONS.keys():
+        kind, kept = SECTIONS[section], []
+        for entry in document[section]:
+            key = key_of(kind, entry)
+            is_own = own_exchange in (key.name, entry.get("source")) or is_private(key)
+            if is_own or (kind in ("user", "permission") and key.name == RECONCILER_USER):
+                continue
+
+            kept.append(marks.unmark(kind, entry, marks.BROKER_OWNER))
+            if kept[-1] != entry:
+                exported.add(key_of(kind, kept[-1]))
+        document[section] = kept
+    return exported
+
+
+def without_owned(body: Body, owned: Container[Key]) -> Body:
+    """Drop the chart's objects from an import. Virtual hosts stay, for their settings."""
+    document = dict(body["definitions"])
+    for section, kind in SECTIONS.items():
+        if section in document and kind != "vhost":
+            entries = document[section]
+            document[section] = [each for each in entries if _marked_key(kind, each) not in owned]
+    return {**body, "definitions": document}
+
+
+def find_heirs(body: Body, is_new: bool) -> dict[Key, Body]:
+    """Return the entries of an import that take over if an object leaves the values, by its key.
+
+    An export that was imported earlier is only a picture of the past, and keeps no user alive.
+    """
+    heirs = {}
+    for key, entry in index(body["definitions"]).items():
+        subject = Key("user", "", key.name) if key.kind == "permission" else key
+        if is_new or subject not in body["exported"]:
+            heirs[_marked_key(key.kind, entry)] = entry
+    return heirs
+
+
+def _marked_key(kind: str, entry: Body) -> Key:
+    if kind in ("binding", "policy"):
+        entry = marks.mark(kind, entry, marks.BROKER_OWNER)
+    return key_of(kind, entry)
+
+
+def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:
+    """Yield the requests of an import. One that may hold a secret comes with a name for it."""
+    if key != USERS:
+        yield "", document
+        return
+
+    yield "its users", {"users": document["users"]}
+    yield "", {section: document[section] for section in ("permissions", "topic_permissions")}
+    for parameter in document["parameters"]:
+        yield str(_parameter_key(parameter)), {"parameters": [parameter]}
+
+
+def without_values(reason: str) -> str:
+    """Cut the broker's reason at the first value: it quotes passwords in pieces, and re-encoded."""
+    if "not a valid URI" in reason:
+        return "not a valid URI; percent-encode characters such as @ and / in its password"
+    return re.sub(r"[^\w ,.;'{-].*", "***", reason)
+
+
+def _parameter_key(parameter: Body) -> Key:
+    return Key(parameter["component"], parameter["vhost"], parameter["name"])

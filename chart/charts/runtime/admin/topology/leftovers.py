@@ -1,0 +1,141 @@
+"""What must stay for the sake of messages in queues that the values no longer describe."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from admin.common.definitions import (
+    APPLY_TO,
+    Body,
+    Definitions,
+    Key,
+    applies,
+    escape,
+    of_kind,
+    queue_type,
+)
+from admin.topology.actual import Actual
+from admin.topology.marks import queue_policy
+
+LIMITS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
+"""Policy keys that drop or refuse messages. The others protect them."""
+PORTABLE = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
+"""Those that both classic and quorum queues have. A policy with a wrong key doesn't apply."""
+PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
+STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
+"""Definitions that drop no message, since a policy can't be empty."""
+
+
+def find_retained(desired: Definitions, actual: Actual, owner: str) -> dict[Key, Body]:
+    """Return the policies and bindings that keep such queues from dropping messages.
+
+    Without its policy, a quorum queue has a delivery limit of 20 and nowhere to dead-letter to.
+    """
+    policies = dict(_retained_policies(desired, actual, owner))
+    return policies | dict(_retained_bindings(policies, desired, actual))
+
+
+def _retained_policies(
+    desired: Definitions, actual: Actual, owner: str
+) -> Iterator[tuple[Key, Body]]:
+    found = of_kind(actual.objects, "queue")
+    queues = [key for key, _ in found if key in actual.owned or key in desired]
+    own_policies = {queue_policy(queue, owner) for queue in queues}
+    policies = dict(of_kind(actual.objects, "policy"))
+    shared = {key: policy for key, policy in policies.items() if key not in own_policies}
+
+    for queue in queues:
+        key = queue_policy(queue, owner)
+        type_ = queue_type(actual.objects[queue])
+        if type_ not in APPLY_TO:
+            continue
+
+        if queue in desired:
+            if queue_type(desired[queue]) == type_:
+                continue
+            if key in policies:
+                yield from _policy_for_other_type(key, policies[key], desired)
+            elif key in desired and type_ != "stream":
+                # A queue that was taken over loses its earlier policy, and needs its route.
+                yield from _policy_for_other_type(key, _portable(desired[key], type_), desired)
+        elif key not in desired:
+            candidates = dict(shared)
+            if key in policies:
+                candidates[key] = policies[key]
+            matching = {
+                name: policy for name, policy in candidates.items() if applies(policy, queue, type_)
+            }
+            leaving = {name for name in matching if name in actual.owned and name not in desired}
+            yield from _policy_for_leftover(key, queue, type_, matching, leaving)
+
+
+def _policy_for_leftover(
+    key: Key, queue: Key, type_: str, matching: Definitions, leaving: set[Key]
+) -> Iterator[tuple[Key, Body]]:
+    """Give a leftover a policy of its own, with what protects it in the one that is leaving."""
+    effective = max(matching, key=lambda name: matching[name]["priority"], default=key)
+    source = effective if effective in leaving else key
+    if source not in leaving:
+        return
+
+    definition = _without_limits(matching[source])
+    if not definition and matching.keys() - leaving:
+        # A queue obeys one policy. Without ours, it would get the limits of a broader one.
+        definition = STREAM_PLACEHOLDER if type_ == "stream" else PLACEHOLDER
+    if not definition:
+        return
+
+    policy = {
+        "name": key.name,
+        "vhost": key.vhost,
+        "pattern": f"^{escape(queue.name)}$",
+        "apply-to": APPLY_TO[type_],
+        "priority": matching[source]["priority"],
+        "definition": definition,
+    }
+    yield key, policy
+
+
+def _policy_for_other_type(
+    key: Key, policy: Body, desired: Definitions
+) -> Iterator[tuple[Key, Body]]:
+    """Take only the limits from a policy for another type of queue, which would not apply."""
+    wanted = desired.get(key, {}).get("definition", {})
+    limits = {name: value for name, value in wanted.items() if name in LIMITS}
+    definition = _without_limits(policy) | limits
+    if definition:
+        yield key, {**policy, "definition": definition}
+
+
+def _portable(policy: Body, type_: str) -> Body:
+    definition = {name: value for name, value in policy["definition"].items() if name in PORTABLE}
+    return {**policy, "apply-to": APPLY_TO[type_], "definition": definition}
+
+
+def _without_limits(policy: Body) -> dict[str, object]:
+    return {name: value for name, value in policy["definition"].items() if name not in LIMITS}
+
+
+def _retained_bindings(
+    policies: Definitions, desired: Definitions, actual: Actual
+) -> Iterator[tuple[Key, Body]]:
+    """Keep the bindings of a leftover's dead-letter exchange, unless the values replace them."""
+    settings = [(key.vhost, policy["definition"]) for key, policy in policies.items()]
+    for key, queue in of_kind(actual.objects, "queue"):
+        if key in actual.owned and key not in desired:
+            settings.append((key.vhost, queue["arguments"]))
+
+    names = ("dead-letter-exchange", "x-dead-letter-exchange")
+    needed = {
+        (vhost, str(each[name])) for vhost, each in settings for name in names if name in each
+    }
+    rebound = {_route(binding) for _, binding in of_kind(desired, "binding")}
+
+    for key, binding in of_kind(actual.objects, "binding"):
+        is_needed = (key.vhost, binding["source"]) in needed and _route(binding) not in rebound
+        if is_needed and key in actual.owned:
+            yield key, binding
+
+
+def _route(binding: Body) -> tuple[str, str, str]:
+    return binding["vhost"], binding["source"], binding["routing_key"]

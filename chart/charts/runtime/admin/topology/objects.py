@@ -1,0 +1,279 @@
+"""From the values in desired.json to RabbitMQ's queues, exchanges, bindings and policies."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from admin.common.definitions import APPLY_TO, Body, Key, escape
+
+DELAY_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}
+"""How long a message waits in a delay queue, by the end of that queue's name."""
+AGE_UNITS = {"D": 86400, "h": 3600, "m": 60, "s": 1}
+DURABLE = {"durable": True, "auto_delete": False}
+NO_LIMIT = -1
+
+Series = tuple[float, ...]
+"""RabbitMQ's major and minor version."""
+
+
+@dataclass(frozen=True)
+class Family:
+    """A queue in the values, with its dead-letter and delay queues. They share one owner."""
+
+    queues: list[Key]
+    """The queue itself comes first."""
+    is_consumed: bool = False
+    is_described: bool = False
+    """Whether its entry in `queues` has a setting or a binding."""
+    adopt: bool | None = None
+    """True takes it from another owner, and False never claims it."""
+
+    @property
+    def claims(self) -> bool:
+        """Whether the release wants it for itself."""
+        if self.adopt is None:
+            return self.is_consumed or self.is_described
+        return self.adopt
+
+
+def build_topology(values: Body) -> dict[str, list[Body]]:
+    """Return the definitions for desired.json, without the users, in RabbitMQ's own format."""
+    series = _parse_series(values["version"])
+    consumed = consumed_queues(values)
+    queues = list(values["queues"])
+    exchanges = list(values["exchanges"])
+    bindings = list(values["bindings"])
+
+    for queue in values["queues"]:
+        if _has_dead_letter_queue(queue):
+            name, vhost = f"{queue['name']}.dead", queue["vhost"]
+            queues.append(_dead_letter_queue(name, vhost, series))
+            exchanges.append({"name": name, "vhost": vhost, "type": "fanout"})
+            bindings.append({"vhost": vhost, "source": name, "destination": name, "kind": "queue"})
+
+    policies = []
+    for queue in queues:
+        definition = _queue_settings(queue, series, (queue["vhost"], queue["name"]) in consumed)
+        if definition:
+            policies.append(_queue_policy(queue, definition, values["policyPriority"]))
+
+    for vhost, name in sorted(consumed):
+        queues += _delay_queues(name, vhost)
+
+    return {
+        "vhosts": [{"name": name} for name in values["vhosts"]],
+        "exchanges": [_exchange(exchange) for exchange in exchanges],
+        "queues": [_queue(queue) for queue in queues],
+        "bindings": [_binding(binding) for binding in bindings],
+        "policies": policies + [_policy(policy) for policy in values["policies"]],
+    }
+
+
+def find_families(values: Body) -> Iterator[Family]:
+    """Group the queues of `build_topology`."""
+    consumed = consumed_queues(values)
+    bindings = (binding for binding in values["bindings"] if binding["kind"] == "queue")
+    bound = {(binding["vhost"], binding["destination"]) for binding in bindings}
+
+    for queue in values["queues"]:
+        vhost, names = queue["vhost"], [queue["name"]]
+        if _has_dead_letter_queue(queue):
+            names.append(f"{queue['name']}.dead")
+
+        read = [name for name in names if (vhost, name) in consumed]
+        is_described = "described" in queue or any((vhost, name) in bound for name in names)
+        names += [delay_queue for name in read for delay_queue in delay_queue_names(name)]
+
+        queues = [Key("queue", vhost, name) for name in names]
+        yield Family(queues, bool(read), is_described, queue.get("adopt"))
+
+
+def consumed_queues(values: Body) -> set[tuple[str, str]]:
+    """Return the virtual host and name of each queue that the chart's workers consume."""
+    consumers = [worker for worker in values["workers"] if worker["role"] == "consumer"]
+    return {(worker["vhost"], name) for worker in consumers for name in worker["queues"]}
+
+
+def delay_queue_names(queue: str) -> dict[str, int]:
+    """Return the names of a queue's delay queues, each with the seconds that a message waits."""
+    return {f"{queue}.delay.{suffix}": seconds for suffix, seconds in DELAY_SECONDS.items()}
+
+
+def delayed_queue(name: str) -> str:
+    """Return the queue that a delay queue of this name belongs to, or "" for any other name."""
+    queue, _, suffix = name.rpartition(".delay.")
+    return queue if suffix in DELAY_SECONDS else ""
+
+
+def _parse_series(version: str) -> Series:
+    """An image whose tag has no version counts as the newest."""
+    match = re.match(r"v?(\d+)\.(\d+)", version)
+    if match is None:
+        return (math.inf,)
+    return int(match[1]), int(match[2])
+
+
+def _has_dead_letter_queue(queue: Body) -> bool:
+    target = queue.get("deadLetter", {})
+    return bool(target.get("enabled")) and not target.get("exchange") and not target.get("queue")
+
+
+def _dead_letter_queue(name: str, vhost: str, series: Series) -> Body:
+    """Describe NAME.dead. Dead letters keep their delivery count, so any limit would drop them."""
+    queue = {"name": name, "vhost": vhost, "type": "quorum", "deliveryLimit": NO_LIMIT}
+    if series < (4, 0):
+        # Any policy of its own keeps the limits of a broader one away.
+        return {**queue, "overflow": "reject-publish"}
+
+    # The argument survives other policies. Its policy covers a queue that was declared without it.
+    return {**queue, "arguments": {"x-delivery-limit": NO_LIMIT}}
+
+
+def _delay_queues(queue: str, vhost: str) -> Iterator[Body]:
+    """Describe a queue's delay queues. They use arguments, so that no policy can reroute them."""
+    for name, seconds in delay_queue_names(queue).items():
+        arguments = {
+            "x-message-ttl": seconds * 1000,
+            "x-dead-letter-exchange": "",
+            "x-dead-letter-routing-key": queue,
+            "x-dead-letter-strategy": "at-least-once",
+            "x-overflow": "reject-publish",
+        }
+        yield {"name": name, "vhost": vhost, "type": "quorum", "arguments": arguments}
+
+
+def _queue_settings(queue: Body, series: Series, is_consumed: bool) -> Body:
+    """Return the definition of a queue's policy. Unlike its arguments, that can change."""
+    settings = _limits(queue) | _dead_lettering(queue)
+
+    limit = _delivery_limit(queue, series, is_consumed)
+    if limit is not None:
+        settings["delivery-limit"] = limit
+
+    return settings
+
+
+def _limits(queue: Body) -> dict[str, Any]:
+    limits = {}
+    if queue.get("maxLength"):
+        limits["max-length"] = queue["maxLength"]
+    if queue.get("maxLengthBytes"):
+        limits["max-length-bytes"] = queue["maxLengthBytes"]
+    if "overflow" in queue:
+        limits["overflow"] = queue["overflow"]
+    if "maxAgeSeconds" in queue:
+        limits["max-age"] = _format_age(queue["maxAgeSeconds"])
+    if "messageTtlSeconds" in queue:
+        limits["message-ttl"] = _milliseconds(queue["messageTtlSeconds"])
+    if "consumerTimeoutSeconds" in queue:
+        limits["consumer-timeout"] = _milliseconds(queue["consumerTimeoutSeconds"])
+    return limits
+
+
+def _dead_lettering(queue: Body) -> dict[str, Any]:
+    target = queue.get("deadLetter", {})
+    if _has_dead_letter_queue(queue):
+        settings = {"dead-letter-exchange": f"{queue['name']}.dead"}
+    elif target.get("exchange") or target.get("queue"):
+        settings = {"dead-letter-exchange": target.get("exchange", "")}
+    else:
+        return {}
+
+    routing_key = target.get("queue") or target.get("routingKey")
+    if routing_key:
+        settings["dead-letter-routing-key"] = routing_key
+
+    # A quorum queue dead-letters without loss only if it rejects new messages when it is full.
+    overflow = queue.get("overflow") or queue.get("arguments", {}).get("x-overflow")
+    settings["overflow"] = overflow or "reject-publish"
+    if queue["type"] == "quorum" and settings["overflow"] == "reject-publish":
+        settings["dead-letter-strategy"] = "at-least-once"
+    return settings
+
+
+def _delivery_limit(queue: Body, series: Series, is_consumed: bool) -> int | None:
+    if queue["type"] != "quorum":
+        return None
+
+    # Given both, RabbitMQ applies the lower number, so the policy repeats the argument.
+    limit: int | None = queue.get("arguments", {}).get("x-delivery-limit")
+    if limit is None:
+        limit = queue.get("deliveryLimit")
+
+    # RabbitMQ 3 has no limit by default, and refuses -1.
+    if limit == NO_LIMIT and series < (4, 0):
+        return None
+
+    if limit is None and is_consumed:
+        # Before 4.3, a message that a worker hands back counts too.
+        return 5 if series >= (4, 3) else 10
+    return limit
+
+
+def _milliseconds(seconds: float) -> int:
+    # Rounding first keeps 1.1 seconds from becoming 1101 milliseconds.
+    return math.ceil(round(seconds * 1000, 6))
+
+
+def _format_age(seconds: int) -> str:
+    """Return an age as RabbitMQ's tools show it, such as 7D or 90m."""
+    unit = next(unit for unit, length in AGE_UNITS.items() if seconds % length == 0)
+    return f"{seconds // AGE_UNITS[unit]}{unit}"
+
+
+def _queue(queue: Body) -> Body:
+    arguments = {"x-queue-type": queue["type"], **queue.get("arguments", {})}
+    return {"name": queue["name"], "vhost": queue["vhost"], **DURABLE, "arguments": arguments}
+
+
+def _exchange(exchange: Body) -> Body:
+    return {
+        "name": exchange["name"],
+        "vhost": exchange.get("vhost") or "/",
+        "type": exchange.get("type") or "direct",
+        **DURABLE,
+        "internal": False,
+        "arguments": exchange.get("arguments", {}),
+    }
+
+
+def _binding(binding: Body) -> Body:
+    return {
+        "vhost": binding["vhost"],
+        "source": binding["source"],
+        "destination": binding["destination"],
+        "destination_type": binding["kind"],
+        "routing_key": binding.get("routingKey", ""),
+        "arguments": binding.get("arguments", {}),
+    }
+
+
+def _queue_policy(queue: Body, definition: Body, priority: int) -> Body:
+    return {
+        "name": queue["name"],
+        "vhost": queue["vhost"],
+        "pattern": f"^{escape(queue['name'])}$",
+        "apply-to": APPLY_TO[queue["type"]],
+        "priority": priority,
+        "definition": definition,
+    }
+
+
+def _policy(policy: Body) -> Body:
+    # RabbitMQ breaks ties arbitrarily, so priorities of 0 or less move below the queues' policies.
+    priority = policy.get("priority", 0)
+    if priority <= 0:
+        priority -= 1
+
+    return {
+        "name": policy["name"],
+        "vhost": policy.get("vhost") or "/",
+        "pattern": policy["pattern"],
+        "apply-to": policy.get("applyTo") or "all",
+        "priority": priority,
+        "definition": policy["definition"],
+    }

@@ -1,0 +1,59 @@
+"""Policies that override the values. A queue obeys one policy, and one operator policy on top."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from admin.common.definitions import Body, Key
+from admin.common.findings import Finding
+from admin.common.management import Management, scoped
+from admin.common.settings import Release
+from admin.topology.marks import queue_policy
+
+COLUMNS = "vhost,name,policy,operator_policy,effective_policy_definition"
+ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
+LOST_ROUTE = "Failed messages miss their dead-letter queue."
+
+
+def override_findings(api: Management, release: Release) -> Iterator[Finding]:
+    """Yield a finding for each policy that changes what the chart has set for a queue."""
+    policies = {(policy["vhost"], policy["name"]): policy for policy in api.get("policies")}
+
+    for row in api.get(f"{scoped('queues', release)}?columns={COLUMNS}"):
+        queue = Key("queue", row["vhost"], row["name"])
+        own = policies.get((queue.vhost, queue_policy(queue, release.owner).name))
+        obeyed = policies.get((queue.vhost, row.get("policy")))
+        if not own or not obeyed:
+            continue
+
+        # The chart warns about its own `policies` when it renders them.
+        if not obeyed["name"].startswith(f"{release.owner}:"):
+            cause = f"the policy {obeyed['name']} displaces its own"
+            yield from _compare(queue, cause, own["definition"], obeyed["definition"])
+
+        if row.get("operator_policy"):
+            cause = f"the operator policy {row['operator_policy']} applies"
+            effective = row["effective_policy_definition"]
+            yield from _compare(queue, cause, obeyed["definition"], effective)
+
+
+def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Finding]:
+    changes = [
+        f"{name} is {found.get(name, 'unset')} instead of {wanted.get(name, 'unset')}"
+        for name in sorted({*wanted, *found})
+        if found.get(name) != wanted.get(name)
+    ]
+    if not changes:
+        return
+
+    message = f"{cause}, so {', '.join(changes)}"
+    step = "In the management UI, give that policy the queue's settings, or narrow its pattern."
+    if loses_dead_letters(wanted, found):
+        yield Finding("error", "override", str(queue), message, f"{LOST_ROUTE} {step}")
+    else:
+        yield Finding("warning", "override", str(queue), message, step)
+
+
+def loses_dead_letters(wanted: Body, found: Body) -> bool:
+    """Return whether a policy's definition lacks the dead-letter route that it should have."""
+    return ROUTE[0] in wanted and any(found.get(name) != wanted.get(name) for name in ROUTE)

@@ -1,0 +1,243 @@
+"""The pure core: from the desired and the actual state to the changes that make them equal."""
+
+from __future__ import annotations
+
+import hashlib
+from base64 import b64decode
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Literal, NamedTuple
+
+from admin.common.definitions import EVERYTHING, Body, Definitions, Key, of_kind, queue_type
+from admin.common.findings import Finding
+from admin.common.settings import RECONCILER_USER
+from admin.topology import imports, marks
+from admin.topology.actual import Actual, Applied
+from admin.topology.claims import find_share
+from admin.topology.desired import Desired
+from admin.topology.edits import SCOPE, find_edits, record_applied
+from admin.topology.leftovers import find_retained
+
+MUTABLE_FIELDS = {
+    "policy": (*SCOPE, "definition"),
+    "permission": ("configure", "write", "read"),
+    "import": ("checksum",),
+}
+ADD_ORDER = (
+    "vhost",
+    "reconciler permission",
+    "exchange",
+    "queue",
+    "claim",
+    "binding",
+    "policy",
+    "release",
+    "import topology",
+    # Users follow the topology, so that no client publishes into half of it.
+    "user",
+    "permission",
+    "import users",
+)
+DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
+"""Queues and virtual hosts hold messages, and others may publish to an exchange."""
+HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
+SALT_BYTES = 4
+
+
+@dataclass(frozen=True)
+class Change:
+    """One request to the broker."""
+
+    action: Literal["create", "update", "delete", "release"]
+    """To release an object is to hand it over to broker.definitions, whose entry is `new`."""
+    key: Key
+    new: Body = field(default_factory=dict, repr=False)
+    old: Body = field(default_factory=dict, repr=False)
+
+
+class Difference(NamedTuple):
+    """A setting that was fixed when a queue or exchange was declared. None means unset."""
+
+    key: Key
+    setting: str
+    actual: object
+    desired: object
+
+
+class Edit(NamedTuple):
+    """A policy that stays as somebody changed it, and what the values make of it."""
+
+    key: Key
+    kept: Body
+    wanted: Body
+
+
+@dataclass(frozen=True)
+class Plan:
+    """What to do, and what can only be reported."""
+
+    changes: list[Change]
+    """In order: add first, revoke last."""
+    applied: Applied
+    """The note to write before the changes, so that an interrupted one is not taken for an edit."""
+    leftovers: list[Key]
+    differences: list[Difference]
+    edits: list[Edit]
+    conflicts: dict[Key, Finding]
+    """While there is one, nothing changes in its virtual host."""
+    notices: list[Finding]
+    queues: list[Key]
+    """Those that the release owns or consumes."""
+
+
+def make_plan(desired: Desired, actual: Actual) -> Plan:
+    """Compare the states. It deletes only what has the release's mark, or what that supersedes."""
+    share = find_share(desired, actual)
+    wanted = {**share.objects, **find_retained(share.objects, actual, desired.owner)}
+    wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
+    obsolete = [
+        key
+        for key, role in actual.owned.items()
+        if actual.covers(key) and key not in wanted and role not in desired.unknown_roles
+    ]
+
+    edits = find_edits(wanted, actual)
+    applied = actual.applied if actual.topology_error else record_applied(wanted, edits, actual)
+    targets = {key: {**body, **edits.get(key, {})} for key, body in wanted.items()}
+    for key in (key for key, policy in edits.items() if not policy["definition"]):
+        del targets[key]
+        if key in actual.objects:
+            obsolete.append(key)
+
+    heirs: dict[Key, Body] = {}
+    for key, body in of_kind(wanted, "import"):
+        targets[key] = dict(imports.without_owned(body, {*wanted, *actual.owned}))
+        is_new = actual.objects.get(key, {}).get("checksum") != body["checksum"]
+        heirs |= imports.find_heirs(body, is_new)
+
+    releases = list(_releases(obsolete, heirs, actual))
+    obsolete = [key for key in obsolete if key not in heirs]
+    own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
+    additions = [*_additions(targets | own_permissions, actual.objects), *releases]
+    deletions = list(_deletions([*obsolete, *share.superseded], actual))
+
+    changes = [*sorted(additions, key=_add_rank), *sorted(deletions, key=_delete_rank)]
+    queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *share.consumed}
+    return Plan(
+        changes=changes,
+        applied=applied,
+        leftovers=sorted(key for key in obsolete if key.kind in ("queue", "vhost")),
+        differences=list(_differences(share.objects, actual.objects, desired.owner)),
+        edits=[Edit(key, policy, wanted[key]) for key, policy in edits.items()],
+        conflicts=share.conflicts,
+        notices=share.notices,
+        queues=sorted(queues),
+    )
+
+
+def changed_fields(kind: str, new: Body, old: Body) -> list[str]:
+    """Name the fields that an update would change. Rewriting a policy is slow, so it matters."""
+    if kind != "user":
+        return [name for name in MUTABLE_FIELDS.get(kind, ()) if new[name] != old[name]]
+
+    changed = []
+    if not _has_password(old, new["password"]):
+        changed.append("password")
+    if set(old["tags"]) != set(new["tags"]):
+        changed.append("tags")
+    return changed
+
+
+def _has_password(user: Body, password: str) -> bool:
+    """Check a salted hash: https://www.rabbitmq.com/docs/passwords#computing-password-hash."""
+    algorithm = HASHES.get(user.get("hashing_algorithm", ""))
+    if algorithm is None:
+        return False
+
+    stored = b64decode(user.get("password_hash") or "")
+    salt, digest = stored[:SALT_BYTES], stored[SALT_BYTES:]
+    return hashlib.new(algorithm, salt + password.encode()).digest() == digest
+
+
+def _reconciler_permissions(keys: Iterable[Key], owner: str) -> dict[Key, Body]:
+    """Let the reconciler declare and unbind, also in a virtual host that left the values."""
+    if owner != marks.BROKER_OWNER:
+        return {}
+
+    vhosts = sorted(key.name for key in keys if key.kind == "vhost")
+    return {Key("permission", vhost, RECONCILER_USER): EVERYTHING for vhost in vhosts}
+
+
+def _additions(wanted: Definitions, actual: Definitions) -> Iterator[Change]:
+    for key, body in wanted.items():
+        if key not in actual:
+            yield Change("create", key, body)
+        elif changed_fields(key.kind, body, actual[key]):
+            yield Change("update", key, body, actual[key])
+
+
+def _add_rank(change: Change) -> int:
+    kind, _, name = change.key
+    if change.action == "release":
+        return ADD_ORDER.index("release")
+    if marks.is_claim(change.new):
+        return ADD_ORDER.index("claim")
+    if kind == "permission" and name == RECONCILER_USER:
+        return ADD_ORDER.index("reconciler permission")
+    if kind == "import":
+        return ADD_ORDER.index(f"import {name}")
+    return ADD_ORDER.index(kind)
+
+
+def _delete_rank(change: Change) -> int:
+    return DELETE_ORDER.index(change.key.kind)
+
+
+def _releases(obsolete: list[Key], heirs: Definitions, actual: Actual) -> Iterator[Change]:
+    for key in obsolete:
+        if key not in heirs or key.kind not in DELETE_ORDER:
+            continue
+
+        # A permission has no mark to take off.
+        found = actual.objects[key]
+        if key.kind != "permission" or changed_fields(key.kind, {**found, **heirs[key]}, found):
+            yield Change("release", key, heirs[key], found)
+
+
+def _deletions(obsolete: list[Key], actual: Actual) -> Iterator[Change]:
+    leaving_users = {key.name for key in obsolete if key.kind == "user"}
+
+    for key in obsolete:
+        goes_with_user = key.kind == "permission" and key.name in leaving_users
+        is_reconciler = key.kind in ("user", "permission") and key.name == RECONCILER_USER
+        if key.kind in DELETE_ORDER and not (goes_with_user or is_reconciler):
+            yield Change("delete", key, old={**actual.objects[key], "role": actual.owned.get(key)})
+
+
+def _differences(desired: Definitions, actual: Definitions, owner: str) -> Iterator[Difference]:
+    for key, body in desired.items():
+        if key.kind not in ("queue", "exchange") or key not in actual:
+            continue
+
+        policy = desired.get(marks.queue_policy(key, owner), {}).get("definition", {})
+        wanted = _fixed_settings(key, body)
+        found = _fixed_settings(key, actual[key])
+        if key.kind == "exchange":
+            del wanted["type"], found["type"]  # That is a conflict.
+
+        for name in sorted(wanted.keys() | found.keys()):
+            # Dead-letter queues from before RabbitMQ 4 get their argument from the policy.
+            is_in_policy = name not in found and policy.get(name.removeprefix("x-")) == wanted[name]
+            if wanted.get(name) != found.get(name) and not is_in_policy:
+                yield Difference(key, name, found.get(name), wanted.get(name))
+
+
+def _fixed_settings(key: Key, body: Body) -> dict[str, object]:
+    ignored = ("x-queue-type", marks.DECLARED_BY)
+    arguments = {name: value for name, value in body["arguments"].items() if name not in ignored}
+    return {
+        **arguments,
+        "type": queue_type(body) if key.kind == "queue" else body["type"],
+        "durable": body["durable"],
+        "auto_delete": body["auto_delete"],
+    }
