@@ -94,5 +94,5 @@ cases:
 
 waivers:
   - rule: policy-port-is-a-container-port
-    object: NetworkPolicy/*-network-brokers
+    object: NetworkPolicy/*-network-broker
     reason: Stream replication (6000-6500) and CLI tools (35672-35682) open their ports on demand

@@ -15,6 +15,11 @@ Render = Callable[..., Release]
 Labels = dict[str, str]
 
 CLOSED = {"networkPolicy": {"enabled": True}}
+EXTERNAL = {"broker": {"enabled": False}, "externalBroker": {"existingSecret": "app"}}
+SHARED = {
+    "broker": {"enabled": False},
+    "externalBroker": {"existingSecret": "app", "management": {"existingSecret": "deployer"}},
+}
 NAMESPACE = "kubernetes.io/metadata.name"
 BETWEEN_BROKERS = {4369, 25672, *range(6000, 6501), *range(35672, 35683)}
 
@@ -34,8 +39,9 @@ def peer(namespace: str) -> dict[str, Any]:
 def pods(release: Release) -> dict[str, Labels]:
     """Return the labels of the release's pods by component."""
     found: dict[str, Labels] = {}
-    for manifest in release.of_kind("Deployment", "StatefulSet", "Job", "Pod"):
-        made = manifest.body if manifest.kind == "Pod" else manifest.body["spec"]["template"]
+    for manifest in release.of_kind("Deployment", "StatefulSet", "CronJob", "Job", "Pod"):
+        made = manifest.body["spec"].get("jobTemplate", manifest.body)
+        made = made["spec"].get("template", made)
         labels = made["metadata"]["labels"]
         found[labels["app.kubernetes.io/component"]] = labels
     return found
@@ -53,7 +59,7 @@ def ports_open(release: Release, way: str, pod: Labels, other: Labels | str) -> 
             continue
         for rule in spec.get(way, []):
             peers = rule.get("from" if way == "ingress" else "to")
-            if peers is None or any(_is_meant(peer, other) for peer in peers):
+            if not peers or any(_is_meant(peer, other) for peer in peers):
                 for port in rule["ports"]:
                     found |= set(range(port["port"], port.get("endPort", port["port"]) + 1))
     return found
@@ -80,15 +86,40 @@ def test_defaults_create_no_network_policy(release: Release) -> None:
     assert release.of_kind("NetworkPolicy") == []
 
 
-def test_every_pod_denies_ingress_and_egress_by_default(render: Render) -> None:
-    release = render(CLOSED)
+@pytest.mark.parametrize(("broker", "count"), [({}, 3), (SHARED, 2), (EXTERNAL, 1)])
+def test_every_pod_has_one_policy_for_both_directions(
+    render: Render, broker: dict[str, Any], count: int
+) -> None:
+    schedules = {"report": {"schedule": "0 * * * *", "queue": "test"}}
+    release = render({**CLOSED, **broker, "schedules": schedules})
+    policies = [policy.body["spec"] for policy in release.of_kind("NetworkPolicy")]
+
+    assert len(policies) == count
+    assert "schedule" in pods(release)
     for labels in pods(release).values():
-        assert any(
-            matches(policy.body["spec"]["podSelector"], labels)
-            and policy.body["spec"]["policyTypes"] == ["Ingress", "Egress"]
-            and not {"ingress", "egress"} & policy.body["spec"].keys()
-            for policy in release.of_kind("NetworkPolicy")
-        )
+        (policy,) = (each for each in policies if matches(each["podSelector"], labels))
+        assert policy["policyTypes"] == ["Ingress", "Egress"]
+
+
+def test_peer_of_extra_ports_reaches_nothing_without_such_ports(render: Render) -> None:
+    release = render({"networkPolicy": {"enabled": True, "from": {"extraPorts": [peer("named")]}}})
+    assert ports_open(release, "ingress", pods(release)["broker"], "named") == set()
+
+
+@pytest.mark.parametrize("name", ["await", "broker", "doctor", "guard", "reconciler"])
+def test_worker_named_like_a_pod_with_more_access_is_refused(render: Render, name: str) -> None:
+    with pytest.raises(ValuesError, match=name):
+        render({**CLOSED, "workers": {name: {"role": "consumer"}}})
+
+
+def test_only_admin_pods_reach_the_management_api_of_a_shared_broker(render: Render) -> None:
+    release = render({**CLOSED, **SHARED})
+    allowed = {
+        component
+        for component, labels in pods(release).items()
+        if 15672 in ports_open(release, "egress", labels, "platform")
+    }
+    assert allowed == {"await", "doctor", "guard", "reconciler"}
 
 
 @pytest.mark.parametrize(("tls", "port"), [(False, 5672), (True, 5671)])
@@ -141,6 +172,7 @@ def test_pods_reach_only_dns_outside_the_release(render: Render) -> None:
         ("management", "broker", 15672),
         ("metrics", "broker", 15692),
         ("metrics", "consumer", 8080),
+        ("metrics", "reconciler", 8080),
         ("extraPorts", "broker", 1883),
     ],
 )

@@ -1,38 +1,59 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- with .Values.networkPolicy }}
-{{- if and .enabled $.Values.broker.enabled }}
-{{- range $purpose, $from := .from }}
-{{- $workers := include "rabbitmq-workers.networkPolicy.brokers" (dict "root" $ "operator" "NotIn") | fromYaml }}
-{{- with eq $purpose "amqp" | ternary (prepend $from $workers) $from }}
----
-{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" $ "suffix" (printf "broker-%s" (kebabcase $purpose))) }}
+{{- $policy := .Values.networkPolicy -}}
+{{- if and $policy.enabled .Values.broker.enabled -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "network" "suffix" "broker") | nindent 2 }}
 spec:
-  {{- include "rabbitmq-workers.networkPolicy.brokers" (dict "root" $ "operator" "In") | nindent 2 }}
-  policyTypes: [Ingress]
-  ingress:
-    - from:
-        {{- toYaml . | nindent 8 }}
-      ports:
-        {{- include "rabbitmq-workers.networkPolicy.ports" (dict "root" $ "for" $purpose) | trim | nindent 8 }}
-{{- end }}
-{{- end }}
----
-{{ include "rabbitmq-workers.networkPolicy.head" (dict "root" $ "suffix" "brokers") }}
-spec:
-  {{- include "rabbitmq-workers.networkPolicy.brokers" (dict "root" $ "operator" "In") | nindent 2 }}
+  podSelector:
+    {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "broker") | nindent 4 }}
   policyTypes: [Ingress, Egress]
   ingress:
     - from:
-        - {{ include "rabbitmq-workers.networkPolicy.brokers" (dict "root" $ "operator" "In") | indent 10 | trim }}
+        - podSelector:
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "broker") | nindent 12 }}
       ports:
-        {{- include "rabbitmq-workers.networkPolicy.betweenPorts" . | nindent 8 }}
+        {{- include "rabbitmq-workers.networkPolicy.clusterPorts" . | nindent 8 }}
+    - from:
+        - podSelector:
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "workers") | nindent 12 }}
+      ports:
+        {{- include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "amqp") | trim | nindent 8 }}
+    - from:
+        - podSelector:
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "admin") | nindent 12 }}
+      ports:
+        {{- include "rabbitmq-workers.networkPolicy.ports" (dict "root" . "for" "management") | trim | nindent 8 }}
+        - port: 4369 # epmd
+        - port: 25672 # Erlang distribution
+    {{- range $purpose, $peers := $policy.from }}
+    {{- $ports := include "rabbitmq-workers.networkPolicy.ports" (dict "root" $ "for" $purpose) }}
+    {{- /* An empty list would mean every peer, or every port. */}}
+    {{- if and $peers $ports }}
+    - from:
+        {{- toYaml $peers | nindent 8 }}
+      ports:
+        {{- trim $ports | nindent 8 }}
+    {{- end }}
+    {{- end }}
   egress:
+    {{- include "rabbitmq-workers.networkPolicy.dns" . | nindent 4 }}
     - to:
-        - {{ include "rabbitmq-workers.networkPolicy.brokers" (dict "root" $ "operator" "In") | indent 10 | trim }}
+        - podSelector:
+            {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "broker") | nindent 12 }}
       ports:
-        {{- include "rabbitmq-workers.networkPolicy.betweenPorts" . | nindent 8 }}
-    {{- with .egress.broker }}
+        {{- include "rabbitmq-workers.networkPolicy.clusterPorts" . | nindent 8 }}
+    {{- with $policy.egress.broker }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}
+
+{{- define "rabbitmq-workers.networkPolicy.clusterPorts" -}}
+- port: 4369 # epmd
+- port: 25672 # Erlang distribution
+- port: 6000 # stream replication
+  endPort: 6500
+- port: 35672 # replies to RabbitMQ's command-line tools
+  endPort: 35682
 {{- end }}
