@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof import Chart, render
+from chartproof import Chart, load_values, render
 from chartproof.errors import ChartproofError
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
@@ -153,3 +153,19 @@ def test_chart_takes_awkward_queue_names_and_adds_no_default_queue(
     assert "test.dead" not in str([each.body for each in render(chart, values).manifests])
     app.consumer("test", retries=1)(print)
     render(chart, chart_values(app, "worker:app", per_queue=per_queue))
+
+
+@pytest.mark.parametrize(
+    ("earlier", "per_queue", "worker"),
+    [("consumer", False, "consumer"), ("workerDefaults", True, "on-orders")],
+)
+def test_values_over_a_file_without_workers_deploy_the_app(
+    chart: Chart, tmp_path: Path, earlier: str, per_queue: bool, worker: str
+) -> None:
+    first, second = tmp_path / "broker.yaml", tmp_path / "shop.yaml"
+    first.write_text(yaml.safe_dump({earlier: {"enabled": False}}))
+    second.write_text(yaml.safe_dump(chart_values(shop(), "shop:app", per_queue=per_queue)))
+
+    release = render(chart, load_values([first, second]))
+
+    assert worker in [each.short_name for each in release.of_kind("Deployment")]

@@ -211,3 +211,10 @@ def test_key_on_the_wrong_worker_is_refused(
 def test_invalid_extra_worker_fails_with_its_path(render_with: Render, expression: str) -> None:
     with pytest.raises(ValuesError, match=r"workers\.mails"):
         render_with(expression)
+
+
+def test_main_workers_inherit_the_shared_secret(render_with: Render) -> None:
+    inheriting = render_with("workerDefaults.existingSecret=login")
+    own = render_with("consumer.existingSecret=login", "producer.existingSecret=login")
+    for worker in ("producer", "consumer"):
+        assert inheriting.get("Deployment", worker).body == own.get("Deployment", worker).body

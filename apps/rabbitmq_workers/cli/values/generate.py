@@ -25,13 +25,15 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     package = name.partition(":")[0].partition(".")[0]
     user = _slug(f"{package}-app")
 
+    # Helm merges files, and an earlier one may have turned the workers off.
+    running = {"enabled": True, "handler": name, "user": user}
     consumer: Values = {"enabled": False}
     workers: Values = {}
     if per_queue:
         for queue, worker in _worker_names(app).items():
-            workers[worker] = {"role": "consumer", "handler": name, "queues": [queue], "user": user}
+            workers[worker] = {"role": "consumer", **running, "queues": [queue]}
     else:
-        consumer = {"handler": name, "queues": list(app.consumers), "user": user}
+        consumer = {**running, "queues": list(app.consumers)}
 
     queues = {queue: _queue_values(app, queue) for queue in app.queues}
     # An empty entry has the chart declare a queue, and leaves it to the release that consumes it.
