@@ -182,7 +182,7 @@ def test_lost_majority_is_recovered_from_the_last_broker(on_call: OnCall, surviv
     assert_whole(on_call, 3)
 
 
-def test_full_disk_is_grown_under_traffic(on_call: OnCall) -> None:
+def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None:
     on_call.install(1, f"{FLOWING},broker.resources.limits.memory=1Gi")
     storage = on_call.kubectl("get", "storageclass", "--output=name").strip()
     on_call.kubectl("patch", storage, "--patch=allowVolumeExpansion: true")
@@ -198,6 +198,10 @@ def test_full_disk_is_grown_under_traffic(on_call: OnCall) -> None:
 
     with loses_nothing(on_call.target):
         run([*in_node, "fallocate", "--length=200m", f"{disk}/other"])
+        wait_for(lambda: "runbooks.md#full-disk" in on_call.diagnosis())
+        on_call.types_runbook("Make room on a disk")
+
+        run([*in_node, "fallocate", "--length=450m", f"{disk}/other"])
         wait_for(lambda: "runbooks.md#full-disk" in on_call.diagnosis())
         for command in on_call.types("runbooks.md", "Full disk"):
             if command.startswith("doctor"):  # Do the storage provider's part.
@@ -400,6 +404,8 @@ def old_broker_image(folder: Path) -> Image:
 
 def test_backup_is_restored_into_a_new_cluster(on_call: OnCall, tmp_path: Path) -> None:
     depths = on_call.builds_backlog()
+    read_password = ("get", "secret", BROKER, "--template={{.data.password | base64decode}}")
+    password = on_call.kubectl(*read_password)
     copies = {}
     for command in on_call.types("backup.md", "Back up the brokers"):
         if not command.endswith("--replicas=3"):
@@ -415,3 +421,4 @@ def test_backup_is_restored_into_a_new_cluster(on_call: OnCall, tmp_path: Path) 
             run(["cp", "--archive", "--no-target-directory", copy, elsewhere.claims(name)])
         list(elsewhere.types("backup.md", "Restore the brokers"))
         wait_for(lambda: elsewhere.depths() == depths)
+        elsewhere.rabbitmqctl("authenticate_user", "admin", password)

@@ -17,7 +17,7 @@ from devcluster.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
 from tests.docs.guide import Outcome, follow
 from tests.support.helm import homes
-from tests.support.tools import HELM4, KUBECTL
+from tests.support.tools import HELM4, JQ, KUBECTL
 
 RELEASE = "demo"
 FULLNAME = f"{RELEASE}-rabbitmq-workers"
@@ -37,7 +37,7 @@ class Reader:
 
     def types(self, page: str, code: int = 0, **environment: str) -> Sequence[Outcome]:
         """Do what a page says; every command has to end with `code` and print what is shown."""
-        programs = (HELM4.path().parent, KUBECTL.path().parent)
+        programs = (HELM4.path().parent, KUBECTL.path().parent, JQ.path().parent)
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("KUBECONFIG", str(self.folder / "kubeconfig"))
             for name, text in {**homes(self.folder / "helm"), **environment}.items():

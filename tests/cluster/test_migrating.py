@@ -6,7 +6,6 @@ pytest's -s shows each step's output, and the counts of messages.
 from __future__ import annotations
 
 import json
-import os
 import re
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -31,7 +30,7 @@ from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for
 from tests.cluster.visitors import reached, visitor
 from tests.docs.guide import section
 from tests.support.inline import write_chart
-from tests.support.tools import HELM4, JQ
+from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
@@ -86,9 +85,8 @@ spec:
 
 
 @pytest.fixture
-def one(cluster: NodeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Reader]:
-    """Provide a reader who has jq and the release `old`."""
-    monkeypatch.setenv("PATH", str(JQ.path().parent), prepend=os.pathsep)
+def one(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+    """Provide a reader who has the release `old`."""
     one = reader(cluster, NAMESPACE, tmp_path)
     (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
     old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
