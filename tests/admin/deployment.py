@@ -10,8 +10,9 @@ from admin.common.findings import Finding
 from admin.common.management import Management, path
 from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER, Login
 from admin.reconciler.status import Status
-from admin.topology.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, PAUSED_SINCE, Notes
+from admin.topology.notes import IMPORTED, PAUSED_SINCE, Notes
 from admin.topology.objects import delay_queue_names
+from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
 from devcluster.broker import install_newest
 from tests.admin.pod import Secrets
@@ -91,17 +92,27 @@ class Deployment:
         assert status in (200, 201, 204), answer
         return answer
 
+    def stored_policy(self, name: str, vhost: str = "/") -> Values:
+        """Return the one policy with this name before its limits, or {} if there is none."""
+        policies = self.get("policies", vhost) or []
+        found = [each for each in policies if name_without_limits(each["name"]) == name]
+        assert len(found) <= 1, found
+        return found[0] if found else {}
+
     def policy(self, name: str, vhost: str = "/", prefix: str = "chart:") -> Values | None:
         """Return the definition of one of the chart's policies, or of that with another prefix."""
-        found: Values | None = (self.get("policies", vhost, prefix + name) or {}).get("definition")
-        return found
+        return self.stored_policy(prefix + name, vhost).get("definition")
 
     def edit_policy(self, name: str, settings: Values) -> None:
-        """Change some settings of one of the chart's policies, as in the management UI."""
-        name = f"chart:{name}"
-        policy = self.get("policies", "/", name)
-        policy["definition"] |= settings
-        self.send("PUT", "policies", "/", name, **policy)
+        """Change one of the chart's policies, as in the management UI. None removes a setting."""
+        policy = self.stored_policy(f"chart:{name}")
+        edited = policy["definition"] | settings
+        policy["definition"] = {key: value for key, value in edited.items() if value is not None}
+        self.send("PUT", "policies", "/", policy["name"], **policy)
+
+    def delete_policy(self, name: str) -> None:
+        """Delete one of the chart's policies."""
+        self.send("DELETE", "policies", "/", self.stored_policy(f"chart:{name}")["name"])
 
     def bindings(self, source: str) -> set[tuple[str, str]]:
         """Return the destination and routing key of an exchange's bindings."""
@@ -135,8 +146,6 @@ class Deployment:
                 if each["name"] not in ALWAYS_THERE:
                     self.send("DELETE", section.replace("_", "-"), each["name"])
 
-        # The notes would protect a test's edits, and list its objects as deleted.
-        for note in (APPLIED_POLICIES, IMPORTED, PAUSED_SINCE):
+        for note in (IMPORTED, PAUSED_SINCE):
             self.write_note(note, None)
         assert self.attempt({}) == []
-        self.write_note(DELETIONS, None)

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from admin.common.findings import LEFTOVER, WAITING
-from admin.topology.notes import APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED
+from admin.topology.notes import IMPORTED, MATCHED
 from tests.admin.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")
@@ -53,12 +53,10 @@ def test_pattern_that_python_cannot_read_or_finish_stops_no_pass(
     assert_upgrade_revokes_the_user(deployment)
 
 
-@pytest.mark.parametrize(
-    "value", [5, ["a"], [["/", "chart:test", [5]], ["/", "a", [{}]]], {"a": 1}]
-)
+@pytest.mark.parametrize("value", [5, ["a"], {"a": 1}])
 def test_odd_notes_stop_no_pass(deployment: Deployment, value: object) -> None:
     deployment.upgrade(BEFORE)
-    for note in (APPLIED_POLICIES, DELETIONS, IMPORTED, MATCHED):
+    for note in (IMPORTED, MATCHED):
         deployment.write_note(note, value)
     assert_upgrade_revokes_the_user(deployment)
 
@@ -87,4 +85,4 @@ def test_argument_that_breaks_the_export_delays_no_revocation_and_can_be_found(
     assert deployment.broker.accepts("worker", "new")
 
     subjects = {finding.subject for finding in deployment.upgrade(values)}
-    assert {f"queue {LEFTOVER_QUEUE}", "policy chart:test"} <= subjects, "the notes are intact"
+    assert {f"queue {LEFTOVER_QUEUE}", "policy chart:test"} <= subjects

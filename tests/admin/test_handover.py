@@ -47,7 +47,7 @@ def test_user_binding_and_policy_move_from_the_values_to_the_definitions(
 
     with deployment.broker.connection("app", "pw") as connection:
         assert deployment.upgrade(IMPORT, secrets) == []
-        assert deployment.pod.reconciler.deletions == []
+        assert deployment.pod.reconciler.deletions.findings() == []
         assert deployment.upgrade({}) == []
         connection.channel().basic_get("test")
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from admin.common.definitions import Body, Key, key_of
+from admin.common.definitions import Body, Key, index, key_of, of_kind
 from admin.common.settings import RECONCILER_USER
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.marks import find_owned, mark, owner_exchange
 from admin.topology.plan import Plan, make_plan
+from admin.topology.policies import group_by_name, name_with_limits
 
 
 def queue(name: str, **arguments: object) -> Body:
@@ -47,6 +48,8 @@ def marked(*bodies: Body) -> dict[Key, Body]:
 
 
 def actual(objects: dict[Key, Body]) -> Actual:
+    stored = [{**body, "name": name_with_limits(body)} for _, body in of_kind(objects, "policy")]
+    objects = objects | index({"policies": group_by_name(stored)})
     return Actual(objects, find_owned(objects, "chart"))
 
 
@@ -60,7 +63,9 @@ def applied(result: Plan, before: Actual) -> Actual:
         objects[change.key] = change.new
         if change.action == "delete":
             del objects[change.key]
-    return actual(objects)
+        elif change.key.kind == "policy":
+            (objects[change.key],) = group_by_name([change.new])
+    return Actual(objects, find_owned(objects, "chart"))
 
 
 NAMES = st.sampled_from(["a", "b", "a.dead"])
@@ -91,7 +96,7 @@ def test_any_plan_converges_deletes_last_and_spares_queues_and_foreign_objects(
     assert deletions == sorted(deletions)
     assert {key for key in before.objects if key.kind in ("queue", "vhost")} <= after.objects.keys()
     for key in foreign.keys() - owned.keys() - desired.keys():
-        assert after.objects[key] == foreign[key]
+        assert after.objects[key] == before.objects[key]
 
 
 def test_own_permissions_stay_in_a_leftover_vhost() -> None:

@@ -245,7 +245,7 @@ def test_queue_of_another_type_keeps_a_policy_that_applies(deployment: Deploymen
     )
     (finding,) = deployment.upgrade({"queues": {"audit": {**queue, "deliveryLimit": 3}}})
     assert (finding.code, finding.severity) == (DIFFERS, "error")
-    policy = deployment.get("policies", "/", "chart:audit")
+    policy = deployment.stored_policy("chart:audit")
     assert policy["apply-to"] == "classic_queues"
     assert {"dead-letter-routing-key", "max-length"} <= policy["definition"].keys()
     assert not {"message-ttl", "delivery-limit"} & policy["definition"].keys()

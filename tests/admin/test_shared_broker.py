@@ -21,6 +21,7 @@ from admin.reconciler import changes
 from admin.reconciler.pause import pause, resume
 from admin.topology.notes import Notes
 from admin.topology.plan import Change
+from admin.topology.policies import group_by_name
 from chartproof import Chart
 from tests.admin.deployment import EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, add_deployer, consuming, topology
@@ -70,7 +71,7 @@ def bound(*keys: str, **entry: object) -> Values:
 
 def policies(deployment: Deployment, queue: str) -> dict[str, Values]:
     """Return the definitions of the policies that are for just this queue, by their names."""
-    found = deployment.get("policies", VHOST)
+    found = group_by_name(deployment.get("policies", VHOST))
     return {each["name"]: each["definition"] for each in found if each["pattern"] == f"^{queue}$"}
 
 
@@ -394,20 +395,20 @@ def test_limit_raised_by_hand_and_a_pause_hold_for_one_service_only(
     deployment: Deployment, shop: Service, billing: Service
 ) -> None:
     shop.upgrade(consuming(a={"maxLength": 3}))
-    policy = deployment.get("policies", VHOST, f"{shop.owner}:a")
+    policy = deployment.stored_policy(f"{shop.owner}:a", VHOST)
     policy["definition"]["max-length"] = 100
     deployment.send("PUT", "policies", VHOST, policy["name"], **policy)
     assert [finding.code for finding in shop.upgrade(consuming(a={"maxLength": 3}))] == [EDITED]
 
     assert pause(shop.pod.settings)
     shop.attempt(consuming(a={"maxLength": 5}))
-    assert policies(deployment, "a")[policy["name"]]["max-length"] == 100
+    assert policies(deployment, "a")[f"{shop.owner}:a"]["max-length"] == 100
     assert billing.upgrade(consuming("b")) == []
     assert deployment.pod.reconcile() == []
 
     assert resume(shop.pod.settings)
     assert shop.pod.reconcile() == []
-    assert policies(deployment, "a")[policy["name"]]["max-length"] == 5
+    assert policies(deployment, "a")[f"{shop.owner}:a"]["max-length"] == 5
 
 
 def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(

@@ -24,6 +24,7 @@ from hypothesis.stateful import (
 )
 
 from admin.common.findings import REFUSED, Finding
+from admin.topology.policies import group_by_name
 from tests.admin.deployment import Deployment, Values
 from tests.admin.services import Service, consuming, topology
 
@@ -196,7 +197,7 @@ def _refused(findings: list[Finding]) -> set[str]:
 def _limits(definitions: Values) -> dict[str, int | None]:
     return {
         policy["name"]: policy["definition"].get("max-length")
-        for policy in definitions["policies"]
+        for policy in group_by_name(definitions["policies"])
         if policy["pattern"].startswith("^q") and not policy["name"].endswith(".dead")
     }
 

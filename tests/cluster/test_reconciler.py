@@ -49,7 +49,8 @@ print(json.dumps({
         for user in found["users"]
     },
     "policies": {
-        policy["name"].removeprefix("chart:"): policy["definition"] for policy in found["policies"]
+        policy["name"].removeprefix("chart:").partition("|")[0]: policy["definition"]
+        for policy in found["policies"]
     },
 }))
 """

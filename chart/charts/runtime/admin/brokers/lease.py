@@ -7,7 +7,6 @@ the hook of the next upgrade or rollback asks the holder to stop.
 from __future__ import annotations
 
 from contextlib import suppress
-from http import HTTPStatus
 from time import monotonic, sleep, time
 from uuid import uuid4
 
@@ -72,14 +71,9 @@ class Lease:
     def release(self) -> None:
         """Give the lease up."""
         self._api.request("DELETE", LEASE)
-        if _read_parameter(self._api, STOP):
-            self._api.request("DELETE", STOP)
+        self._api.delete(STOP)
 
 
 def _read_parameter(api: Management, parameter: str) -> object:
-    try:
-        return api.get(parameter)["value"]
-    except ApiError as error:
-        if error.status == HTTPStatus.NOT_FOUND:
-            return None
-        raise
+    found = api.find(parameter)
+    return found["value"] if found else None

@@ -25,6 +25,10 @@ class ApiError(AdminError):
         self.status = status
 
 
+class NotFoundError(ApiError):
+    """The broker has no such object."""
+
+
 class LoginError(AdminError):
     """The broker accepts none of our logins."""
 

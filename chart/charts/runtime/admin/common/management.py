@@ -15,7 +15,14 @@ from time import monotonic
 from typing import Any
 from urllib.parse import SplitResult, quote, urlsplit
 
-from admin.common.errors import ApiError, InputError, LoginError, NoHostError, UnreachableError
+from admin.common.errors import (
+    ApiError,
+    InputError,
+    LoginError,
+    NoHostError,
+    NotFoundError,
+    UnreachableError,
+)
 from admin.common.settings import Login, Release, Settings
 
 CONNECT_TIMEOUT = 3.0
@@ -61,6 +68,17 @@ class Management:
         except ValueError:
             raise UnreachableError(f"{self}: /api/{path} is not RabbitMQ's JSON") from None
 
+    def find(self, path: str) -> Any:
+        """Return the JSON at a path, or None if there is no such object."""
+        with suppress(NotFoundError):
+            return self.get(path)
+        return None
+
+    def delete(self, path: str) -> None:
+        """Delete an object, unless it is gone already."""
+        with suppress(NotFoundError):
+            self.request("DELETE", path)
+
     def request(self, method: str, path: str, body: object = None) -> bytes:
         """Send a request, and return the body of the response."""
         credentials = b64encode(":".join(self.login).encode()).decode()
@@ -82,6 +100,8 @@ class Management:
                 raise NoHostError(f"{self}: {error.strerror}") from None
             raise UnreachableError(f"{self}: {error or type(error).__name__}") from None
 
+        if response.status == HTTPStatus.NOT_FOUND:
+            raise NotFoundError(response.status, _parse_reason(response.status, payload))
         if response.status >= HTTPStatus.MULTIPLE_CHOICES:
             raise ApiError(response.status, _parse_reason(response.status, payload))
         return payload

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from http import HTTPStatus
 
 from admin.common.definitions import SECTIONS, Body, Key, key_of
 from admin.common.errors import ApiError
@@ -12,12 +11,12 @@ from admin.topology.imports import split_import, without_values
 from admin.topology.marks import is_claim
 from admin.topology.notes import IMPORTED, Notes
 from admin.topology.plan import Change, changed_fields
+from admin.topology.policies import stored_names
 
 COLLECTIONS = {
     "vhost": "vhosts",
     "exchange": "exchanges",
     "queue": "queues",
-    "policy": "policies",
     "user": "users",
     "permission": "permissions",
 }
@@ -36,6 +35,8 @@ def apply(api: Management, notes: Notes, change: Change, first_node: str) -> Non
         _release(api, change)
     elif change.action == "delete":
         _delete(api, change.key, change.old)
+    elif change.key.kind == "policy":
+        _store_policy(api, change)
     elif change.key.kind == "binding":
         fields = {name: change.new[name] for name in ("routing_key", "arguments")}
         api.request("POST", _bindings_path(change.new), fields)
@@ -66,7 +67,19 @@ def describe(change: Change) -> str:
 def _describe_field(change: Change, name: str) -> str:
     if name == "password":
         return "new password"
+    if name == "name":
+        return f"its name is now {change.new[name]}"
     return f"{name} {json.dumps(change.old[name])} is now {json.dumps(change.new[name])}"
+
+
+def _store_policy(api: Management, change: Change) -> None:
+    """Write the new name before deleting the old one, so that no queue is ever without a policy."""
+    vhost, name = change.key.vhost, change.new["name"]
+    api.request("PUT", path("policies", vhost, name), change.new)
+
+    for old_name in stored_names(change.old):
+        if old_name != name:
+            api.delete(path("policies", vhost, old_name))
 
 
 def _import(api: Management, notes: Notes, change: Change) -> None:
@@ -101,22 +114,21 @@ def _post_definitions(api: Management, document: Body, secret_part: str) -> None
 
 
 def _delete(api: Management, key: Key, body: Body) -> None:
-    try:
-        if key.kind == "binding":
-            _unbind(api, key, body)
-        else:
-            api.request("DELETE", _path(key))
-    except ApiError as error:
-        if error.status != HTTPStatus.NOT_FOUND:
-            raise
+    if key.kind == "binding":
+        _unbind(api, key, body)
+    elif key.kind == "policy":
+        for name in stored_names(body):
+            api.delete(path("policies", key.vhost, name))
+    else:
+        api.delete(_path(key))
 
 
 def _unbind(api: Management, key: Key, binding: Body) -> None:
     """Delete a binding by its `properties_key`, which only the broker can compute."""
     bindings_path = _bindings_path(binding)
-    for candidate in api.get(bindings_path):
+    for candidate in api.find(bindings_path) or []:
         if key_of("binding", candidate) == key:
-            api.request("DELETE", f"{bindings_path}/{path(candidate['properties_key'])}")
+            api.delete(f"{bindings_path}/{path(candidate['properties_key'])}")
 
 
 def _path(key: Key) -> str:

@@ -1,44 +1,71 @@
-"""What a revision has deleted. The broker stores the list, as Helm's hook may come much later."""
+"""What this reconciler has deleted, for Helm's hook and `doctor`. A restart forgets it."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from time import gmtime, strftime, time
 
-from admin.common.definitions import Key
+from admin.common.definitions import Body, Key, escape, key_of, of_kind
 from admin.common.findings import DELETED, Finding
+from admin.topology import marks
 from admin.topology.actual import Actual
-from admin.topology.notes import DELETIONS, Notes
+from admin.topology.plan import Change
 
 LISTED_SECONDS = 3600
 STEP = "If that is a mistake, such as a forgotten values file, roll back."
 
 
-def record_deletions(
-    notes: Notes, actual: Actual, deleted: Iterable[Key], checksum: str
-) -> list[Finding]:
-    """Add to the list of the revision with this checksum, and return all of it."""
-    listed = _parse(actual.notes.get(DELETIONS), checksum)
-    new = dict.fromkeys(map(str, deleted), int(time()))
-    if new:
-        listed |= new
-        notes.write(DELETIONS, {checksum: listed})
+class Deletions:
+    """The objects that left the values, and that somebody may miss."""
 
-    findings = []
-    for number, (subject, when) in enumerate(sorted(listed.items()), start=1):
-        message = f"deleted at {strftime('%H:%M', gmtime(when))} UTC: it left the values"
-        step = STEP if number == len(listed) else ""
-        findings.append(Finding("warning", DELETED, subject, message, step))
-    return findings
+    def __init__(self) -> None:
+        self._deleted_at: dict[Key, float] = {}
+
+    def record(self, change: Change, before: Actual) -> None:
+        """Take note of an applied change."""
+        if change.action == "delete" and _may_be_missed(change.key, before):
+            self._deleted_at[change.key] = time()
+
+    def findings(self) -> list[Finding]:
+        """Return a warning for each deletion of the last hour."""
+        findings = []
+        for key, when in sorted(self._deleted_at.items()):
+            if time() - when < LISTED_SECONDS:
+                message = f"deleted at {strftime('%H:%M', gmtime(when))} UTC: it left the values"
+                findings.append(Finding("warning", DELETED, str(key), message, STEP))
+        return findings
 
 
-def _parse(record: object, checksum: str) -> dict[str, int]:
-    listed = record.get(checksum) if isinstance(record, dict) else None
-    if not isinstance(listed, dict):
-        return {}
+def _may_be_missed(key: Key, actual: Actual) -> bool:
+    """Return False for tidying up, as after a queue was deleted or went to another release."""
+    body = actual.objects[key]
+    if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
+        return False
+    if key.kind == "binding" and _has_twin(key, actual):
+        return False
 
-    return {
-        subject: when
-        for subject, when in listed.items()
-        if isinstance(when, int) and time() - LISTED_SECONDS < when < time() + LISTED_SECONDS
-    }
+    queue = _generated_for(key, body)
+    return not queue or Key("queue", key.vhost, queue) in actual.owned
+
+
+def _has_twin(binding: Key, actual: Actual) -> bool:
+    """Return whether somebody else's binding routes the same messages."""
+    route = _route(actual.objects[binding])
+    others = (body for key, body in of_kind(actual.objects, "binding") if key != binding)
+    return any(_route(other) == route for other in others)
+
+
+def _route(binding: Body) -> Key:
+    return key_of("binding", marks.mark("binding", binding, "anybody"))
+
+
+def _generated_for(key: Key, body: Body) -> str:
+    """Return the queue whose own policy or dead-letter binding this is, or else ""."""
+    if key.kind == "policy":
+        queue = key.name.partition(":")[2]
+        if body["pattern"] == f"^{escape(queue)}$":
+            return queue
+    if key.kind == "binding":
+        queue = body["source"].removesuffix(".dead")
+        if body["source"] == body["destination"] == f"{queue}.dead":
+            return queue
+    return ""

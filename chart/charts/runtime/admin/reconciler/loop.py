@@ -60,7 +60,8 @@ class Loop:
 
         start = monotonic()
         applied_before = self.reconciler.applied
-        status = self._reconcile()
+        findings = self._reconcile() + self.reconciler.deletions.findings()
+        status = Status(self.reconciler.settings.checksum, findings)
         self._log(status)
 
         with self._pass_finished:
@@ -93,7 +94,7 @@ class Loop:
             f"a pass has been running for more than {PASS_TIMEOUT:g} seconds"
         )
 
-    def _reconcile(self) -> Status:
+    def _reconcile(self) -> list[Finding]:
         try:
             self._is_external = self.reconciler.settings.release().is_external
             findings = self.reconciler.reconcile()
@@ -106,11 +107,11 @@ class Loop:
             failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
         else:
             self.is_ready = True
-            return Status(self.reconciler.settings.checksum, findings + self.reconciler.deletions)
+            return findings
 
         self.failed_passes += 1
         self.reconciler.queues = []  # Old counts would hide a backlog.
-        return Status(self.reconciler.settings.checksum, [failure, *self.reconciler.deletions])
+        return [failure]
 
     def _explain_failure(self, error: AdminError) -> Finding:
         if self._is_external:

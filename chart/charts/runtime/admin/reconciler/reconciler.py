@@ -15,15 +15,15 @@ from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.management import Management, log_in, path
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.reconciler import changes
-from admin.reconciler.deletions import record_deletions
+from admin.reconciler.deletions import Deletions
 from admin.reconciler.growth import Growth
 from admin.reconciler.health import find_removed_members
 from admin.reconciler.pause import paused_finding
 from admin.topology import imports, marks
-from admin.topology.actual import Actual, format_applied, read_actual
+from admin.topology.actual import Actual, read_actual
 from admin.topology.dependencies import admits_clients, find_blocker
 from admin.topology.desired import Desired, read_desired
-from admin.topology.notes import APPLIED_POLICIES, MATCHED, PAUSED_SINCE, Notes
+from admin.topology.notes import MATCHED, PAUSED_SINCE, Notes
 from admin.topology.notices import read_notices
 from admin.topology.plan import Change, Plan, make_plan
 from admin.topology.rights import connect, find_missing_rights
@@ -47,8 +47,7 @@ class Reconciler:
         """How many changes it has made."""
         self.obsolete_since: dict[Key, float] = {}
         """When each renamed user was first due for deletion, in monotonic seconds."""
-        self.deletions: list[Finding] = []
-        """What this revision has deleted, as of the last pass that could tell."""
+        self.deletions = Deletions()
         self.queues: list[Body] = []
         """On an external broker, the release's queues with their counts, from the last pass."""
         self._last_login: Login | None = None
@@ -168,7 +167,6 @@ class Pass:
 
         The last plan proves the result.
         """
-        deleted: list[Key] = []
         while True:
             actual = read_actual(self._api, self._release)
             plan = make_plan(self._desired, actual)
@@ -181,9 +179,6 @@ class Pass:
             # On an external broker, the notes are in the virtual host that must stay unchanged.
             if not (self._release.is_external and (self._conflicts or self._missing_rights)):
                 self._write_notes(plan, actual)
-            self._reconciler.deletions = record_deletions(
-                self._notes, actual, deleted, self._desired.checksum
-            )
             if actual.topology_error:
                 self._topology_delay = _unreadable_topology(actual, self._release)
 
@@ -191,8 +186,8 @@ class Pass:
             if not untried:
                 return plan, actual
 
-            done = [each for each in _up_to_claims(untried) if self._try_change(each, actual)]
-            deleted = [change.key for change in done if _left_the_values(change, actual)]
+            for change in _up_to_claims(untried):
+                self._try_change(change, actual)
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
@@ -201,24 +196,21 @@ class Pass:
             yield self._reasons.get(change.key) or _not_kept(change)
 
     def _write_notes(self, plan: Plan, actual: Actual) -> None:
-        if plan.applied != actual.applied:
-            self._notes.write(APPLIED_POLICIES, format_applied(plan.applied))
-
         is_matched = not (plan.changes or plan.conflicts or actual.topology_error)
         if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
             self._notes.write(MATCHED, self._desired.checksum)
 
-    def _try_change(self, change: Change, actual: Actual) -> bool:
+    def _try_change(self, change: Change, actual: Actual) -> None:
         self._tried.add((change.action, change.key))
         reason = self._reason_to_wait(change, actual) or self._apply(change)
         if reason is None:
-            return True
+            self._reconciler.deletions.record(change, actual)
+            return
 
         self._unapplied[change.key] = change
         self._reasons[change.key] = reason
         if reason.code == WAITING and _declares_queues(change):
             self._topology_delay = reason
-        return False
 
     def _apply(self, change: Change) -> Finding | None:
         try:
@@ -334,11 +326,6 @@ def _is_held_back(change: Change, vhost: str, actual: Actual) -> bool:
 
     queue = Key("queue", vhost, change.old["destination"])
     return change.key not in actual.owned or queue in actual.owned
-
-
-def _left_the_values(change: Change, actual: Actual) -> bool:
-    is_listed = change.key.kind != "import" and not marks.is_claim(change.old)
-    return change.action == "delete" and change.key in actual.owned and is_listed
 
 
 def _declares_queues(change: Change) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any
@@ -13,7 +12,8 @@ from admin.common.errors import ApiError, UnreachableError
 from admin.common.management import Management, path
 from admin.common.settings import PRIVATE_VHOST, Release
 from admin.topology.marks import find_owned
-from admin.topology.notes import APPLIED_POLICIES, IMPORTED, MATCHED, Notes
+from admin.topology.notes import IMPORTED, MATCHED, Notes
+from admin.topology.policies import group_by_name
 
 QUEUE_COLUMNS = (
     "vhost,name,type,durable,auto_delete,arguments,"
@@ -22,8 +22,6 @@ QUEUE_COLUMNS = (
 
 Owned = Mapping[Key, str]
 """The role of each owned object; empty for topology."""
-Applied = Mapping[Key, list[Body]]
-"""Each policy as the values had it when it was last applied, then versions that were sent since."""
 
 
 @dataclass(frozen=True)
@@ -32,7 +30,6 @@ class Actual:
 
     objects: Definitions = field(default_factory=dict)
     owned: Owned = field(default_factory=dict)
-    applied: Applied = field(default_factory=dict)
     notes: Mapping[str, Any] = field(default_factory=dict)
     is_unmarked: bool = False
     """Whether this is the release's own broker, and has never matched the values.
@@ -55,6 +52,7 @@ def read_actual(api: Management, release: Release) -> Actual:
     else:
         document, topology_error = _read_broker(api)
 
+    document = {**document, "policies": group_by_name(document.get("policies", []))}
     objects = {key: body for key, body in index(document).items() if not is_private(key)}
     owned = find_owned(objects, release.owner)
 
@@ -63,18 +61,12 @@ def read_actual(api: Management, release: Release) -> Actual:
         owned[Key("import", "", name)] = IMPORT_ROLE
 
     is_unmarked = not release.is_external and MATCHED not in notes
-    applied = _parse_applied(notes.get(APPLIED_POLICIES))
-    return Actual(objects, owned, applied, notes, is_unmarked, topology_error)
+    return Actual(objects, owned, notes, is_unmarked, topology_error)
 
 
 def is_private(key: Key) -> bool:
     """Return whether this is the virtual host of the notes, or in it."""
     return key.vhost == PRIVATE_VHOST or key == Key("vhost", "", PRIVATE_VHOST)
-
-
-def format_applied(applied: Applied) -> list[object]:
-    """Return the note that holds the applied policies."""
-    return [[key.vhost, key.name, applied[key]] for key in sorted(applied)]
 
 
 def _read_broker(api: Management) -> tuple[Body, str]:
@@ -116,14 +108,3 @@ def _list(api: Management, collection: str, vhost: str, query: str = "") -> list
 def _imported(notes: Body) -> Body:
     found = notes.get(IMPORTED)
     return found if isinstance(found, dict) else {}
-
-
-def _parse_applied(rows: object) -> Applied:
-    applied: dict[Key, list[Body]] = {}
-    for row in rows if isinstance(rows, list) else []:
-        with suppress(ValueError, TypeError, KeyError):
-            vhost, name, versions = row
-            applied[Key("policy", vhost, name)] = [
-                {**version, "definition": dict(version["definition"])} for version in versions
-            ]
-    return applied

@@ -6,11 +6,13 @@ import hashlib
 import json
 import re
 from collections.abc import Container, Iterator
+from typing import Any
 
 from admin.common.definitions import EVERYTHING, IMPORT_ROLE, SECTIONS, Body, Key, index, key_of
 from admin.common.settings import RECONCILER_USER
 from admin.topology import marks
 from admin.topology.actual import is_private
+from admin.topology.policies import name_without_limits
 
 TOPOLOGY, USERS = Key("import", "", "topology"), Key("import", "", "users")
 IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
@@ -50,9 +52,13 @@ def parse_import(text: bytes) -> dict[Key, Body]:
     return {TOPOLOGY: {**common, "definitions": document}, USERS: {**common, "definitions": access}}
 
 
-def _remove_marks(document: dict[str, list[Body]]) -> set[Key]:
+def _remove_marks(document: dict[str, Any]) -> set[Key]:
     """Make an export's objects nobody's, drop the reconciler's own, and return what was marked."""
     own_exchange = f"{marks.PREFIX}{marks.BROKER_OWNER}"
+    for policy in document.get("policies", []):
+        if policy["name"].startswith(f"{marks.BROKER_OWNER}:"):
+            policy["name"] = name_without_limits(policy["name"])
+
     exported = set()
     for section in document.keys() & SECTIONS.keys():
         kind, kept = SECTIONS[section], []

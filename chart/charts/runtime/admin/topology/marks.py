@@ -1,7 +1,7 @@
 """The marks by which a release knows its objects on a broker that others use too.
 
     binding    the argument x-owner: OWNER
-    policy     the name OWNER:NAME
+    policy     the name OWNER:NAME, to which policies.py adds its limits on the broker
     user       the tag owner:OWNER:ROLE
     queue      a binding from the exchange owner:OWNER, which is its claim;
                without any claim, the argument x-declared-by: OWNER

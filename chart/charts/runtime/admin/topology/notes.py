@@ -18,8 +18,6 @@ from admin.common.settings import PRIVATE_VHOST, Release
 from admin.topology.marks import owner_exchange
 
 PAUSED_SINCE = "paused"
-DELETIONS = "deletions"
-APPLIED_POLICIES = "applied-policies"
 IMPORTED = "imported"
 """The checksum of each finished import."""
 MATCHED = "matched"

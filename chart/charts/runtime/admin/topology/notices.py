@@ -5,13 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
-from admin.common.definitions import Body, Key
+from admin.common.definitions import Key
 from admin.common.findings import DIFFERS, EDITED, LEFTOVER, Finding
 from admin.common.management import Management
 from admin.common.settings import Release
-from admin.topology.edits import SCOPE
 from admin.topology.objects import delayed_queue
-from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
 from admin.topology.plan import Difference, Edit, Plan
 
 QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
@@ -85,26 +83,19 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
 
 def _edit_finding(edit: Edit, release: Release) -> Finding:
     key, kept, wanted = edit
-    found, expected = _policy_settings(kept), _policy_settings(wanted)
+    found = kept["definition"]
     details = [
-        f"{name} is {_format(found.get(name))}, not {_format(expected.get(name))}"
-        for name in sorted(found | expected)
-        if found.get(name) != expected.get(name)
+        f"{name} is {_format(found.get(name))}, not {_format(wanted.get(name))}"
+        for name in sorted({*found, *wanted})
+        if found.get(name) != wanted.get(name)
     ]
-    action = "edited" if kept["definition"] else "deleted"
-    message = f"{action} by hand, and left so: {'; '.join(details)}"
+    message = f"edited by hand, and left so: {'; '.join(details)}"
 
-    options = [f"--{name}={wanted[name]}" for name in ("vhost", "apply-to", "priority")]
-    arguments = [key.name, wanted["pattern"], json.dumps(wanted["definition"])]
+    options = [f"--{name}={kept[name]}" for name in ("vhost", "apply-to", "priority")]
+    arguments = [kept["name"], kept["pattern"], json.dumps(wanted)]
     command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
     step = f"Put the change into the values. To undo it, which may drop messages: {command}"
-    if loses_dead_letters(wanted["definition"], kept["definition"]):
-        return Finding("error", EDITED, str(key), message, f"{LOST_ROUTE} {step}")
     return Finding("warning", EDITED, str(key), message, step)
-
-
-def _policy_settings(policy: Body) -> dict[str, object]:
-    return {**{name: policy[name] for name in SCOPE}, **policy["definition"]}
 
 
 def _format(value: object) -> str:

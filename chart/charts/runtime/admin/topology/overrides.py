@@ -9,6 +9,7 @@ from admin.common.findings import Finding
 from admin.common.management import Management, scoped
 from admin.common.settings import Release
 from admin.topology.marks import queue_policy
+from admin.topology.policies import group_by_name, name_without_limits
 
 COLUMNS = "vhost,name,policy,operator_policy,effective_policy_definition"
 ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
@@ -17,12 +18,13 @@ LOST_ROUTE = "Failed messages miss their dead-letter queue."
 
 def override_findings(api: Management, release: Release) -> Iterator[Finding]:
     """Yield a finding for each policy that changes what the chart has set for a queue."""
-    policies = {(policy["vhost"], policy["name"]): policy for policy in api.get("policies")}
+    found = group_by_name(api.get("policies"))
+    policies = {(policy["vhost"], policy["name"]): policy for policy in found}
 
     for row in api.get(f"{scoped('queues', release)}?columns={COLUMNS}"):
         queue = Key("queue", row["vhost"], row["name"])
         own = policies.get((queue.vhost, queue_policy(queue, release.owner).name))
-        obeyed = policies.get((queue.vhost, row.get("policy")))
+        obeyed = policies.get((queue.vhost, name_without_limits(row.get("policy") or "")))
         if not own or not obeyed:
             continue
 

@@ -12,14 +12,14 @@ from admin.common.definitions import EVERYTHING, Body, Definitions, Key, of_kind
 from admin.common.findings import Finding
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
-from admin.topology.actual import Actual, Applied
+from admin.topology.actual import Actual
 from admin.topology.claims import find_share
 from admin.topology.desired import Desired
-from admin.topology.edits import SCOPE, find_edits, record_applied
 from admin.topology.leftovers import find_retained
+from admin.topology.policies import policy_to_store, stored_names
 
 MUTABLE_FIELDS = {
-    "policy": (*SCOPE, "definition"),
+    "policy": ("pattern", "apply-to", "priority", "definition"),
     "permission": ("configure", "write", "read"),
     "import": ("checksum",),
 }
@@ -65,7 +65,7 @@ class Difference(NamedTuple):
 
 
 class Edit(NamedTuple):
-    """A policy that stays as somebody changed it, and what the values make of it."""
+    """A policy with limits that were set by hand, and its definition in the values."""
 
     key: Key
     kept: Body
@@ -78,8 +78,6 @@ class Plan:
 
     changes: list[Change]
     """In order: add first, revoke last."""
-    applied: Applied
-    """The note to write before the changes, so that an interrupted one is not taken for an edit."""
     leftovers: list[Key]
     differences: list[Difference]
     edits: list[Edit]
@@ -101,17 +99,16 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
         if actual.covers(key) and key not in wanted and role not in desired.unknown_roles
     ]
 
-    edits = find_edits(wanted, actual)
-    applied = actual.applied if actual.topology_error else record_applied(wanted, edits, actual)
-    targets = {key: {**body, **edits.get(key, {})} for key, body in wanted.items()}
-    for key in (key for key, policy in edits.items() if not policy["definition"]):
-        del targets[key]
-        if key in actual.objects:
-            obsolete.append(key)
+    targets = dict(wanted)
+    edits = []
+    for key, policy in of_kind(wanted, "policy"):
+        targets[key] = policy_to_store(policy, actual.objects.get(key, {}))
+        if targets[key]["definition"] != policy["definition"]:
+            edits.append(Edit(key, targets[key], policy["definition"]))
 
     heirs: dict[Key, Body] = {}
     for key, body in of_kind(wanted, "import"):
-        targets[key] = dict(imports.without_owned(body, {*wanted, *actual.owned}))
+        targets[key] = imports.without_owned(body, {*wanted, *actual.owned})
         is_new = actual.objects.get(key, {}).get("checksum") != body["checksum"]
         heirs |= imports.find_heirs(body, is_new)
 
@@ -125,10 +122,9 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *share.consumed}
     return Plan(
         changes=changes,
-        applied=applied,
         leftovers=sorted(key for key in obsolete if key.kind in ("queue", "vhost")),
         differences=list(_differences(share.objects, actual.objects, desired.owner)),
-        edits=[Edit(key, policy, wanted[key]) for key, policy in edits.items()],
+        edits=edits,
         conflicts=share.conflicts,
         notices=share.notices,
         queues=sorted(queues),
@@ -137,13 +133,12 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
 
 def changed_fields(kind: str, new: Body, old: Body) -> list[str]:
     """Name the fields that an update would change. Rewriting a policy is slow, so it matters."""
-    if kind != "user":
-        return [name for name in MUTABLE_FIELDS.get(kind, ()) if new[name] != old[name]]
-
-    changed = []
-    if not _has_password(old, new["password"]):
+    changed = [name for name in MUTABLE_FIELDS.get(kind, ()) if new[name] != old[name]]
+    if kind == "policy" and stored_names(old) != [new["name"]]:
+        changed.append("name")
+    if kind == "user" and not _has_password(old, new["password"]):
         changed.append("password")
-    if set(old["tags"]) != set(new["tags"]):
+    if kind == "user" and set(old["tags"]) != set(new["tags"]):
         changed.append("tags")
     return changed
 
