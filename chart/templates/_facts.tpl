@@ -28,8 +28,6 @@ Computes what the templates share, once per render, and stores it in the root co
   queuesWithNulls         `queues` as given: a null there removes a limit or an argument of `queueDefaults`
   consumers               the framework's consumers of each queue, by queue name
   queueVhosts             the virtual host of each worker queue, by queue name
-  credentials             the data of the broker's Secret; empty with an existing Secret
-  connection              how the workers reach the broker, see below
   externalPorts           the unique ports in externalBroker.url, as strings
   clientTls               {env, sources}: the workers' TLS settings
 With hasReconciler, also:
@@ -69,12 +67,21 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- include "rabbitmq-workers.facts.installer" . -}}
 {{- include "rabbitmq-workers.facts.consumers" . -}}
 
-{{- include "rabbitmq-workers.facts.credentials" . -}}
-{{- include "rabbitmq-workers.facts.connection" . -}}
 {{- include "rabbitmq-workers.facts.externalPorts" . -}}
 {{- include "rabbitmq-workers.facts.clientTls" . -}}
 
-{{- if .Values.broker.enabled }}{{ include "rabbitmq-workers.facts.users" . }}{{ end -}}
+{{- /*
+auth                {secret, keys}: the brokers' Secret. Pods read a generated one like an existing one
+users               the brokers' users by role, see broker/_users.tpl; none on an external broker
+*/ -}}
+{{- $auth := dict "secret" .facts.broker "keys" dict -}}
+{{- range $name, $_ := .Values.broker.auth.secretKeys }}{{ $_ := set $auth.keys $name (kebabcase $name) }}{{ end -}}
+{{- with .Values.broker.auth.existingSecret }}{{ $auth = dict "secret" . "keys" $.Values.broker.auth.secretKeys }}{{ end -}}
+{{- $_ := set .facts "auth" $auth -}}
+{{- $_ := set .facts "users" dict -}}
+{{- if .Values.broker.enabled }}{{ $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) }}{{ end -}}
+{{- range .facts.workers }}{{ $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) }}{{ end -}}
+
 {{- if .facts.hasReconciler -}}
 {{- include "rabbitmq-workers.facts.queues" . -}}
 {{- include "rabbitmq-workers.facts.bindings" . -}}
@@ -121,64 +128,6 @@ Every manifest template starts with: include "rabbitmq-workers.facts" .
 {{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" $size) -}}
 {{- end -}}
 {{- end -}}
-{{- end -}}
-
-{{/* Sets `.facts.credentials`. A password comes from the values, then from the live Secret, and is otherwise generated. */}}
-{{- define "rabbitmq-workers.facts.credentials" -}}
-{{- $auth := .Values.broker.auth -}}
-{{- $credentials := dict -}}
-{{- if and .Values.broker.enabled (not $auth.existingSecret) -}}
-{{- $credentials = dict
-      "username" $auth.username
-      "password" $auth.password
-      "worker-username" $auth.workerUsername
-      "worker-password" $auth.workerPassword
-      "erlang-cookie" $auth.erlangCookie -}}
-{{- if .facts.scaler -}}
-{{- $credentials = merge $credentials (dict "scaler-username" $auth.scalerUsername "scaler-password" $auth.scalerPassword) -}}
-{{- end -}}
-{{- $live := include "rabbitmq-workers.lookup.secret" (dict "root" . "name" .facts.broker) | fromJson -}}
-{{- range $key, $given := $credentials -}}
-{{- $_ := set $credentials $key (or $given (dig "data" $key "" $live | b64dec) (randAlphaNum 32)) -}}
-{{- end -}}
-{{- end -}}
-{{- $_ := set .facts "credentials" $credentials -}}
-{{- end -}}
-
-{{/*
-Sets `.facts.connection`:
-  url                     the URL, including the password unless `credentials` is set
-  credentials             {secret, usernameKey, passwordKey}: the password and an optional username
-  urlFrom                 {secret, key}: the whole URL; replaces the other two
-*/}}
-{{- define "rabbitmq-workers.facts.connection" -}}
-{{- $external := .Values.externalBroker -}}
-{{- $auth := .Values.broker.auth -}}
-{{- $scheme := .facts.listener.scheme -}}
-{{- $address := printf "%s:%v" .facts.broker .facts.listener.port -}}
-{{- $username := include "rabbitmq-workers.percentEncoded" $auth.workerUsername -}}
-{{- $connection := dict "url" $external.url -}}
-{{- if and .Values.broker.enabled $auth.existingSecret -}}
-{{- $connection = dict
-      "url" (printf "%s://%s@%s/" $scheme $username $address)
-      "credentials" (dict
-        "secret" $auth.existingSecret
-        "usernameKey" $auth.secretKeys.workerUsername
-        "passwordKey" $auth.secretKeys.workerPassword) -}}
-{{- else if .Values.broker.enabled -}}
-{{- $password := get .facts.credentials "worker-password" | include "rabbitmq-workers.percentEncoded" -}}
-{{- $connection = dict "url" (printf "%s://%s:%s@%s/" $scheme $username $password $address) -}}
-{{- else if and $external.url $external.existingSecret -}}
-{{- $connection = dict
-      "url" $external.url
-      "credentials" (dict
-        "secret" $external.existingSecret
-        "usernameKey" $external.secretKeys.username
-        "passwordKey" $external.secretKeys.password) -}}
-{{- else if $external.existingSecret -}}
-{{- $connection = dict "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
-{{- end -}}
-{{- $_ := set .facts "connection" $connection -}}
 {{- end -}}
 
 {{/* Prints the virtual host in externalBroker.url; nothing if the URL is in a Secret, or invalid. Usage: root */}}

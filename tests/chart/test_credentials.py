@@ -44,9 +44,22 @@ def test_workers_log_in_with_the_password_of_the_brokers_secret(
     release: Release, worker: str
 ) -> None:
     url = urlsplit(secret(release, worker)["MQ_URL"])
-    broker = secret(release, "broker")
-    assert (url.username, url.password) == (broker["worker-username"], broker["worker-password"])
+    generated = release.get("Secret", "broker").name
+    assert login(release, worker)["MQ_USERNAME"] == (generated, "worker-username")
+    assert login(release, worker)["MQ_PASSWORD"] == (generated, "worker-password")
     assert url.hostname == release.get("Service", "broker").name
+
+
+def test_generated_password_stands_in_one_secret_that_the_reconciler_mounts(render: Render) -> None:
+    # `secretKeys` only describe an existing Secret.
+    renamed = {"secretKeys": {"password": "other"}}
+    release = render({"broker": {"auth": renamed}, "users": {"shop": {}}})
+    files = mounted(release)
+
+    homes = {"administrator": "broker", "worker": "broker", "shop": "broker-user-shop"}
+    for role, home in homes.items():
+        password = files[f"users/{role}/password"]
+        assert [each.short_name for each in release.manifests if password in each.text] == [home]
 
 
 def test_random_credentials_differ_from_each_other_and_from_render_to_render(
@@ -59,14 +72,13 @@ def test_random_credentials_differ_from_each_other_and_from_render_to_render(
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
-def test_any_password_survives_the_url(render: Render, worker: str) -> None:
+def test_any_username_and_password_reach_the_workers(render: Render, worker: str) -> None:
     auth = {"workerUsername": AWKWARD, "workerPassword": AWKWARD}
     release = render({"broker": {"auth": auth}})
     url = secret(release, worker)["MQ_URL"]
     parts = urlsplit(url)
     assert parts.username is not None
-    assert parts.password is not None
-    assert (unquote(parts.username), unquote(parts.password)) == (AWKWARD, AWKWARD)
+    assert unquote(parts.username) == AWKWARD
     assert parts.port == 5672
     assert secret(release, "broker")["worker-password"] == AWKWARD
 

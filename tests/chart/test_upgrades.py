@@ -111,6 +111,36 @@ def test_a_change_restarts_those_it_concerns(
     assert changed == restarted
 
 
+def revision(release: Release) -> str:
+    return str(pod_templates(release)[BROKER]["metadata"]["labels"]["rabbitmq-workers/revision"])
+
+
+@pytest.mark.parametrize(
+    ("change", "is_new"),
+    [
+        ("broker.extraConfig=heartbeat = 20", True),
+        ("broker.podAnnotations.team=a", True),
+        ("global.imageRegistry=mirror.example.com", True),
+        ("broker.replicas=3", False),
+        ("broker.annotations.team=a", False),
+        ("broker.service.type=NodePort", False),
+    ],
+)
+def test_revision_label_changes_only_with_the_brokers_pod(
+    release: Release, render_with: Render, change: str, is_new: bool
+) -> None:
+    assert (revision(render_with(change)) != revision(release)) == is_new
+
+
+def test_revision_label_changes_when_a_new_chart_changes_the_pod(
+    chart: Chart, release: Release, tmp_path: Path
+) -> None:
+    folder = shutil.copytree(chart.path, tmp_path / "chart")
+    file = folder / "templates/broker/statefulset.yaml"
+    file.write_text(file.read_text().replace("sizeLimit: 64Mi", "sizeLimit: 65Mi"))
+    assert revision(render_chart(Chart.load(folder))) != revision(release)
+
+
 def upgrade_of(release: Release, ready: int = 1) -> RenderOptions:
     """Return the options of an upgrade that finds the release's brokers, `ready` of them ready."""
     live = {**release.get("StatefulSet", "broker").body, "status": {"readyReplicas": ready}}

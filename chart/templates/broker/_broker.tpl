@@ -96,15 +96,6 @@ Sets `.facts.tls`:
 {{- end -}}
 {{- end -}}
 
-{{/* Prints the certificate of the brokers' CA, if TLS is on and Helm can know it. Usage: root */}}
-{{- define "rabbitmq-workers.broker.caCertificate" -}}
-{{- if and .Values.broker.tls.enabled (eq .Values.broker.tls.source "generated") -}}
-{{- .facts.ca.Cert -}}
-{{- else if and .Values.broker.tls.enabled .facts.tls.server -}}
-{{- include "rabbitmq-workers.lookup.secret" (dict "root" . "name" .facts.tls.server) | fromJson | dig "data" .facts.tls.keys.ca "" | b64dec -}}
-{{- end -}}
-{{- end -}}
-
 {{/* Prints the names of the broker's Services and pods, and tls.extraNames, as a JSON array. Usage: root */}}
 {{- define "rabbitmq-workers.broker.certificateNames" -}}
 {{- $namespace := .Release.Namespace -}}

@@ -1,50 +1,45 @@
 {{/*
-Sets `.facts.users`, every broker user by its key in the values:
+Prints every user of the release's broker as JSON, by its role or its key in `users`. Usage: root
   tags, permissions       permissions are by virtual host; the reconciler adds what the workers need
-  username, password      if the chart knows them
-  login                   {secret, usernameKey, passwordKey}, if the credentials are in a Secret
+  login                   {secret, usernameKey, passwordKey}: where pods read its credentials
+  username                its name, unless an existing Secret has another
+  password                only if the chart makes that Secret: the given one, or the live one, or a new one
 */}}
-{{- define "rabbitmq-workers.facts.users" -}}
+{{- define "rabbitmq-workers.users" -}}
 {{- $auth := .Values.broker.auth -}}
-{{- $everything := dict "configure" ".*" "write" ".*" "read" ".*" -}}
-{{- $everywhere := dict "/" $everything -}}
-{{- range .Values.vhosts }}{{ $_ := set $everywhere . $everything }}{{ end -}}
-{{- $scaler := dict "/" dict -}}
-{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $scaler $vhost dict }}{{ end -}}
-{{- $secret := .facts.broker -}}
-{{- $keys := dict
-      "username" "username"
-      "password" "password"
-      "workerUsername" "worker-username"
-      "workerPassword" "worker-password"
-      "scalerUsername" "scaler-username"
-      "scalerPassword" "scaler-password" -}}
-{{- if $auth.existingSecret -}}
-{{- $secret = $auth.existingSecret -}}
-{{- $keys = $auth.secretKeys -}}
-{{- end -}}
+{{- $secret := .facts.auth.secret -}}
+{{- $keys := .facts.auth.keys -}}
+{{- $everywhere := dict -}}
+{{- range prepend .Values.vhosts "/" }}{{ $_ := set $everywhere . (dict "configure" ".*" "write" ".*" "read" ".*") }}{{ end -}}
+{{- $watched := dict "/" dict -}}
+{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $watched $vhost dict }}{{ end -}}
+
 {{- $users := dict
-      "administrator" (dict "tags" (list "administrator") "permissions" $everywhere "username" $auth.username "login" (dict
-        "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
-      "worker" (dict "username" $auth.workerUsername "login" (dict
-        "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword)) -}}
-{{- if .facts.scaler -}}
-{{- $_ := set $users "scaler" (dict "tags" (list "monitoring") "permissions" $scaler "username" $auth.scalerUsername "login" (dict
-      "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
-{{- end -}}
+      "administrator" (dict "username" $auth.username "password" $auth.password
+        "tags" (list "administrator") "permissions" $everywhere
+        "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
+      "worker" (dict "username" $auth.workerUsername "password" $auth.workerPassword
+        "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword))
+      "scaler" (dict "username" $auth.scalerUsername "password" $auth.scalerPassword
+        "tags" (list "monitoring") "permissions" $watched
+        "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
+{{- if not .facts.scaler }}{{ $_ := unset $users "scaler" }}{{ end -}}
+{{- range $users }}{{ $_ := set . "existingSecret" $auth.existingSecret }}{{ end -}}
+
 {{- range $name, $user := .Values.users -}}
-{{- $found := dict "username" ($user.username | default $name) -}}
-{{- if $user.existingSecret -}}
-{{- $keys := $user.secretKeys | default dict -}}
-{{- $_ := set $found "login" (dict
-      "secret" $user.existingSecret
+{{- $keys := and .existingSecret .secretKeys | default dict -}}
+{{- $login := dict
+      "secret" (.existingSecret | default (printf "%s-user-%s" $.facts.broker $name))
       "usernameKey" ($keys.username | default "username")
-      "passwordKey" ($keys.password | default "password")) -}}
-{{- else -}}
-{{- $present := (include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-user-%s" $.facts.broker $name)) | fromJson).data | default dict -}}
-{{- $_ := set $found "password" ($user.password | default (get $present "password" | b64dec) | default (randAlphaNum 32)) -}}
+      "passwordKey" ($keys.password | default "password") -}}
+{{- $_ := set $users $name (merge (dict "username" (.username | default $name) "login" $login) $user) -}}
 {{- end -}}
-{{- $_ := set $users $name (merge $found $user) -}}
+
+{{- range $users -}}
+{{- if not .existingSecret -}}
+{{- $live := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" .login.secret "key" .login.passwordKey) -}}
+{{- $_ := set . "password" (or .password $live (randAlphaNum 32)) -}}
 {{- end -}}
-{{- $_ := set .facts "users" $users -}}
+{{- end -}}
+{{- toJson $users -}}
 {{- end -}}

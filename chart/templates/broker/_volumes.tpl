@@ -1,16 +1,3 @@
-{{/* Where the Erlang cookie is, as YAML: {secret, key}. Usage: root */}}
-{{- define "rabbitmq-workers.cookie" -}}
-{{- with .Values.broker.auth -}}
-{{- if .existingSecret -}}
-secret: {{ quote .existingSecret }}
-key: {{ quote .secretKeys.erlangCookie }}
-{{- else -}}
-secret: {{ $.facts.broker }}
-key: erlang-cookie
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
 {{/* The fields of a `secret` volume with the brokers' certificate. Usage: root */}}
 {{- define "rabbitmq-workers.broker.certificateSource" -}}
 secretName: {{ quote .facts.tls.server }}

@@ -1,9 +1,19 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- with .facts.credentials -}}
+{{- if and .Values.broker.enabled (not .Values.broker.auth.existingSecret) -}}
+{{- $liveCookie := include "rabbitmq-workers.lookup.secretValue" (dict "root" . "name" .facts.broker "key" "erlang-cookie") -}}
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "broker") | nindent 2 }}
 type: Opaque
-{{ include "rabbitmq-workers.stringData" . }}
+stringData:
+  erlang-cookie: {{ or .Values.broker.auth.erlangCookie $liveCookie (randAlphaNum 32) | quote }}
+  username: {{ quote .facts.users.administrator.username }}
+  password: {{ quote .facts.users.administrator.password }}
+  worker-username: {{ quote .facts.users.worker.username }}
+  worker-password: {{ quote .facts.users.worker.password }}
+  {{- if .facts.scaler }}
+  scaler-username: {{ quote .facts.users.scaler.username }}
+  scaler-password: {{ quote .facts.users.scaler.password }}
+  {{- end }}
 {{- end }}

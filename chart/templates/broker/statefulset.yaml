@@ -123,13 +123,12 @@ spec:
         - name: config
           configMap:
             name: {{ $.facts.broker }}
-        {{- $cookie := include "rabbitmq-workers.cookie" $ | fromYaml }}
         - name: secrets
           secret:
-            secretName: {{ quote $cookie.secret }}
+            secretName: {{ quote $.facts.auth.secret }}
             defaultMode: 0440
             items:
-              - key: {{ quote $cookie.key }}
+              - key: {{ quote $.facts.auth.keys.erlangCookie }}
                 path: erlang-cookie
         # In memory, because it holds the cookie.
         - name: home

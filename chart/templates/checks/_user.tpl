@@ -21,8 +21,8 @@
 {{- else if $env.MQ_URL }}
 - $worker.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in $worker.existingSecret
 {{- else if and .values.envFrom (not (hasKey $env "MQ_URL")) }}
-{{- $ours := include "rabbitmq-workers.worker.url" . }}
-{{- with (include "rabbitmq-workers.worker.connection" . | fromJson).urlFrom }}
+{{- $ours := .connection.url }}
+{{- with and (not $ours) .connection.urlFrom }}
 {{- $ours = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
 {{- end }}
 

@@ -206,25 +206,25 @@ The volume sources below are optional, so that the program starts and says what 
       - key: {{ quote .tls.secretKeys.ca }}
         path: ca.crt
 {{- end }}
-{{- end }}
-{{- with .facts.connection.urlFrom }}
+{{- if and .existingSecret (not .url) }}
 - secret:
-    name: {{ quote .secret }}
+    name: {{ quote .existingSecret }}
     optional: true
     items:
-      - key: {{ quote .key }}
+      - key: {{ quote .secretKeys.url }}
         path: workers-url
+{{- end }}
 {{- end }}
 {{- end -}}
 
 {{/* Usage: root */}}
 {{- define "rabbitmq-workers.admin.cookieSource" -}}
-{{- with include "rabbitmq-workers.cookie" . | fromYaml }}
+{{- with .facts.auth }}
 - secret:
     name: {{ quote .secret }}
     optional: true
     items:
-      - key: {{ quote .key }}
+      - key: {{ quote .keys.erlangCookie }}
         path: erlang-cookie
 {{- end }}
 {{- end -}}

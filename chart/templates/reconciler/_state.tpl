@@ -40,9 +40,18 @@
 {{- $workers = append $workers (set (pick . "user" "vhost" "queues") "role" "own-image") -}}
 {{- end -}}
 {{- end -}}
+
 {{- $users := list -}}
 {{- range $role, $user := .facts.users -}}
-{{- $users = append $users (include "rabbitmq-workers.state.user" (dict "root" $ "role" $role "user" $user) | fromJson) -}}
+{{- $entry := dict
+      "role" $role
+      "path" (printf (hasKey $.Values.users $role | ternary "users.%s" "broker.auth (%s)") $role)
+      "username" .username
+      "tags" (.tags | default list)
+      "permissions" (.permissions | default dict) -}}
+{{- /* A new password restarts the reconciler, which would otherwise see the old one for another minute. */ -}}
+{{- with .password }}{{ $_ := set $entry "checksum" (sha256sum .) }}{{ end -}}
+{{- $users = append $users (merge $entry .login) -}}
 {{- end -}}
 {
   "version": {{ .facts.isShared | ternary "" .facts.version | toJson }},
@@ -79,31 +88,6 @@
 {{- end -}}
 {{- end -}}
 {{- toJson $worker -}}
-{{- end -}}
-
-{{/*
-One user as JSON. A password that the chart knows is part of the checksum, so a new one arrives at once.
-Usage: dict "root" $ "role" KEY "user" (an entry of `.facts.users`)
-*/}}
-{{- define "rabbitmq-workers.state.user" -}}
-{{- $path := printf "broker.auth (%s)" .role -}}
-{{- if hasKey .root.Values.users .role }}{{ $path = printf "users.%s" .role }}{{ end -}}
-{{- $login := dict "password" .user.password -}}
-{{- with .user.login -}}
-{{- if include "rabbitmq-workers.state.isMounted" $ -}}
-{{- $login = pick . "secret" "passwordKey" "usernameKey" -}}
-{{- else -}}
-{{- $login = dict "password" (get $.root.facts.credentials .passwordKey) -}}
-{{- end -}}
-{{- end -}}
-{{- merge $login (dict "role" .role "path" $path "username" .user.username "tags" (.user.tags | default list) "permissions" (.user.permissions | default dict)) | toJson -}}
-{{- end -}}
-
-{{/* Prints "true" if only an existing Secret has a user's password. Usage: dict "root" $ "user" (an entry of `.facts.users`) */}}
-{{- define "rabbitmq-workers.state.isMounted" -}}
-{{- with .user.login -}}
-{{- if not (and $.root.facts.credentials (eq .secret $.root.facts.broker)) }}true{{ end -}}
-{{- end -}}
 {{- end -}}
 
 {{/* release.json: what the brokers should look like. It holds no secret. Usage: root */}}

@@ -68,10 +68,7 @@ spec:
 {{- include "rabbitmq-workers.admin.cookieSource" . }}
 {{- include "rabbitmq-workers.admin.caSource" . }}
 {{- range $role, $user := .facts.users }}
-{{- /* The administrator's login is the way in when the reconciler's own fails. */}}
-{{- if or (eq $role "administrator") (include "rabbitmq-workers.state.isMounted" (dict "root" $ "user" $user)) }}
 {{- include "rabbitmq-workers.admin.loginSource" (dict "root" $ "role" $role) }}
-{{- end }}
 {{- end }}
 {{- with .Values.broker.definitions }}
 {{- if .existingSecret }}

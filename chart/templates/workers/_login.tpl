@@ -3,108 +3,52 @@ Workers read their URL and credentials from files, because Kubernetes updates mo
 updates environment variables. Only with framework none is the URL a variable, and then it includes the password.
 */}}
 
-{{/* Prints `.facts.connection` as JSON, with the worker's own login if it has a `user`. Usage: SCOPE */}}
+{{/*
+Prints how a worker reaches the broker, as JSON. It is empty if the worker has its own existingSecret. Usage: SCOPE
+  url                     the URL with its virtual host, and with the password unless `credentials` is set
+  credentials             {secret, usernameKey, passwordKey}: the password and an optional username
+  urlFrom                 {secret, key}: where the URL is. With `url`, that is the Secret of secret.yaml
+*/}}
 {{- define "rabbitmq-workers.worker.connection" -}}
 {{- $facts := .root.facts -}}
-{{- $connection := $facts.connection -}}
+{{- $external := .root.Values.externalBroker -}}
+{{- $connection := dict "urlFrom" (dict "secret" (include "rabbitmq-workers.componentName" .) "key" "MQ_URL") -}}
+
+{{- if .values.existingSecret -}}
+{{- $connection = dict -}}
+
+{{- else if .root.Values.broker.enabled -}}
 {{- /* The checks report a user that doesn't exist. */ -}}
-{{- with get ($facts.users | default dict) (.values.user | default "") -}}
-{{- $username := include "rabbitmq-workers.percentEncoded" .username -}}
-{{- $ownSecret := dict "secret" (printf "%s-user-%s" $facts.broker $.user) "usernameKey" "username" "passwordKey" "password" -}}
-{{- $scheme := $facts.listener.scheme -}}
-{{- $address := printf "%s:%v" $facts.broker $facts.listener.port -}}
-{{- if $.hasFramework -}}
-{{- $connection = dict "url" (printf "%s://%s@%s/" $scheme $username $address) "credentials" (.login | default $ownSecret) -}}
-{{- else if .login -}}
-{{- $connection = dict "urlFrom" (dict "secret" .login.secret "key" "connection_string") -}}
+{{- $user := get $facts.users .user | default $facts.users.worker -}}
+{{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
+{{- $path := eq .vhost "/" | ternary "" .vhost | include "rabbitmq-workers.percentEncoded" -}}
+{{- $address := printf "%s:%v/%s" $facts.broker $facts.listener.port $path -}}
+{{- if .hasFramework -}}
+{{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
+{{- $_ := set $connection "credentials" $user.login -}}
+{{- else if $user.existingSecret -}}
+{{- $_ := set $connection "urlFrom" (dict "secret" $user.existingSecret "key" "connection_string") -}}
 {{- else -}}
-{{- $password := include "rabbitmq-workers.percentEncoded" .password -}}
-{{- $connection = dict "url" (printf "%s://%s:%s@%s/" $scheme $username $password $address) -}}
+{{- $_ := set $connection "url" (printf "%s:%s@%s" $start (include "rabbitmq-workers.percentEncoded" $user.password) $address) -}}
 {{- end -}}
+
+{{- else if $external.url -}}
+{{- $url := $external.url -}}
+{{- with .vhost }}{{ $url = printf "%s/%s" (regexFind "^[a-z]+://[^/]+" $url) (include "rabbitmq-workers.percentEncoded" .) }}{{ end -}}
+{{- $_ := set $connection "url" $url -}}
+{{- with $external.existingSecret -}}
+{{- $_ := set $connection "credentials" (dict "secret" . "usernameKey" $external.secretKeys.username "passwordKey" $external.secretKeys.password) -}}
+{{- end -}}
+
+{{- else if $external.existingSecret -}}
+{{- $_ := set $connection "urlFrom" (dict "secret" $external.existingSecret "key" $external.secretKeys.url) -}}
 {{- end -}}
 {{- toJson $connection -}}
 {{- end -}}
 
-{{/* The worker's broker URL with its virtual host; empty if it comes from an existing Secret. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.url" -}}
-{{- $url := (include "rabbitmq-workers.worker.connection" . | fromJson).url | default "" -}}
-{{- if and $url .vhost (or (ne .vhost "/") (not .root.Values.broker.enabled)) -}}
-{{- regexFind "^[a-z]+://[^/]+" $url }}/{{ include "rabbitmq-workers.percentEncoded" .vhost -}}
-{{- else -}}
-{{- $url -}}
-{{- end -}}
-{{- end -}}
-
 {{/* The URL without the password. Pods restart when this changes. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.address" -}}
-{{- if not .values.existingSecret -}}
-{{- regexReplaceAll "(//[^:@/]*):[^@/]*@" (include "rabbitmq-workers.worker.url" .) "${1}@" -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
-Prints how a worker with framework none gets MQ_URL, as JSON: a `secret` for envFrom, or a `url` for env. envFrom is
-preferred, because env would silently override a URL in the worker's own envFrom. Usage: SCOPE
-*/}}
-{{- define "rabbitmq-workers.worker.urlVariable" -}}
-{{- $name := include "rabbitmq-workers.componentName" . -}}
-{{- $from := (include "rabbitmq-workers.worker.connection" . | fromJson).urlFrom -}}
-{{- if .values.existingSecret -}}
-{{- dict "secret" .values.existingSecret | toJson -}}
-{{- else if or $from (hasKey .values.env "MQ_URL") -}}
-{{- $from = $from | default (dict "secret" $name "key" "MQ_URL") -}}
-{{- dict "url" (dict "MQ_URL" (dict "secretKeyRef" (dict "name" $from.secret "key" $from.key))) | toJson -}}
-{{- else -}}
-{{- dict "secret" $name | toJson -}}
-{{- end -}}
-{{- end -}}
-
-{{/* The volume with a worker's login. Each file is named after the variable it provides. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.loginVolume" -}}
-- name: login
-  projected:
-    sources:
-      {{- if .values.existingSecret }}
-      # Optional, because these can also be set as environment variables.
-      - secret:
-          name: {{ quote .values.existingSecret }}
-          optional: true
-          items:
-            {{- range list "MQ_URL" "MQ_USERNAME" "MQ_PASSWORD" }}
-            - key: {{ . }}
-              path: {{ . }}
-            {{- end }}
-      {{- else }}
-      {{- with include "rabbitmq-workers.worker.connection" . | fromJson }}
-      {{- if .url }}
-      - secret:
-          name: {{ include "rabbitmq-workers.componentName" $ }}
-          items:
-            - key: MQ_URL
-              path: MQ_URL
-      {{- end }}
-      {{- with .urlFrom }}
-      - secret:
-          name: {{ quote .secret }}
-          items:
-            - key: {{ quote .key }}
-              path: MQ_URL
-      {{- end }}
-      {{- with .credentials }}
-      - secret:
-          name: {{ quote .secret }}
-          optional: true
-          items:
-            - key: {{ quote .usernameKey }}
-              path: MQ_USERNAME
-      - secret:
-          name: {{ quote .secret }}
-          items:
-            - key: {{ quote .passwordKey }}
-              path: MQ_PASSWORD
-      {{- end }}
-      {{- end }}
-      {{- end }}
+{{- regexReplaceAll "(//[^:@/]*):[^@/]*@" (.connection.url | default "") "${1}@" -}}
 {{- end -}}
 
 {{/*

@@ -59,15 +59,23 @@ spec:
 
 {{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
 {{- define "rabbitmq-workers.worker.environment" -}}
-{{- $login := dict "secret" .values.existingSecret "env" .root.facts.clientTls.env }}
-{{- if not .hasFramework }}{{ $login = include "rabbitmq-workers.worker.urlVariable" . | fromJson }}{{ end }}
+{{- $secret := .values.existingSecret }}
+{{- $url := dict }}
+{{- with and (not .hasFramework) .connection.urlFrom }}
+{{- /* Through envFrom where possible, because env would silently override a URL in the worker's own envFrom. */}}
+{{- if and $.connection.url (not (hasKey $.values.env "MQ_URL")) }}
+{{- $secret = .secret }}
+{{- else }}
+{{- $url = dict "MQ_URL" (dict "secretKeyRef" (dict "name" .secret "key" .key)) }}
+{{- end }}
+{{- end }}
 {{- if or .configMap .values.existingSecret .values.envFrom }}
 envFrom:
   {{- with .configMap }}
   - configMapRef:
       name: {{ . }}
   {{- end }}
-  {{- with $login.secret }}
+  {{- with $secret }}
   - secretRef:
       name: {{ quote . }}
   {{- end }}
@@ -75,9 +83,10 @@ envFrom:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
+{{- $tls := .hasFramework | ternary .root.facts.clientTls.env dict }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
-{{- if or .hasFramework .values.env $login.url }}
-{{ include "rabbitmq-workers.env" (list $login.env .values.env $login.url $paths .env) }}
+{{- if or .hasFramework .values.env $url }}
+{{ include "rabbitmq-workers.env" (list $tls .values.env $url $paths .env) }}
 {{- end }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
 {{- end -}}
@@ -135,7 +144,43 @@ volumeMounts:
 
 {{/* The volumes that a worker shares with the pod of `helm test`. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.volumes" -}}
-{{ if .hasFramework }}{{ include "rabbitmq-workers.worker.loginVolume" . }}{{ end }}
+{{- if .hasFramework }}
+{{- /* Each file is named after the variable that it provides. */}}
+- name: login
+  projected:
+    sources:
+      {{- if .values.existingSecret }}
+      # Optional, because these can also be set as environment variables.
+      - secret:
+          name: {{ quote .values.existingSecret }}
+          optional: true
+          items:
+            {{- range list "MQ_URL" "MQ_USERNAME" "MQ_PASSWORD" }}
+            - key: {{ . }}
+              path: {{ . }}
+            {{- end }}
+      {{- end }}
+      {{- with .connection.urlFrom }}
+      - secret:
+          name: {{ quote .secret }}
+          items:
+            - key: {{ quote .key }}
+              path: MQ_URL
+      {{- end }}
+      {{- with .connection.credentials }}
+      - secret:
+          name: {{ quote .secret }}
+          optional: true
+          items:
+            - key: {{ quote .usernameKey }}
+              path: MQ_USERNAME
+      - secret:
+          name: {{ quote .secret }}
+          items:
+            - key: {{ quote .passwordKey }}
+              path: MQ_PASSWORD
+      {{- end }}
+{{- end }}
 {{- with .root.facts.clientTls.sources }}
 - name: broker-tls
   projected:

@@ -51,5 +51,5 @@ spec:
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "tick" "environment" $environment) $scope) | nindent 6 }}
       args: {{ prepend .args "--job=$(JOB_NAME)" | toJson }}
   volumes:
-    {{- $volumes | nindent 4 }}
+    {{- $volumes | trim | nindent 4 }}
 {{- end -}}

@@ -1,7 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range .facts.workers }}
-{{- $url := include "rabbitmq-workers.worker.url" . }}
-{{- if and $url (not .values.existingSecret) }}
+{{- if .connection.url }}
 ---
 apiVersion: v1
 kind: Secret
@@ -9,6 +8,6 @@ metadata:
   {{- include "rabbitmq-workers.metadata" . | nindent 2 }}
 type: Opaque
 stringData:
-  MQ_URL: {{ $url | quote }}
+  MQ_URL: {{ quote .connection.url }}
 {{- end }}
 {{- end }}

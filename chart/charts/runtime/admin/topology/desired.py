@@ -114,9 +114,6 @@ def _set_unknown(desired: Desired, role: str, finding: Finding) -> None:
 
 
 def _read_login(user: Body, settings: Settings) -> Login | Finding:
-    if "password" in user:
-        return Login(user["username"], user["password"])
-
     secret = f"the Secret {user['secret']}"
     try:
         username = settings.read(f"users/{user['role']}/username").decode()
