@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from admin.common.findings import LEFTOVER, WAITING
-from admin.topology.notes import IMPORTED, MATCHED
+from admin.topology.notes import IMPORTED
 from tests.admin.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")
@@ -56,8 +56,7 @@ def test_pattern_that_python_cannot_read_or_finish_stops_no_pass(
 @pytest.mark.parametrize("value", [5, ["a"], {"a": 1}])
 def test_odd_notes_stop_no_pass(deployment: Deployment, value: object) -> None:
     deployment.upgrade(BEFORE)
-    for note in (IMPORTED, MATCHED):
-        deployment.write_note(note, value)
+    deployment.write_note(IMPORTED, value)
     assert_upgrade_revokes_the_user(deployment)
 
 

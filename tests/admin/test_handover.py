@@ -7,7 +7,6 @@ import json
 import pytest
 
 from admin.common.findings import FOREIGN, REFUSED
-from admin.common.settings import PRIVATE_VHOST
 from tests.admin.deployment import AUTH, Deployment, Values
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
@@ -60,29 +59,27 @@ def test_user_binding_and_policy_move_from_the_values_to_the_definitions(
 
 
 def declare_as_another_tool(deployment: Deployment) -> None:
-    deployment.send("DELETE", "vhosts", PRIVATE_VHOST)  # As if no reconciler had ever run.
     deployment.send(
         "PUT", "queues", "/", "jobs", durable=True, arguments={"x-queue-type": "quorum"}
     )
     deployment.send("POST", "bindings", "/", "e", "amq.topic", "q", "jobs", routing_key="a")
-    for name, pattern in {"jobs": "^jobs$", "short": "^tmp"}.items():
-        policy = {"pattern": pattern, "definition": {"message-ttl": 600_000}}
-        deployment.send("PUT", "policies", "/", name, **policy)
+    policy = {"pattern": "^jobs$", "definition": {"message-ttl": 600_000}}
+    deployment.send("PUT", "policies", "/", "jobs", **policy)
     deployment.send("PUT", "users", "app", password="pw", tags=[])
     deployment.send("PUT", "users", "admin", password=AUTH["password"], tags=["administrator"])
 
 
-def test_first_pass_on_a_filled_broker_marks_what_the_values_name(deployment: Deployment) -> None:
+def test_values_take_over_the_queue_and_users_of_another_tool(deployment: Deployment) -> None:
     declare_as_another_tool(deployment)
     deployment.publish("jobs", 3)
 
-    values = VALUES | {"queues": {"jobs": {"bindings": {"amq.topic": ["a"]}}}}
+    values = VALUES | {"queues": {"jobs": {"adopt": True, "bindings": {"amq.topic": ["a"]}}}}
     assert deployment.upgrade(values) == []
-    assert marks(deployment) == [{"x-owner": "chart"}]
+    assert sorted(marks(deployment), key=len) == [{}, {"x-owner": "chart"}]
     assert {each["name"][:6] for each in deployment.get("policies")} == {"chart:"}
 
     deployment.upgrade({"queues": {"jobs": {}}})
-    assert (marks(deployment), deployment.get("users", "app")) == ([], None)
+    assert (marks(deployment), deployment.get("users", "app")) == ([{}], None)
     assert deployment.depth("jobs") == 3
 
 
@@ -112,7 +109,7 @@ def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -
     assert (deployment.policy("jobs") or {})["max-length"] == 1
 
 
-def test_first_pass_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
+def test_adopted_queue_gets_no_twin_binding_from_a_consistent_hash_exchange(
     deployment: Deployment,
 ) -> None:
     deployment.broker.ctl("eval", "rabbit:start_apps([rabbitmq_consistent_hash_exchange]).")
@@ -122,9 +119,8 @@ def test_first_pass_keeps_the_unmarked_binding_of_a_consistent_hash_exchange(
 
     exchanges = {"ring": {"type": "x-consistent-hash"}}
     try:
-        deployment.upgrade(
-            {"exchanges": exchanges, "queues": {"jobs": {"bindings": {"ring": ["1"]}}}}
-        )
+        entry = {"adopt": True, "bindings": {"ring": ["1"]}}
+        deployment.upgrade({"exchanges": exchanges, "queues": {"jobs": entry}})
         message = {"routing_key": "a", "payload": "x", "payload_encoding": "string"}
         answer = deployment.send(
             "POST", "exchanges", "/", "ring", "publish", properties={}, **message

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path
@@ -133,10 +134,12 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
 
         with closing(service.pod):
             broker.permit(DEPLOYER, ".*", "^(?!orders)", VHOST)
-            values = consuming("a", a={"bindings": {"orders": ["#"]}}) | {
+            values = consuming("invoices", invoices={"bindings": {"orders": ["#"]}}) | {
                 "exchanges": {"orders": {"type": "topic"}}
             }
-            assert "lacks the read permission for orders\n" in service.refusal(values)
+            (finding,) = service.attempt(values)
+            assert finding.subject.startswith("binding from orders to invoices ")
+            assert "ask the broker's owner" in finding.next_step
 
             broker.permit(DEPLOYER, ".*", ".*", VHOST)
             broker.delete_user("guest")
@@ -225,7 +228,7 @@ def test_hand_made_queue_is_consumed_as_it_is_with_delay_queues_and_a_warning(
     assert "declared by hand" in billing.refusal(consuming("legacy", legacy=bound("a")))
 
 
-def test_adopted_queue_keeps_its_messages_and_other_bindings_and_loses_its_twins(
+def test_adopted_queue_keeps_its_messages_and_bindings_and_gets_our_policy(
     deployment: Deployment, billing: Service, channel: BlockingChannel
 ) -> None:
     channel.queue_declare("legacy", durable=True, arguments={"x-queue-type": "quorum"})
@@ -238,25 +241,45 @@ def test_adopted_queue_keeps_its_messages_and_other_bindings_and_loses_its_twins
 
     assert billing.upgrade(consuming("legacy", legacy=bound("a", adopt=True))) == []
     assert billing.upgrade(consuming("legacy", legacy=bound("a"))) == []
-    assert routes(deployment) == {("legacy", "a", billing.owner), ("legacy", "theirs", "")}
+    assert routes(deployment) == {
+        ("legacy", "a", billing.owner),
+        ("legacy", "a", ""),
+        ("legacy", "theirs", ""),
+    }
     assert list(policies(deployment, "legacy")) == [f"{billing.owner}:legacy"]
     assert depth(billing.url, "legacy") == 1
 
 
-def test_two_releases_that_adopt_one_queue_do_not_take_turns(
-    deployment: Deployment, shop: Service, billing: Service
+def test_binding_and_policy_of_another_client_stay_while_adopt_is_set(
+    deployment: Deployment, billing: Service, channel: BlockingChannel
 ) -> None:
-    values = consuming("orders", orders={"adopt": True})
-    shop.upgrade(values)
-    billing.upgrade(values)
+    billing.upgrade(consuming("orders", orders=bound("a", adopt=True)))
+    channel.queue_bind("orders", "amq.topic", "a")
+    theirs = {"pattern": "^orders$", "definition": {"max-length": 9}}
+    deployment.send("PUT", "policies", VHOST, "orders", **theirs)
 
-    (finding,) = shop.pod.reconcile()
-    assert finding.code == REFUSED
-    assert "It has adopted the queue since" in finding.next_step
-    assert billing.pod.reconcile() == []
+    assert billing.upgrade(consuming("orders", orders=bound("a", adopt=True, maxLength=5))) == []
+    assert routes(deployment) == {("orders", "a", billing.owner), ("orders", "a", "")}
+    assert "orders" in policies(deployment, "orders")
 
-    assert shop.upgrade(consuming("orders", orders={"adopt": True, "maxLength": 9})) == []
-    assert policies(deployment, "orders")[f"{shop.owner}:orders"]["max-length"] == 9
+    channel.confirm_delivery()
+    channel.basic_publish("amq.topic", "a", b"x")
+    assert depth(billing.url, "orders") == 1
+
+
+def test_queue_of_a_producer_is_left_to_the_client_that_starts_later(
+    deployment: Deployment, shop: Service, channel: BlockingChannel
+) -> None:
+    assert shop.upgrade(consuming() | {"producer": {"queue": "theirs"}}) == []
+    assert "theirs" not in str(deployment.get("definitions"))
+
+    channel.queue_declare("theirs", durable=True)
+    assert shop.pod.reconcile() == []
+
+
+def test_queue_of_a_producer_is_declared_if_it_has_an_empty_entry(shop: Service) -> None:
+    shop.upgrade(consuming(receipts={}) | {"producer": {"queue": "receipts"}})
+    assert depth(shop.url, "receipts") == 0
 
 
 def test_loser_of_a_race_for_a_new_queue_stops_before_its_policy_and_bindings(
@@ -321,23 +344,23 @@ def test_policy_that_outranks_ours_is_refused_until_the_advice_is_followed(
     ("right", "name"),
     [
         ("configure", "orders.delay.5s"),
-        ("configure, write or read", "owner:shop.shop-rabbitmq-workers"),
+        ("configure", "orders.dead"),
+        ("configure", "owner:shop.shop-rabbitmq-workers"),
         ("write", "orders"),
         ("write", "amq.default"),
         ("read", "amq.topic"),
     ],
 )
-def test_missing_permission_is_named_before_anything_changes(
+def test_missing_permission_is_named_and_binds_no_queue_without_its_policy(
     deployment: Deployment, shop: Service, right: str, name: str
 ) -> None:
-    rights = EVERYTHING | {right.split()[-1]: f"^(?!{name}$)"}
+    rights = EVERYTHING | {right: f"^(?!{name}$)"}
     deployment.send("PUT", "permissions", VHOST, DEPLOYER, **rights)
-    before = deployment.get("definitions")
-    values = consuming("orders", orders=bound("a"))
 
-    assert f"{DEPLOYER} lacks the {right} permission for {name}\n" in shop.refusal(values)
-    assert [finding.subject for finding in shop.attempt(values)] == ["login"]
-    assert deployment.get("definitions") == before
+    findings = shop.attempt(consuming("orders", orders=bound("a")))
+    refusal = next(finding for finding in findings if finding.code == REFUSED)
+    assert re.search(f"{DEPLOYER} needs .*{right}( and read)? on {name}[,.] ", refusal.next_step)
+    assert policies(deployment, "orders") or not routes(deployment)
 
     deployment.send("PUT", "permissions", VHOST, DEPLOYER, **EVERYTHING)
     assert shop.pod.reconcile() == []

@@ -42,7 +42,10 @@ def test_service_leaves_a_policy_of_the_platform_that_is_named_like_its_queue(
 def test_queue_of_another_type_keeps_a_dead_letter_route_with_its_new_owner(
     deployment: Deployment, add_service: AddService, earlier: Values, later: Values
 ) -> None:
-    add_service("shop", "/").upgrade(earlier)
+    shop = add_service("shop", "/")
+    shop.upgrade(earlier)
+    if "adopt" in later:
+        shop.upgrade(consuming())
     findings = add_service("billing", "/").upgrade(consuming("jobs", jobs=later))
     assert [(each.severity, each.code) for each in findings] == [("error", DIFFERS)]
 
@@ -66,26 +69,15 @@ def test_adopted_queue_keeps_its_dead_letter_route_when_adopt_is_turned_off(
     assert (policy or {})["dead-letter-exchange"] == "jobs.dead"
 
 
-def test_advice_takes_a_queue_back_from_an_uninstalled_release(
-    deployment: Deployment, add_service: AddService
-) -> None:
-    shop, values = add_service("shop", "/"), consuming("jobs", jobs={"adopt": True})
-    shop.upgrade(values)
-    add_service("renamed", "/").upgrade(values)
-    assert "upgrade with queues.jobs.adopt: false, and then with true" in shop.refusal(values)
-
-    shop.upgrade(consuming("jobs", jobs={"adopt": False}))
-    assert shop.upgrade(values) == []
-    assert deployment.policy("jobs", prefix=f"{shop.owner}:")
-
-
 def test_route_that_an_earlier_owner_left_is_reported_once_it_leaves_the_values(
     deployment: Deployment, add_service: AddService
 ) -> None:
     entry = {"bindings": {"amq.topic": ["a.#"]}, "adopt": True}
     add_service("shop", "/").upgrade(consuming("jobs", jobs=entry))
     renamed = add_service("renamed", "/")
-    assert renamed.upgrade(consuming("jobs", jobs=entry)) == []
+    renamed.upgrade(consuming("jobs", jobs=entry))
+    deployment.send("DELETE", "exchanges", "/", "owner:shop.shop-rabbitmq-workers")
+    assert renamed.pod.reconcile() == []
 
     (finding,) = renamed.upgrade(consuming("jobs"))
     assert (finding.code, deployment.bindings("amq.topic")) == (FOREIGN, {("jobs", "a.#")})
@@ -96,12 +88,16 @@ def test_route_that_an_earlier_owner_left_is_reported_once_it_leaves_the_values(
 def test_conflict_in_one_vhost_holds_back_no_other_vhost_and_no_revocation(
     deployment: Deployment, add_service: AddService
 ) -> None:
-    values: Values = {"vhosts": ["apps"], "queues": {"jobs": {"vhost": "apps", "maxLength": 9}}}
+    values: Values = {"vhosts": ["apps"]}
     users = {"app": {"password": "pw", "permissions": {"/": EVERYTHING, "apps": EVERYTHING}}}
     deployment.upgrade(values | {"users": users})
-    add_service("shop").upgrade(consuming("jobs", jobs={"adopt": True}))
+    add_service("shop").upgrade(consuming("jobs"))
 
-    values["queues"] |= {"held": {"vhost": "apps"}, "new": {"maxLength": 5}}
+    values["queues"] = {
+        "jobs": {"vhost": "apps", "maxLength": 9},
+        "held": {"vhost": "apps"},
+        "new": {"maxLength": 5},
+    }
     values["users"] = {
         name: {"password": "pw", "permissions": {"/": EVERYTHING}} for name in ("app", "new")
     }

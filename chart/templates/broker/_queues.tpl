@@ -33,7 +33,10 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- define "rabbitmq-workers.facts.queues" -}}
 {{- $queues := dict -}}
 {{- $names := keys .Values.queues -}}
-{{- range .facts.frameworkWorkers }}{{ $names = concat $names .queues }}{{ end -}}
+{{- range .facts.frameworkWorkers -}}
+{{- /* On a shared broker, a producer's queue may be that of a client which declares it differently. */ -}}
+{{- if or (eq .role "consumer") (not $.facts.isShared) }}{{ $names = concat $names .queues }}{{ end -}}
+{{- end -}}
 {{- range $name := uniq $names | sortAlpha -}}
 {{- $own := get $.Values.queues $name | default dict -}}
 {{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}

@@ -10,11 +10,11 @@ from contextlib import closing
 
 from admin.common.errors import AdminError, LoginError
 from admin.common.findings import show, show_findings
+from admin.common.login import connect, login_finding
 from admin.common.settings import Settings
 from admin.topology.actual import read_actual
 from admin.topology.desired import read_desired
 from admin.topology.plan import make_plan
-from admin.topology.rights import connect, find_missing_rights, login_finding
 
 
 def admit(settings: Settings) -> bool:
@@ -24,12 +24,12 @@ def admit(settings: Settings) -> bool:
         with closing(connect(settings, release)) as api:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))
-            findings = [*plan.conflicts.values(), *find_missing_rights(api, release, plan.changes)]
+            findings = list(plan.conflicts.values())
     except LoginError as error:
         findings = [login_finding(error, is_external=True)]
     except AdminError as error:
         # This revision may be the one that brings the Secret, or opens the way to the broker.
-        show(f"not checked: conflicts on the broker, and the login's rights: {error}")
+        show(f"not checked: conflicts on the broker: {error}")
         return True
 
     show_findings(findings)

@@ -11,10 +11,10 @@ from admin.commands.queues import Queue, abandoned_findings, queue_findings, rea
 from admin.commands.wait import revision_status
 from admin.common.errors import ApiError, LoginError, UnreachableError
 from admin.common.findings import Finding, show, show_findings
+from admin.common.login import connect
 from admin.common.settings import Release, Settings
 from admin.reconciler.health import Broker, broker_findings, read_brokers
 from admin.topology.overrides import override_findings
-from admin.topology.rights import connect
 
 PAUSE = 2.0
 STATISTICS_SECONDS = 15.0

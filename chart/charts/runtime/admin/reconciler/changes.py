@@ -8,7 +8,7 @@ from admin.common.definitions import SECTIONS, Body, Key, key_of
 from admin.common.errors import ApiError
 from admin.common.management import Management, path
 from admin.topology.imports import split_import, without_values
-from admin.topology.marks import is_claim
+from admin.topology.marks import HOLDER, is_claim
 from admin.topology.notes import IMPORTED, Notes
 from admin.topology.plan import Change, changed_fields
 from admin.topology.policies import stored_names
@@ -54,7 +54,7 @@ def describe(change: Change) -> str:
         return f"{verb} the {change.key}"
     if change.action == "release":
         return f"handed the {change.key} over to broker.definitions"
-    if is_claim(change.new):
+    if is_claim(change.new) and change.new["routing_key"] == HOLDER:
         return f"claimed the {Key('queue', change.key.vhost, change.new['destination'])}"
     if change.action != "update":
         return f"{change.action}d {change.key}"
@@ -62,6 +62,22 @@ def describe(change: Change) -> str:
     fields = changed_fields(change.key.kind, change.new, change.old)
     details = (_describe_field(change, name) for name in fields)
     return f"updated {change.key}: {'; '.join(details)}"
+
+
+def needed_permissions(change: Change) -> str:
+    """Say what RabbitMQ's refusal doesn't: https://www.rabbitmq.com/docs/access-control."""
+    kind, _, name = change.key
+    body = change.new or change.old
+    if kind == "binding":
+        return f"read on {body['source']}, and write on {body['destination']}"
+    if kind == "policy":
+        return "the tag policymaker"
+
+    for argument in ("x-dead-letter-exchange", "alternate-exchange"):
+        if argument in body["arguments"]:
+            exchange = body["arguments"][argument] or "amq.default"
+            return f"configure and read on {name}, and write on {exchange}"
+    return f"configure on {name}"
 
 
 def _describe_field(change: Change, name: str) -> str:

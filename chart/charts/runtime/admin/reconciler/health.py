@@ -15,9 +15,9 @@ from admin.brokers.cluster import read_nodes
 from admin.brokers.pods import ordinal
 from admin.common.errors import AdminError, ApiError, LoginError, UnreachableError
 from admin.common.findings import FULL_DISK, SILENT_BROKER, WAITING, Finding
+from admin.common.login import connect
 from admin.common.management import Management, log_in
 from admin.common.settings import Release, Settings
-from admin.topology.rights import connect
 
 EXTERNAL = "external broker"
 DAY_SECONDS = 86_400

@@ -15,9 +15,9 @@ from admin.common.findings import (
     show,
     show_findings,
 )
+from admin.common.login import login_finding
 from admin.reconciler.reconciler import Reconciler
 from admin.reconciler.status import PASS_TIMEOUT, Status
-from admin.topology.rights import login_finding
 
 MIN_PAUSE = 0.5
 """Seconds between two passes, however often someone asks for one."""

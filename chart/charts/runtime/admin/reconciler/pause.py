@@ -7,11 +7,11 @@ from time import gmtime, strftime
 
 from admin.common.errors import AdminError, UnreachableError
 from admin.common.findings import PAUSED, Finding, show, show_findings
+from admin.common.login import connect
 from admin.common.settings import Release, Settings
 from admin.reconciler.status import fetch_status
 from admin.topology.notes import PAUSED_SINCE, Notes
 from admin.topology.plan import Plan
-from admin.topology.rights import connect
 
 MAX_LISTED_CHANGES = 10
 

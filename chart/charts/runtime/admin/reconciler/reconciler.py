@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import closing
 from http import HTTPStatus
 from time import monotonic
@@ -12,6 +12,7 @@ from admin.brokers.pods import ordinal
 from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
 from admin.common.errors import ApiError, InputError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
+from admin.common.login import connect
 from admin.common.management import Management, log_in, path
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.reconciler import changes
@@ -23,10 +24,9 @@ from admin.topology import imports, marks
 from admin.topology.actual import Actual, read_actual
 from admin.topology.dependencies import admits_clients, find_blocker
 from admin.topology.desired import Desired, read_desired
-from admin.topology.notes import MATCHED, PAUSED_SINCE, Notes
+from admin.topology.notes import PAUSED_SINCE, Notes
 from admin.topology.notices import read_notices
 from admin.topology.plan import Change, Plan, make_plan
-from admin.topology.rights import connect, find_missing_rights
 
 HANDOVER_SECONDS = 60.0
 """How long a renamed user outlives its successor's creation while clients still use it."""
@@ -155,7 +155,6 @@ class Pass:
         self._first_node = min((node.name for node in nodes), key=ordinal, default="")
         self._notes = Notes(api, release)
         self._conflicts: Mapping[Key, Finding] = {}
-        self._missing_rights: Sequence[Finding] = ()
         self._tried: set[tuple[str, Key]] = set()
         self._unapplied: dict[Key, Change] = {}
         self._reasons: dict[Key, Finding] = {}
@@ -174,11 +173,6 @@ class Pass:
                 return plan, actual
 
             self._conflicts = plan.conflicts
-            if self._release.is_external and not (self._conflicts or self._tried):
-                self._missing_rights = find_missing_rights(self._api, self._release, plan.changes)
-            # On an external broker, the notes are in the virtual host that must stay unchanged.
-            if not (self._release.is_external and (self._conflicts or self._missing_rights)):
-                self._write_notes(plan, actual)
             if actual.topology_error:
                 self._topology_delay = _unreadable_topology(actual, self._release)
 
@@ -191,14 +185,9 @@ class Pass:
 
     def findings(self, plan: Plan) -> Iterator[Finding]:
         """Explain each change that the last plan still has. Changes may share a reason."""
-        yield from (*self._conflicts.values(), *self._missing_rights)
+        yield from self._conflicts.values()
         for change in plan.changes:
             yield self._reasons.get(change.key) or _not_kept(change)
-
-    def _write_notes(self, plan: Plan, actual: Actual) -> None:
-        is_matched = not (plan.changes or plan.conflicts or actual.topology_error)
-        if is_matched and actual.notes.get(MATCHED) != self._desired.checksum:
-            self._notes.write(MATCHED, self._desired.checksum)
 
     def _try_change(self, change: Change, actual: Actual) -> None:
         self._tried.add((change.action, change.key))
@@ -229,6 +218,11 @@ class Pass:
         if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
             return Finding("error", WAITING, str(change.key), message)
 
+        if error.status == HTTPStatus.UNAUTHORIZED and self._release.is_external:
+            needs = f"{self._api.login.username} needs {changes.needed_permissions(change)}"
+            step = f"{needs}. Correct the name, or ask the broker's owner."
+            return Finding("error", REFUSED, str(change.key), message, step)
+
         rollout = self._pending_rollout(error)
         if rollout:
             step = f"It may accept it later: {rollout}."
@@ -254,10 +248,8 @@ class Pass:
         return ""
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
-        if self._missing_rights:
-            return self._missing_rights[0]
         for key, conflict in self._conflicts.items():
-            if _is_held_back(change, key.vhost, actual):
+            if _is_held_back(change, key.vhost):
                 return conflict
         if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
             return _waiting_to_join(self._nodes, self._release)
@@ -312,20 +304,17 @@ def _up_to_claims(untried: list[Change]) -> list[Change]:
     return untried[: claims[-1] + 1] if claims else untried
 
 
-def _is_held_back(change: Change, vhost: str, actual: Actual) -> bool:
+def _is_held_back(change: Change, vhost: str) -> bool:
     """Return whether a conflict in this virtual host stops a change.
 
-    A tenant can cause one, so it stops no revocation. A claim that lost a race must go too.
+    A tenant can cause one, so it stops no revocation. Nor does it keep a claim, or two releases
+    could wait for each other.
     """
     if change.key.vhost != vhost:
         return change.key.kind == "import"
     if change.action != "delete":
         return True
-    if not marks.is_claim(change.old):
-        return change.key.kind != "permission"
-
-    queue = Key("queue", vhost, change.old["destination"])
-    return change.key not in actual.owned or queue in actual.owned
+    return change.key.kind != "permission" and not marks.is_claim(change.old)
 
 
 def _declares_queues(change: Change) -> bool:

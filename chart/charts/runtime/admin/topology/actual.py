@@ -12,7 +12,7 @@ from admin.common.errors import ApiError, UnreachableError
 from admin.common.management import Management, path
 from admin.common.settings import PRIVATE_VHOST, Release
 from admin.topology.marks import find_owned
-from admin.topology.notes import IMPORTED, MATCHED, Notes
+from admin.topology.notes import IMPORTED, Notes
 from admin.topology.policies import group_by_name
 
 QUEUE_COLUMNS = (
@@ -31,11 +31,6 @@ class Actual:
     objects: Definitions = field(default_factory=dict)
     owned: Owned = field(default_factory=dict)
     notes: Mapping[str, Any] = field(default_factory=dict)
-    is_unmarked: bool = False
-    """Whether this is the release's own broker, and has never matched the values.
-
-    Then another tool has made whatever is there, and the release adopts what its values name.
-    """
     topology_error: str = ""
     """Why only users and permissions could be read, if so."""
 
@@ -60,8 +55,7 @@ def read_actual(api: Management, release: Release) -> Actual:
         objects[Key("import", "", name)] = {"checksum": checksum}
         owned[Key("import", "", name)] = IMPORT_ROLE
 
-    is_unmarked = not release.is_external and MATCHED not in notes
-    return Actual(objects, owned, notes, is_unmarked, topology_error)
+    return Actual(objects, owned, notes, topology_error)
 
 
 def is_private(key: Key) -> bool:

@@ -1,32 +1,21 @@
 """Which queues a release may change, on a broker where others have queues too.
 
-A release claims the queues that it consumes or describes. One that it only publishes to is declared
-if it is missing, and goes to the first release that claims it.
+A release claims the queues that it consumes or describes, until they leave its values. Nobody is
+evicted: a successor adds its bindings at once, and takes over when the holder lets go. So a queue
+moves, and moves back, without missing a message.
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from admin.common.definitions import (
-    APPLY_TO,
-    Body,
-    Key,
-    applies,
-    escape,
-    key_of,
-    of_kind,
-    queue_type,
-)
+from admin.common.definitions import Body, Key, applies, escape, key_of, of_kind, queue_type
 from admin.common.findings import EDITED, FOREIGN, REFUSED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
-from admin.topology.notes import MATCHED
-from admin.topology.objects import Family
+from admin.topology.objects import Family, application_queue, delayed_queue
 from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
-
-BY_TYPE = APPLY_TO.values()
 
 
 @dataclass
@@ -35,9 +24,11 @@ class Share:
 
     objects: dict[Key, Body]
     superseded: list[Key] = field(default_factory=list)
-    """What an earlier owner made for a queue that is now this release's."""
+    """The policies that an earlier owner made for a queue that is now this release's."""
     consumed: list[Key] = field(default_factory=list)
     """The queues of its consumers, owned or not."""
+    needed_by_others: set[Key] = field(default_factory=set)
+    """Its queues that are no leftovers, even if its own values lack them."""
     conflicts: dict[Key, Finding] = field(default_factory=dict)
     """While there is one, nothing changes in its virtual host."""
     notices: list[Finding] = field(default_factory=list)
@@ -53,13 +44,12 @@ class _Division:
         self._desired = desired
         self._actual = actual
         self._owner = desired.owner
+        self._owners = marks.find_queue_owners(actual.objects)
         self._claimants = marks.find_claimants(actual.objects)
+        self._successors = marks.find_claimants(actual.objects, marks.SUCCESSOR)
         self._share = Share(dict(desired.objects))
         self._ours: set[Key] = set()
-        self._adopted: set[Key] = set()
-        self._foreign: set[Key] = set()
-        # Only once for each revision, or two releases could take a queue from each other forever.
-        self._may_evict = actual.notes.get(MATCHED) != desired.checksum
+        self._not_to_bind: set[Key] = set()
 
     def divide(self) -> Share:
         for family in self._desired.families:
@@ -67,7 +57,7 @@ class _Division:
 
         self._divide_bindings()
         self._supersede_policies()
-        self._keep_claims_of_leftovers()
+        self._find_queues_that_others_need()
         self._report_foreign_bindings()
         self._check_exchanges()
         if self._owner != marks.BROKER_OWNER:
@@ -75,123 +65,144 @@ class _Division:
         return self._share
 
     def _divide_family(self, family: Family) -> None:
-        head = family.queues[0]
+        head = family.head
         if family.is_consumed:
             self._share.consumed += family.queues
 
-        blocked = [queue for queue in family.queues if not self._can_have(queue, family)]
-        for queue in blocked:
-            self._leave_alone(queue)
+        if self._can_take(head, family):
+            self._take(family)
+        elif family.claims and (family.adopt or self._creator(head) == self._owner):
+            self._wait_for(family)
+        else:
+            self._use_as_it_is(family)
 
-        if head not in blocked:
-            for queue in family.queues:
-                if queue in blocked:
-                    self._refuse_foreign(queue, family)
-                else:
-                    self._take(queue, family, family.claims)
-            return
+    def _can_take(self, queue: Key, family: Family) -> bool:
+        if not self._is_foreign(queue):
+            return True
+        if self._is_held(queue):
+            return False
+        if self._owners[queue]:
+            return family.claims
+        return bool(family.adopt)
 
-        if family.claims and (head in self._claimants or family.is_described):
+    def _is_foreign(self, queue: Key) -> bool:
+        return queue in self._actual.objects and queue not in self._actual.owned
+
+    def _is_held(self, queue: Key) -> bool:
+        """Return whether its owner claims it. That covers the dead-letter and delay queues."""
+        claimants = self._claimants.get(queue) or self._claimants.get(application_queue(queue), [])
+        return self._owners[queue] in claimants[:1]
+
+    def _creator(self, queue: Key) -> str:
+        return marks.creator_of(self._actual.objects[queue])
+
+    def _take(self, family: Family) -> None:
+        if family.claims:
+            self._share.objects.update([marks.claim(family.head, self._owner)])
+
+        for queue in family.queues:
+            comes_with_head = family.head in self._actual.owned and queue not in self._claimants
+            if comes_with_head or self._can_take(queue, family):
+                self._ours.add(queue)
+            else:
+                self._leave_alone(queue)
+                self._refuse_foreign(queue, family)
+
+            if family.adopt:
+                self._supersede_hand_made_policy(queue)
+
+    def _wait_for(self, family: Family) -> None:
+        """Add only the bindings, and whatever queue the holder doesn't have."""
+        self._share.objects.update([marks.claim(family.head, self._owner, marks.SUCCESSOR)])
+        for queue in filter(self._is_foreign, family.queues):
+            self._leave_settings(queue)
+
+        message = f"{self._belongs(family.head)}, whose settings apply until it drops the queue"
+        exchange = marks.exchange_name(self._owners[family.head])
+        step = (
+            "Remove the queue from that release's values. "
+            f"If the release is gone, delete the exchange {exchange} in the management UI."
+        )
+        self._share.notices.append(Finding("warning", FOREIGN, str(family.head), message, step))
+
+    def _use_as_it_is(self, family: Family) -> None:
+        head = family.head
+        if family.claims and (self._is_held(head) or family.is_described):
             self._refuse_foreign(head, family)
         elif family.claims or family.is_described:
             self._share.notices.append(self._used_unchanged(head))
 
         # Our consumers need somewhere to put retries and dead letters, even for a foreign queue.
-        for queue in family.queues[1:]:
-            if not family.is_consumed:
-                self._leave_alone(queue)
-            elif queue not in self._actual.objects or queue in self._actual.owned:
-                self._take(queue, family, claims=False)
-            elif queue not in blocked:
+        for queue in family.queues:
+            if family.is_consumed and not self._is_foreign(queue):
+                self._ours.add(queue)
+            else:
                 self._leave_alone(queue)
 
-    def _can_have(self, queue: Key, family: Family) -> bool:
-        if queue not in self._actual.objects or queue in self._actual.owned:
-            return True
-        if queue in self._claimants:
-            return bool(family.adopt) and self._may_evict
-        if marks.creator_of(self._actual.objects[queue]):
-            return family.claims
-
-        # Our policy outlives a queue that somebody has deleted and declared again.
-        was_ours = marks.queue_policy(queue, self._owner) in self._actual.owned
-        return was_ours or self._adopts(family)
-
-    def _adopts(self, family: Family) -> bool:
-        return self._actual.is_unmarked if family.adopt is None else family.adopt
-
-    def _take(self, queue: Key, family: Family, claims: bool) -> None:
-        self._ours.add(queue)
-        found = self._actual.objects.get(queue)
-        is_inherited = found is not None and marks.creator_of(found) != self._owner
-        if claims or is_inherited:
-            self._share.objects.update([marks.claim(queue, self._owner)])
-
-        if self._adopts(family):
-            self._adopted.add(queue)
-        if family.adopt and self._may_evict:
-            others = (name for name in self._claimants.get(queue, []) if name != self._owner)
-            self._share.superseded += [marks.claim(queue, name)[0] for name in others]
-
-    def _leave_alone(self, queue: Key) -> None:
-        self._foreign.add(queue)
+    def _leave_settings(self, queue: Key) -> None:
         self._share.objects.pop(queue, None)
         self._share.objects.pop(marks.queue_policy(queue, self._owner), None)
+
+    def _leave_alone(self, queue: Key) -> None:
+        self._leave_settings(queue)
+        self._not_to_bind.add(queue)
         if queue.name.endswith(".dead"):
             self._share.objects.pop(queue._replace(kind="exchange"), None)
 
     def _divide_bindings(self) -> None:
-        """Add no binding to a foreign queue, and replace the unmarked twins on an adopted one."""
-        for key, binding in of_kind(self._desired.objects, "binding"):
-            destination = Key(binding["destination_type"], key.vhost, binding["destination"])
-            twin = key_of("binding", marks.unmark("binding", binding, self._owner))
-            source = self._actual.objects.get(Key("exchange", key.vhost, binding["source"]), {})
+        """Add no binding to a queue that we leave alone, and no twin on a plugin's exchange."""
+        objects = self._actual.objects
+        routes = {self._as_ours(binding) for _, binding in of_kind(objects, "binding")}
 
+        for key, binding in of_kind(self._desired.objects, "binding"):
+            source = objects.get(Key("exchange", key.vhost, binding["source"]), {})
             # A consistent-hash exchange drops the queue with either of two equal bindings.
-            keeps_twin = twin in self._actual.objects and source.get("type", "").startswith("x-")
-            if keeps_twin or destination in self._foreign:
-                if key not in self._actual.objects:
-                    del self._share.objects[key]
-            elif twin in self._actual.objects and (
-                destination in self._adopted or self._actual.is_unmarked
-            ):
-                self._share.superseded.append(twin)
+            is_harmful_twin = key in routes and source.get("type", "").startswith("x-")
+            is_unwanted = is_harmful_twin or _destination(binding) in self._not_to_bind
+            if is_unwanted and key not in objects:
+                del self._share.objects[key]
+
+    def _as_ours(self, binding: Body) -> Key:
+        return key_of("binding", marks.mark("binding", binding, self._owner))
 
     def _supersede_policies(self) -> None:
-        objects, superseded = self._actual.objects, self._share.superseded
-        exchanges = (key.name for key, _ in of_kind(objects, "exchange"))
-        owners = {name[len(marks.PREFIX) :] for name in exchanges if name.startswith(marks.PREFIX)}
+        for key, queue, owner in marks.find_queue_policies(self._actual.objects):
+            if queue in self._ours and owner != self._owner:
+                self._share.superseded.append(key)
 
-        for queue in sorted(self._ours):
-            candidates = [marks.queue_policy(queue, name) for name in owners - {self._owner}]
-            # An entry of the platform's `policies` may be named like the queue.
-            candidates = [
-                key for key in candidates if objects.get(key, {}).get("apply-to") in BY_TYPE
-            ]
-            if queue in self._adopted:
-                candidates.append(queue._replace(kind="policy"))
+    def _supersede_hand_made_policy(self, queue: Key) -> None:
+        """Only as our own arrives: `adopt` may stay set, and later policies are somebody's will."""
+        own = marks.queue_policy(queue, self._owner)
+        if own in self._actual.objects or own not in self._share.objects:
+            return
 
-            pattern = f"^{escape(queue.name)}$"
-            superseded += [k for k in candidates if objects.get(k, {}).get("pattern") == pattern]
+        hand_made = queue._replace(kind="policy")
+        if self._actual.objects.get(hand_made, {}).get("pattern") == f"^{escape(queue.name)}$":
+            self._share.superseded.append(hand_made)
 
-        if self._actual.is_unmarked:
-            superseded += [key for key in self._desired.listed_policies if key in objects]
+    def _find_queues_that_others_need(self) -> None:
+        """A successor takes over in its next pass. Anybody's consumers may add delay queues."""
+        for queue in self._owners.keys() & self._actual.owned.keys():
+            is_their_delay_queue = delayed_queue(queue.name) and self._creator(queue) != self._owner
+            is_in_use = is_their_delay_queue and application_queue(queue) in self._ours
+            if is_in_use or self._successors_of(queue):
+                self._share.needed_by_others.add(queue)
 
-    def _keep_claims_of_leftovers(self) -> None:
-        for queue, claimants in self._claimants.items():
-            if claimants[0] == self._owner and queue not in self._desired.objects:
-                self._share.objects.update([marks.claim(queue, self._owner)])
+    def _successors_of(self, queue: Key) -> list[str]:
+        return self._successors.get(queue) or self._successors.get(application_queue(queue), [])
 
     def _report_foreign_bindings(self) -> None:
         """An earlier owner may be uninstalled, and then nobody removes its routes to our queue."""
         for key, binding in of_kind(self._actual.objects, "binding"):
-            queue = Key(binding["destination_type"], key.vhost, binding["destination"])
+            queue = _destination(binding)
             if queue not in self._ours or key in self._actual.owned or marks.is_claim(binding):
                 continue
 
             owner = (binding.get("arguments") or {}).get(marks.OWNER)
-            own = key_of("binding", marks.mark("binding", binding, self._owner))
-            if isinstance(owner, str) and own not in self._desired.objects:
+            if not isinstance(owner, str) or owner in self._successors_of(queue):
+                continue
+
+            if self._as_ours(binding) not in self._desired.objects:
                 message = f"it is not in the values, and belongs to {marks.describe_owner(owner)}"
                 step = "If that release is gone, delete the binding in the management UI."
                 self._share.notices.append(Finding("warning", FOREIGN, str(key), message, step))
@@ -236,16 +247,13 @@ class _Division:
         self._share.conflicts[key] = Finding("error", REFUSED, str(key), message, step)
 
     def _refuse_foreign(self, queue: Key, family: Family) -> None:
-        adopt = f"queues.{family.queues[0].name}.adopt"
-        if family.adopt:
-            step = (
-                "It has adopted the queue since. Remove the queue from these values. "
-                f"To take it back, upgrade with {adopt}: false, and then with true."
-            )
-        elif queue == family.queues[0]:
+        adopt = f"queues.{family.head.name}.adopt"
+        if queue == family.head:
             step = f"Rename it, or set {adopt}: true to take it over, or false to use it as it is."
+        elif self._is_held(queue):
+            step = f"Rename {family.head.name}, or remove this one from that release's values."
         else:
-            step = f"Rename {family.queues[0].name}, or set {adopt}: true to take this one over."
+            step = f"Rename {family.head.name}, or set {adopt}: true to take this one over."
         self._refuse(queue, self._belongs(queue), step)
 
     def _used_unchanged(self, queue: Key) -> Finding:
@@ -254,7 +262,11 @@ class _Division:
         return Finding("warning", FOREIGN, str(queue), message, step)
 
     def _belongs(self, queue: Key) -> str:
-        owner = self._claimants.get(queue, [marks.creator_of(self._actual.objects[queue])])[0]
+        owner = self._owners[queue]
         if not owner:
             return "it was declared by hand or by another tool"
         return f"it belongs to {marks.describe_owner(owner)}"
+
+
+def _destination(binding: Body) -> Key:
+    return Key(binding["destination_type"], binding["vhost"], binding["destination"])

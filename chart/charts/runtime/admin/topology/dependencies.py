@@ -6,7 +6,8 @@ from collections.abc import Iterator, Mapping
 
 from admin.common.definitions import ACCESS_KINDS, Body, Definitions, Key, matches
 from admin.common.settings import RECONCILER_USER
-from admin.topology import imports
+from admin.topology import imports, marks
+from admin.topology.objects import application_queue
 from admin.topology.plan import Change
 
 
@@ -36,7 +37,7 @@ def admits_clients(change: Change) -> bool:
 
 
 def _references(change: Change) -> Iterator[Key]:
-    """Yield the objects that the new body names."""
+    """Yield the objects that must be there before the new one."""
     kind, vhost, name = change.key
     body = change.new
     if not body or change.action == "release":
@@ -47,8 +48,17 @@ def _references(change: Change) -> Iterator[Key]:
         yield Key("user", "", name)
     elif kind == "binding":
         yield Key("exchange", vhost, body["source"])
-        yield Key(body["destination_type"], vhost, body["destination"])
+        destination = Key(body["destination_type"], vhost, body["destination"])
+        yield destination
+        if destination.kind == "queue":
+            # Without its policy, a queue has no limit and drops what fails.
+            yield marks.queue_policy(destination, body["arguments"][marks.OWNER])
     elif kind == "policy":
+        # A policy takes no permission, and would make the queue ours although its claim failed.
+        queue, owner = marks.split_queue_policy(change.key)
+        claim, _ = marks.claim(application_queue(queue), owner)
+        yield claim
+
         definition = body["definition"]
         yield Key("exchange", vhost, str(definition.get("alternate-exchange")))
         if definition.get("dead-letter-exchange"):

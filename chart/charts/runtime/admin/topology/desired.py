@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from admin.common.definitions import IMPORT_ROLE, Body, Key, index, key_of, of_kind
+from admin.common.definitions import IMPORT_ROLE, Body, Key, index, key_of
 from admin.common.errors import InputError
 from admin.common.findings import REFUSED, WAITING, Finding
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
@@ -27,8 +27,6 @@ class Desired:
     owner: str = marks.BROKER_OWNER
     checksum: str = ""
     families: list[Family] = field(default_factory=list)
-    listed_policies: list[Key] = field(default_factory=list)
-    """The entries of `policies`, by their names without the mark."""
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
     findings: list[Finding] = field(default_factory=list)
@@ -71,15 +69,11 @@ def _move_to_vhost(values: Body, vhost: str) -> dict[str, object]:
 def _build_desired(values: Body, owner: str, checksum: str) -> Desired:
     topology = build_topology(values)
     topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
-    plain = index(topology)
 
     desired = Desired(owner=owner, checksum=checksum, families=list(find_families(values)))
-    for key, body in plain.items():
+    for key, body in index(topology).items():
         marked = marks.mark(key.kind, body, owner)
         desired.objects[key_of(key.kind, marked)] = marked
-
-    listed = {policy["name"] for policy in values["policies"]}
-    desired.listed_policies = [key for key, _ in of_kind(plain, "policy") if key.name in listed]
     return desired
 
 

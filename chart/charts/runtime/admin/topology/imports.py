@@ -54,7 +54,7 @@ def parse_import(text: bytes) -> dict[Key, Body]:
 
 def _remove_marks(document: dict[str, Any]) -> set[Key]:
     """Make an export's objects nobody's, drop the reconciler's own, and return what was marked."""
-    own_exchange = f"{marks.PREFIX}{marks.BROKER_OWNER}"
+    own_exchange = marks.exchange_name(marks.BROKER_OWNER)
     for policy in document.get("policies", []):
         if policy["name"].startswith(f"{marks.BROKER_OWNER}:"):
             policy["name"] = name_without_limits(policy["name"])

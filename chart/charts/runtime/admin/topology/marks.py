@@ -4,7 +4,7 @@
     policy     the name OWNER:NAME, to which policies.py adds its limits on the broker
     user       the tag owner:OWNER:ROLE
     queue      a binding from the exchange owner:OWNER, which is its claim;
-               without any claim, the argument x-declared-by: OWNER
+               without any claim, its policy; without that, the argument x-declared-by: OWNER
 
 Only an administrator can tag a user. The other marks prevent accidents, not attacks: anyone who can
 forge one in a virtual host can also delete the object there.
@@ -12,15 +12,21 @@ forge one in a virtual host can also delete the object there.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
+from collections.abc import Iterator
 
-from admin.common.definitions import Body, Definitions, Key, key_of, of_kind
+from admin.common.definitions import APPLY_TO, Body, Definitions, Key, escape, key_of, of_kind
+from admin.topology.objects import delayed_queue
 
 BROKER_OWNER = "chart"
 """The owner for the release that runs the broker. Any other is NAMESPACE.FULLNAME."""
+OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
 PREFIX = "owner:"
 OWNER = "x-owner"
 DECLARED_BY = "x-declared-by"
+HOLDER, SUCCESSOR = "claim", "next"
+"""The routing keys of claims. A successor's only tells the holder that the queue is wanted."""
 
 
 def mark(kind: str, body: Body, owner: str) -> Body:
@@ -62,23 +68,29 @@ def _tags(user: Body) -> list[str]:
     return tags.split(",") if isinstance(tags, str) else tags  # Old exports have a string.
 
 
+def exchange_name(owner: str) -> str:
+    """Return the name of the exchange that holds an owner's claims."""
+    return f"{PREFIX}{owner}"
+
+
 def owner_exchange(vhost: str, owner: str) -> Body:
-    """Describe the exchange that holds an owner's claims. An export omits internal ones."""
+    """Describe that exchange. An export omits internal ones."""
     fixed = {"type": "direct", "durable": True, "auto_delete": False, "internal": False}
-    return {"name": f"{PREFIX}{owner}", "vhost": vhost, "arguments": {}, **fixed}
+    return {"name": exchange_name(owner), "vhost": vhost, "arguments": {}, **fixed}
 
 
-def claim(queue: Key, owner: str) -> tuple[Key, Body]:
+def claim(queue: Key, owner: str, rank: str = HOLDER) -> tuple[Key, Body]:
     """Describe an owner's claim to a queue."""
-    ends = {"source": f"{PREFIX}{owner}", "destination": queue.name, "destination_type": "queue"}
-    body = mark("binding", {"vhost": queue.vhost, "routing_key": "claim", **ends}, owner)
+    ends = {"source": exchange_name(owner), "destination": queue.name, "destination_type": "queue"}
+    body = mark("binding", {"vhost": queue.vhost, "routing_key": rank, **ends}, owner)
     return key_of("binding", body), body
 
 
 def is_claim(body: Body) -> bool:
     """Return whether an object is a claim."""
-    is_to_queue = body.get("destination_type") == "queue"
-    return is_to_queue and body["routing_key"] == "claim" and body["source"].startswith(PREFIX)
+    if body.get("destination_type") != "queue":
+        return False
+    return body["routing_key"] in (HOLDER, SUCCESSOR) and body["source"].startswith(PREFIX)
 
 
 def queue_policy(queue: Key, owner: str) -> Key:
@@ -86,11 +98,28 @@ def queue_policy(queue: Key, owner: str) -> Key:
     return Key("policy", queue.vhost, f"{owner}:{queue.name}")
 
 
-def find_claimants(objects: Definitions) -> dict[Key, list[str]]:
+def split_queue_policy(policy: Key) -> tuple[Key, str]:
+    """Return the queue and the owner that a policy is named after."""
+    owner, _, name = policy.name.partition(":")
+    return Key("queue", policy.vhost, name), owner
+
+
+def find_queue_policies(objects: Definitions) -> Iterator[tuple[Key, Key, str]]:
+    """Yield each policy that a release gave to one queue, with that queue and the owner."""
+    for key, policy in of_kind(objects, "policy"):
+        queue, owner = split_queue_policy(key)
+        # An entry of the platform's `policies` may be named like the queue.
+        is_for_one_type = policy["apply-to"] in APPLY_TO.values()
+        is_for_the_queue = policy["pattern"] == f"^{escape(queue.name)}$"
+        if is_for_one_type and is_for_the_queue and OWNER_NAME.fullmatch(owner):
+            yield key, queue, owner
+
+
+def find_claimants(objects: Definitions, rank: str = HOLDER) -> dict[Key, list[str]]:
     """Return who claims each queue. If two raced, the first is the one that both agree on."""
     claimants = defaultdict(list)
     for key, binding in of_kind(objects, "binding"):
-        if is_claim(binding):
+        if is_claim(binding) and binding["routing_key"] == rank:
             queue = Key("queue", key.vhost, binding["destination"])
             claimants[queue].append(binding["source"].removeprefix(PREFIX))
 
@@ -106,15 +135,32 @@ def creator_of(queue: Body) -> str:
     return creator if isinstance(creator, str) else ""
 
 
+def find_queue_owners(objects: Definitions) -> dict[Key, str]:
+    """Return the owner of each queue, or "" for a hand-made one."""
+    creators = {key: creator_of(queue) for key, queue in of_kind(objects, "queue")}
+    # A policy outlives the claim, and a queue that somebody has deleted and declared again.
+    by_policy = {queue: owner for _, queue, owner in sorted(find_queue_policies(objects))}
+    holders = {queue: names[0] for queue, names in find_claimants(objects).items()}
+    marked = creators | by_policy | holders
+
+    owners = {}
+    for queue in creators:
+        # A delay queue has neither claim nor policy, so it goes with the queue that it serves.
+        served = queue._replace(name=delayed_queue(queue.name))
+        owners[queue] = holders.get(queue) or marked.get(served) or marked[queue]
+    return owners
+
+
 def find_owned(objects: Definitions, owner: str) -> dict[Key, str]:
     """Return an owner's objects, each with its role; that is empty for topology."""
-    claimants = find_claimants(objects)
+    queue_owners = find_queue_owners(objects)
     roles = {key.name: role_of(user, owner) for key, user in of_kind(objects, "user")}
-    vhosts = {key.vhost for key, _ in of_kind(objects, "exchange") if key.name == PREFIX + owner}
+    exchanges = of_kind(objects, "exchange")
+    vhosts = {key.vhost for key, _ in exchanges if key.name == exchange_name(owner)}
 
     def is_owned(key: Key, body: Body) -> bool:
         if key.kind == "queue":
-            return claimants.get(key, [creator_of(body)])[0] == owner
+            return queue_owners[key] == owner
         if key.kind == "vhost":
             return key.name in vhosts
         return key.kind in ("binding", "policy") and unmark(key.kind, body, owner) != body

@@ -20,8 +20,6 @@ from admin.topology.marks import owner_exchange
 PAUSED_SINCE = "paused"
 IMPORTED = "imported"
 """The checksum of each finished import."""
-MATCHED = "matched"
-"""The checksum of the last revision whose changes were all applied."""
 
 
 class Notes:

@@ -30,7 +30,12 @@ class Family:
     is_described: bool = False
     """Whether its entry in `queues` has a setting or a binding."""
     adopt: bool | None = None
-    """True takes it from another owner, and False never claims it."""
+    """True takes it over once no other release claims it, and False never claims it."""
+
+    @property
+    def head(self) -> Key:
+        """The queue itself."""
+        return self.queues[0]
 
     @property
     def claims(self) -> bool:
@@ -107,6 +112,12 @@ def delayed_queue(name: str) -> str:
     """Return the queue that a delay queue of this name belongs to, or "" for any other name."""
     queue, _, suffix = name.rpartition(".delay.")
     return queue if suffix in DELAY_SECONDS else ""
+
+
+def application_queue(queue: Key) -> Key:
+    """Return the queue that a dead-letter or delay queue is named after, or else the queue."""
+    name = delayed_queue(queue.name) or queue.name
+    return queue._replace(name=name.removesuffix(".dead"))
 
 
 def _parse_series(version: str) -> Series:

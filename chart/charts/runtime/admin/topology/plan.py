@@ -29,8 +29,10 @@ ADD_ORDER = (
     "exchange",
     "queue",
     "claim",
-    "binding",
+    # A policy needs the routes that it names, and a queue needs its policy before any message.
+    "policy's binding",
     "policy",
+    "binding",
     "release",
     "import topology",
     # Users follow the topology, so that no client publishes into half of it.
@@ -118,11 +120,15 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     additions = [*_additions(targets | own_permissions, actual.objects), *releases]
     deletions = list(_deletions([*obsolete, *share.superseded], actual))
 
-    changes = [*sorted(additions, key=_add_rank), *sorted(deletions, key=_delete_rank)]
+    policy_exchanges = set(_policy_exchanges(wanted))
+    additions.sort(key=lambda change: _add_rank(change, policy_exchanges))
+    changes = [*additions, *sorted(deletions, key=_delete_rank)]
+
+    leftovers = {key for key in obsolete if key.kind in ("queue", "vhost")}
     queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *share.consumed}
     return Plan(
         changes=changes,
-        leftovers=sorted(key for key in obsolete if key.kind in ("queue", "vhost")),
+        leftovers=sorted(leftovers - share.needed_by_others),
         differences=list(_differences(share.objects, actual.objects, desired.owner)),
         edits=edits,
         conflicts=share.conflicts,
@@ -171,12 +177,20 @@ def _additions(wanted: Definitions, actual: Definitions) -> Iterator[Change]:
             yield Change("update", key, body, actual[key])
 
 
-def _add_rank(change: Change) -> int:
-    kind, _, name = change.key
+def _policy_exchanges(wanted: Definitions) -> Iterator[Key]:
+    for key, policy in of_kind(wanted, "policy"):
+        for setting in policy["definition"].keys() & {"dead-letter-exchange", "alternate-exchange"}:
+            yield Key("exchange", key.vhost, str(policy["definition"][setting]))
+
+
+def _add_rank(change: Change, policy_exchanges: set[Key]) -> int:
+    kind, vhost, name = change.key
     if change.action == "release":
         return ADD_ORDER.index("release")
     if marks.is_claim(change.new):
         return ADD_ORDER.index("claim")
+    if kind == "binding" and Key("exchange", vhost, change.new["source"]) in policy_exchanges:
+        return ADD_ORDER.index("policy's binding")
     if kind == "permission" and name == RECONCILER_USER:
         return ADD_ORDER.index("reconciler permission")
     if kind == "import":
