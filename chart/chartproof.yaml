@@ -2,8 +2,7 @@
 masks:
   # The files of charts/runtime, which have their own tests.
   - {object: ConfigMap/reconciler, paths: [/data]}
-  - {object: ConfigMap/upgrade-guard, paths: [/data]}
-  - {object: ConfigMap/admission, paths: [/data]}
+  - {object: ConfigMap/guard, paths: [/data]}
   - {object: ConfigMap/preflight, paths: [/data/*]}
   - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
@@ -20,20 +19,17 @@ masks:
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
   - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/0/value]}
-  - {object: Job/admission-*, paths: [/spec/template/spec/containers/0/env/0/value]}
-  - {object: Job/await-*, paths: [/spec/template/spec/containers/0/env/0/value, /spec/template/spec/containers/0/command/7]}
+  - {object: Job/guard-*, paths: [/spec/template/spec/containers/0/env/0/value]}
+  - {object: "Job/*await-*", paths: [/spec/template/spec/containers/0/env/0/value, /spec/template/spec/containers/0/command/5]}
 
   # Names that end with a checksum.
   - {object: ConfigMap/check-*, paths: [/metadata/name]}
   - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/0/configMap/name]}
-  - {object: Job/admission-*, paths: [/metadata/name]}
-  - {object: Job/await-*, paths: [/metadata/name]}
+  - {object: "Job/*await-*", paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}
   - {object: Job/preflight-*, paths: [/metadata/name]}
-  - {object: Job/keep-size-*, paths: [/metadata/name]}
   - {object: Job/rollback-guard-*, paths: [/metadata/name]}
-  - {object: Job/scale-down-*, paths: [/metadata/name]}
-  - {object: Job/upgrade-guard-*, paths: [/metadata/name]}
+  - {object: Job/guard-*, paths: [/metadata/name]}
   - {object: Pod/doctor-*, paths: [/metadata/name]}
   - {object: Pod/test-*, paths: [/metadata/name]}
 

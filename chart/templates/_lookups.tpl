@@ -59,7 +59,7 @@ caller must work with an empty result. Unless noted, a helper prints an object a
 {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
 {{- $labels := .metadata.labels | default dict -}}
 {{- $isOurs := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
-{{- if and $isOurs (eq (get $labels "app.kubernetes.io/component") "upgrade-guard") (dig "status" "active" 0 .) }}true{{ end -}}
+{{- if and $isOurs (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 

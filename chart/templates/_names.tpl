@@ -46,17 +46,6 @@ argocd.argoproj.io/sync-options: Prune=false,Delete=false
 argocd.argoproj.io/compare-options: IgnoreExtraneous
 {{- end -}}
 
-{{/*
-The annotations of a ConfigMap for a hook's Job. If a failed sync left it behind, Argo CD's retry could delete it without
-creating it again, and the Job would wait for it until its deadline. Usage: dict "hook" EVENTS "weight" ORDER
-*/}}
-{{- define "rabbitmq-workers.hookFiles" -}}
-helm.sh/hook: {{ .hook }}
-helm.sh/hook-weight: {{ quote .weight }}
-helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-argocd.argoproj.io/hook-delete-policy: HookFailed
-{{- end -}}
-
 {{/* Labels that select every pod in the release. Usage: root */}}
 {{- define "rabbitmq-workers.releaseLabels" -}}
 app.kubernetes.io/name: {{ include "rabbitmq-workers.name" . | quote }}

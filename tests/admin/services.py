@@ -70,9 +70,9 @@ class Service:
 
     def admit(self, release: Release) -> tuple[bool, str]:
         """Run the hook that precedes a revision, and return its verdict and output."""
-        folder = self.pod.folder.with_name("admission")
-        write_files(folder, mounted(release, self.secrets, "admission"))
-        settings = Settings.from_environment(variables(pod_spec(release, "admission")))
+        folder = self.pod.folder.with_name("guard")
+        write_files(folder, mounted(release, self.secrets, "guard"))
+        settings = Settings.from_environment(variables(pod_spec(release, "guard")))
         with redirect_stdout(StringIO()) as output:
             return admit(replace(settings, folder=folder)), output.getvalue()
 

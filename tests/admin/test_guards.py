@@ -1,9 +1,10 @@
-"""`check-upgrade` and `prepare-rollback`, on a real broker and on the APIs of older releases."""
+"""The guard of upgrades and rollbacks, on a real broker and on the APIs of older releases."""
 
 from __future__ import annotations
 
 import select
 import shutil
+import socket
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -37,11 +38,10 @@ def guard(
     (tmp_path / "erlang-cookie").write_text("cookie")
     monkeypatch.setenv("SECRETS_DIR", str(tmp_path))
     monkeypatch.setenv("DEFAULT_ADMINISTRATOR", "guest")
-    monkeypatch.setattr("signal.signal", lambda *_: None)  # This process is pytest's.
 
-    def run(url: str, version: str, command: str = "check-upgrade") -> tuple[int, str]:
+    def run(url: str, version: str, command: str = "upgrade") -> tuple[int, str]:
         monkeypatch.setenv("MANAGEMENT_URL", url)
-        more = ["--timeout=0"] if command == "check-upgrade" else size("nothing.invalid.")
+        more = ["--timeout=0"] if command == "upgrade" else size("nothing.invalid.")
         code = main([command, f"--version={version}", *more])
         return code, "".join(capsys.readouterr())
 
@@ -60,7 +60,7 @@ def older(
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
-@pytest.mark.parametrize("command", ["check-upgrade", "prepare-rollback"])
+@pytest.mark.parametrize("command", ["upgrade", "rollback"])
 def test_real_broker_allows_same_version_and_refuses_downgrade(
     broker: Broker, guard: Guard, command: str
 ) -> None:
@@ -83,7 +83,7 @@ def test_wrong_password_stops_only_an_upgrade_to_a_newer_series(
     assert code == 1
     assert "refuses the login of chart-reconciler and guest (401)" in output
     assert "s3cret" not in output
-    assert guard(url, "4.3.6", "prepare-rollback")[0] == 0
+    assert guard(url, "4.3.6", "rollback")[0] == 0
 
 
 def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
@@ -98,7 +98,60 @@ def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
 
 def test_refused_rollback_names_the_way_out(guard: Guard) -> None:
     with serving(older("4.3.6")) as url:
-        assert "pending-rollback, `helm rollback` to" in guard(url, "4.2.0", "prepare-rollback")[1]
+        assert "runbooks.md#pending-rollback" in guard(url, "4.2.0", "rollback")[1]
+
+
+@pytest.mark.parametrize(("recorded_size", "expected"), [("1", 0), ("3", 1)])
+@pytest.mark.parametrize("fault", ["no Secret", "bad URL", "bad CA", "error", "strange answer"])
+def test_fault_in_the_guard_refuses_only_a_rollback_that_removes_brokers(
+    guard: Guard, tmp_path: Path, fault: str, recorded_size: str, expected: int
+) -> None:
+    (tmp_path / "replicas").write_text(recorded_size)
+    (tmp_path / "ca.crt").write_text("no certificate")
+    if fault == "no Secret":
+        shutil.rmtree(tmp_path / "users")
+        (tmp_path / "erlang-cookie").unlink()
+    status = {"no Secret": 401, "error": 500}.get(fault, 200)
+
+    with serving({"/api/whoami": (status, ["s3cret"])}) as url:
+        urls = {"bad URL": "h:15672", "bad CA": url.replace("http:", "https:")}
+        code, output = guard(urls.get(fault, url), "4.3.6", "rollback")
+
+    assert code == expected, output
+    assert ("runbooks.md#pending-rollback" in output) is bool(expected)
+    assert "allows" not in output
+    assert "s3cret" not in output
+
+
+def test_rollback_passes_while_the_broker_is_frozen(
+    guard: Guard, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("admin.common.management.READ_TIMEOUT", 0.05)
+    with socket.create_server(("127.0.0.1", 0)) as frozen:
+        code, output = guard(f"http://127.0.0.1:{frozen.getsockname()[1]}", "4.3.6", "rollback")
+    assert (code, "timed out" in output) == (0, True)
+
+
+@pytest.mark.usefixtures("guard")
+@pytest.mark.parametrize("command", ["upgrade", "rollback"])
+def test_refused_version_starts_no_scale_down(
+    command: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    with serving(older("4.3.6")) as url:
+        monkeypatch.setenv("MANAGEMENT_URL", url)
+        assert main([command, "--version=4.2.0", *size("nothing.invalid.")]) == 1
+    assert "scale-down" not in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("url", "reported"), [(SILENT, "does not answer"), ("http://h:port", "unexpected InvalidURL")]
+)
+def test_await_after_a_rollback_reports_a_failure_and_passes(
+    url: str, reported: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("RECONCILER_URL", url)
+    assert cli.main(["wait", "--timeout=0", "--report-only"]) == 0
+    assert reported in capsys.readouterr().out
 
 
 def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: Path) -> None:
@@ -115,7 +168,7 @@ def test_silent_brokers_are_not_checked_before_a_repair(
     (tmp_path / "version").write_text(recorded)
     code, output = guard(SILENT, "4.3.6")
     assert (code, "nothing was checked" in output) == (0, True)
-    assert guard(SILENT, "4.3.6", "prepare-rollback")[0] == 0
+    assert guard(SILENT, "4.3.6", "rollback")[0] == 0
 
 
 def test_silent_brokers_stop_an_upgrade_to_a_newer_series(guard: Guard, tmp_path: Path) -> None:
@@ -148,12 +201,12 @@ def test_unset_replicas_are_refused_for_a_larger_cluster(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, recorded: str, code: int
 ) -> None:
     (tmp_path / "replicas").write_text(recorded)
-    assert main(["keep-size"]) == code
+    assert main(["upgrade", "--keep-size"]) == code
     assert ("Set it to 3 to keep them" in capsys.readouterr().out) is bool(code)
 
 
 @pytest.mark.usefixtures("guard")
-@pytest.mark.parametrize("command", ["shrink", "prepare-rollback"])
+@pytest.mark.parametrize("command", ["upgrade", "rollback"])
 def test_unreachable_brokers_stop_a_scale_down(
     command: str,
     monkeypatch: pytest.MonkeyPatch,
@@ -170,7 +223,7 @@ def test_rollback_that_keeps_the_size_passes_while_the_first_broker_is_down(guar
     nodes = {"rabbit@mq-0.invalid": False, "rabbit@mq-1.invalid": True, "rabbit@mq-2.invalid": True}
     with serving(older("4.3.6", **nodes)) as url:
         guard(url, "4.3.6")
-        assert main(["prepare-rollback", "--replicas=3", "--first-leaving-host=mq-3.invalid."]) == 0
+        assert main(["rollback", "--replicas=3", "--first-leaving-host=mq-3.invalid."]) == 0
 
 
 @pytest.mark.needs("broker")
@@ -189,7 +242,7 @@ def test_next_hook_stops_a_scale_down_that_still_runs(broker: Broker, guard: Gua
             return False
 
         with ThreadPoolExecutor() as pool:
-            rollback = pool.submit(guard, url, "4.3.6", "prepare-rollback")
+            rollback = pool.submit(guard, url, "4.3.6", "rollback")
             try:
                 wait_until(is_asked_to_stop)
                 assert not rollback.done()

@@ -146,7 +146,7 @@ def test_rollback_that_would_stop_the_brokers_is_refused(
     assert reason in found
 
 
-@pytest.mark.parametrize("target", [Version((4, 2), 1), Version((4, 3)), None])
-def test_rollback_passes_despite_alarms_flags_and_stopped_brokers(target: Version | None) -> None:
+@pytest.mark.parametrize("target", [Version((4, 2), 1), Version((4, 3))])
+def test_rollback_passes_despite_alarms_flags_and_stopped_brokers(target: Version) -> None:
     nodes = [Node("a", version=Version((4, 2), 9), alarms=("disk",)), Node("b", running=False)]
     assert list(rollback_refusals(Cluster(nodes, (Flag("a", False, True),)), target)) == []

@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 import pytest
 
-from chartproof import Release, RenderOptions, load_values, merge
-from tests.chart.credentials_guard import ALL_GENERATED, run_guard
+from admin.guard.__main__ import main
+from chartproof import Release, RenderOptions, load_values
+from tests.admin.pod import pod_spec
 
 Render = Callable[..., Release]
 
-BROKER = "release-name-rabbitmq-workers-broker"
 PINNED = "broker.auth.password=a,broker.auth.workerPassword=b,broker.auth.erlangCookie=c"
 
 
 def guard_events(release: Release) -> list[str]:
-    """Return the events of the credentials guard, if there is one."""
-    guards = (job for job in release.of_kind("Job") if job.short_name == "credentials-guard")
+    """Return the events of the Job that refuses generated credentials, if there is one."""
+    guards = (job for job in release.of_kind("Job") if "--generated" in str(job.body))
     return [event for job in guards for event in job.hook_events]
 
 
@@ -37,34 +36,30 @@ def guard_events(release: Release) -> list[str]:
         "broker.enabled=false,externalBroker.existingSecret=mine",
     ],
 )
-def test_guard_runs_before_an_upgrade_exactly_if_two_renders_differ(
-    render: Render, sets: str
-) -> None:
+def test_guard_refuses_a_sync_exactly_if_two_renders_differ(render: Render, sets: str) -> None:
     first, second = (render(load_values(sets=[sets])) for _ in range(2))
     is_repeatable = [it.body for it in first.manifests] == [it.body for it in second.manifests]
     assert guard_events(first) == ([] if is_repeatable else ["pre-upgrade"])
 
 
-def test_upgrade_under_helm_has_no_guard(render: Render) -> None:
+def test_upgrade_under_helm_may_generate_credentials(render: Render) -> None:
     assert guard_events(render(options=RenderOptions(is_upgrade=True))) == []
 
 
-def test_guard_prints_values_that_generate_nothing_and_no_password(render: Render) -> None:
-    advice = run_guard(render(ALL_GENERATED))
-    assert guard_events(render(merge(ALL_GENERATED, advice.values))) == []
-    assert "pinned" not in str(advice)
+def test_refusal_lists_the_values_to_set_and_no_password(
+    render: Render, capsys: pytest.CaptureFixture[str]
+) -> None:
+    broker = {"auth": {"password": "pinned"}, "tls": {"enabled": True}}
+    users = {"app": {"tags": []}, "pinned": {"password": "pinned"}}
+    (guard,) = pod_spec(render({"broker": broker, "users": users}), "guard")["containers"]
 
+    assert main(guard["command"][3:]) == 1
 
-def test_guard_keeps_every_live_secret_and_creates_only_what_is_new(render: Render) -> None:
-    live = {f"{BROKER}/password", f"{BROKER}-user-app/password"}
-    live |= {f"{BROKER}-ca/tls.crt", f"{BROKER}-tls/tls.crt"}
-    commands = run_guard(render(ALL_GENERATED), live).commands
-
-    assert set(re.findall(r"annotate --overwrite secret (\S+)", commands)) == {
-        key.partition("/")[0] for key in live
-    }
-    assert re.findall(r"create secret \w+ (\S+)", commands) == [f"{BROKER}-client-tls"]
-    assert re.findall(r"patch secret (\S+)", commands) == [BROKER]
+    output = capsys.readouterr().out
+    for path in ("broker.auth.existingSecret", "users.app.existingSecret", "broker.tls.source"):
+        assert f"- set {path}\n" in output
+    assert "gitops.md#credentials" in output
+    assert "pinned" not in output
 
 
 def readiness(release: Release) -> tuple[str, int | None]:

@@ -136,7 +136,7 @@ def test_reconciler_and_hooks_reach_the_management_api_but_workers_do_not(
     render: Render, tls: bool, port: int
 ) -> None:
     release = render({**CLOSED, "broker": {"tls": {"enabled": tls}}})
-    for name in ("reconciler", "doctor", "upgrade-guard"):
+    for name in ("reconciler", "doctor", "guard"):
         assert port in reachable(release, name, "broker")
     for name in ("await", "doctor"):
         assert reachable(release, name, "reconciler") == {8080}
@@ -318,7 +318,7 @@ def test_management_path_reaches_every_client_of_the_api(render: Render) -> None
     assert "management.path_prefix = /rabbitmq" in text
     assert text.count("path: /rabbitmq/api/health/checks/ready-to-serve-clients") == 2
     assert ':15672/rabbitmq/"' in text
-    for name in ("reconciler", "doctor", "upgrade-guard", "rollback-guard"):
+    for name in ("reconciler", "doctor", "guard", "rollback-guard"):
         assert variables(pod_spec(release, name))["MANAGEMENT_URL"].endswith(":15672/rabbitmq")
     (rule,) = release.get("Ingress", "broker").body["spec"]["rules"]
     assert rule["http"]["paths"][0]["path"] == "/rabbitmq"

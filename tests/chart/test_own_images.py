@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import subprocess
 from collections.abc import Callable
 from typing import Any
 
@@ -11,7 +10,6 @@ import pytest
 
 from chartproof import Release, load_values
 from tests.admin.pod import desired
-from tests.chart.credentials_guard import run_guard
 from tests.chart.pods import containers, helm_test_pod, pod_specs, violations
 from tests.chart.refusals import faults
 from tests.chart.running import ChartBroker
@@ -128,15 +126,6 @@ def test_user_secret_without_a_connection_string_is_refused(render: Render) -> N
     values = load_values(sets=[*OWN_IMAGES, "users.app.existingSecret=mine"])
     (fault,) = faults(render, values, cluster_with({"password": "a"}))
     assert fault.startswith("users.app.existingSecret is mine, which has no key connection_string")
-
-
-def test_secret_that_argo_cd_users_are_told_to_create_has_a_connection_string(own: Render) -> None:
-    script = f'kubectl() {{ printf "%s\\n" "$@"; }}\n{run_guard(own()).commands}'
-    words = subprocess.check_output(["sh", "-c", script], text=True).split()
-    keys = dict(word.split("=")[1:] for word in words if word.startswith("--from-literal"))
-
-    host = "release-name-rabbitmq-workers-broker"
-    assert keys["connection_string"] == f"amqp://app:{keys['password']}@{host}:5672/"
 
 
 @pytest.mark.parametrize(

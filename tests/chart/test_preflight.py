@@ -195,3 +195,22 @@ def test_job_name_shows_the_tag_that_cannot_be_pulled(render: Render, fullname: 
     (job,) = jobs(render(values))
     assert "-preflight-4-3-66-management-" in job.name
     assert len(job.name) <= 63
+
+
+@pytest.mark.parametrize(
+    ("resources", "cpu"),
+    [
+        ({}, "100m"),
+        ({"requests": None, "limits": None}, "100m"),
+        ({"requests": {"cpu": 1}}, 1),
+        ({"limits": {"cpu": "100m"}}, "100m"),
+        ({"limits": {"cpu": "50m"}}, "10m"),
+    ],
+    ids=str,
+)
+def test_preflight_requests_at_least_100m_of_cpu_if_its_limit_allows(
+    render: Render, resources: dict[str, Any], cpu: object
+) -> None:
+    (job,) = jobs(render({"reconciler": {"resources": resources}}))
+    (spec,) = job.body["spec"]["template"]["spec"]["containers"]
+    assert spec["resources"]["requests"]["cpu"] == cpu

@@ -61,10 +61,9 @@ def command(pod: dict[str, Any], name: str) -> list[str]:
 def test_release_without_workers_has_both_guards_and_a_test(render: Render) -> None:
     release = render({"producer": {"enabled": False}, "consumer": {"enabled": False}})
     (upgrade,), (rollback,) = guard(release), guard(release, "pre-rollback")
-    version = ["--version", release.chart.metadata["appVersion"]]
-    assert command(upgrade, "upgrade-guard")[3:] == ["check-upgrade", *version]
-    assert command(rollback, "upgrade-guard")[3:6] == ["prepare-rollback", "--replicas", "1"]
-    assert command(rollback, "upgrade-guard")[-2:] == version
+    version = f"--version={release.chart.metadata['appVersion']}"
+    assert {"upgrade", version} <= set(command(upgrade, "guard"))
+    assert command(rollback, "guard")[3:6] == ["rollback", version, "--replicas=1"]
     service = release.get("Service", "broker").name
     assert (
         variables(upgrade)["MANAGEMENT_URL"] == f"http://{service}.default.svc.cluster.local.:15672"
@@ -86,7 +85,7 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
 def test_cookie_is_mounted_only_by_brokers_reconciler_and_guards(release: Release) -> None:
     holders = {name for name, pod in pod_specs(release) if "'erlang-cookie'" in str(pod)}
     kinds = {re.sub(r"^release-name-rabbitmq-workers-|-\w{8}$", "", name) for name in holders}
-    assert kinds == {"broker", "reconciler", "upgrade-guard", "rollback-guard", "keep-size"}
+    assert kinds == {"broker", "reconciler", "guard", "rollback-guard"}
 
 
 def test_only_one_reconciler_runs_at_a_time(release: Release) -> None:
@@ -106,14 +105,14 @@ def test_the_guard_knows_the_version_that_is_to_be(
     render: Render, image: dict[str, Any], upgrade_guard: dict[str, Any], version: str
 ) -> None:
     (pod,) = guard(render({"broker": {"image": image, "upgradeGuard": upgrade_guard}}))
-    assert command(pod, "upgrade-guard")[-2:] == ["--version", version]
+    assert f"--version={version}" in command(pod, "guard")
 
 
 def test_the_guard_verifies_brokers_that_speak_tls(render: Render) -> None:
     release = render(TLS)
     (pod,) = guard(release)
     assert re.fullmatch(r"https://.*:15671", variables(pod)["MANAGEMENT_URL"])
-    assert "CERTIFICATE" in mounted(release, name="upgrade-guard")["ca.crt"]
+    assert "CERTIFICATE" in mounted(release, name="guard")["ca.crt"]
 
 
 def test_revision_records_the_address_and_version_for_the_next_guard(render: Render) -> None:
@@ -159,9 +158,7 @@ def test_no_hook_container_gets_less_than_the_requests_that_a_limit_range_may_de
             assert all(amount(amounts[name]) >= amount(least[name]) for name in least)
 
 
-@pytest.mark.parametrize(
-    ("name", "module"), [("reconciler", "admin"), ("upgrade-guard", "admin.guard")]
-)
+@pytest.mark.parametrize(("name", "module"), [("reconciler", "admin"), ("guard", "admin.guard")])
 def test_config_map_has_every_module_that_its_program_imports(
     release: Release, tmp_path: Path, name: str, module: str
 ) -> None:
@@ -172,7 +169,7 @@ def test_config_map_has_every_module_that_its_program_imports(
 def test_the_guard_logs_in_with_the_existing_secrets_keys(render: Render) -> None:
     auth = {"existingSecret": "mine", "secretKeys": {"username": "admin", "password": "word"}}
     secrets = {"mine": {"admin": "name", "word": "pw"}}
-    assert mounted(render({"broker": {"auth": auth}}), secrets, "upgrade-guard") == {
+    assert mounted(render({"broker": {"auth": auth}}), secrets, "guard") == {
         "users/administrator/username": "name",
         "users/administrator/password": "pw",
     }
@@ -196,7 +193,7 @@ def test_an_upgrade_without_a_guard_is_said_in_the_notes(
     render: Render, values: dict[str, Any], noted: str
 ) -> None:
     release = render(values)
-    assert guard(release) == []
+    assert "--version" not in str(guard(release))
     assert noted in release.notes
 
 
@@ -245,7 +242,7 @@ def test_scale_down_hook_is_rendered_for_brokers_that_were_stopped_by_hand(
 def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(
     render: Render, running: Running
 ) -> None:
-    (job,) = (job for job in render(ONE_BROKER).of_kind("Job") if "-scale-down-" in job.name)
+    (job,) = (it for it in render(ONE_BROKER).of_kind("Job") if it.short_name.startswith("guard-"))
     metadata = job.body["metadata"]
     options = with_object(running(3), "Job", job.name, metadata=metadata, status={"active": 1})
     assert scale_down(render({"broker": {"replicas": 3}}, options=options))
@@ -253,12 +250,12 @@ def test_scale_down_hook_is_rendered_to_stop_one_that_still_runs(
 
 def test_unset_replicas_without_a_cluster_are_checked_and_never_shrink(release: Release) -> None:
     assert scale_down(release) == []
-    assert command(pod_spec(release, "keep-size"), "upgrade-guard")[3:] == ["keep-size"]
+    assert "--keep-size" in command(pod_spec(release, "guard"), "guard")
 
 
 def test_scale_down_hook_is_always_rendered_without_a_cluster(render: Render) -> None:
     (pod,) = scale_down(render(ONE_BROKER))
-    assert command(pod, "upgrade-guard")[3:6] == ["shrink", "--replicas", "1"]
+    assert "--replicas=1" in command(pod, "guard")
     assert [each["name"] for each in pod["initContainers"]] == ["tools"]
 
 
@@ -270,8 +267,7 @@ def test_reconciler_starts_without_waiting_for_the_brokers_image(render: Render)
 
 
 def scale_down(release: Release) -> list[dict[str, Any]]:
-    jobs = (job for job in release.of_kind("Job") if "-scale-down-" in job.name)
-    return [job.body["spec"]["template"]["spec"] for job in jobs]
+    return [pod for pod in guard(release) if "--replicas" in str(pod)]
 
 
 def helm_test(release: Release) -> dict[str, Any]:

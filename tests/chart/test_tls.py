@@ -311,10 +311,7 @@ def test_a_generated_certificate_holds_for_as_long_as_it_was_asked_to(render: Re
 def test_the_authoritys_key_is_in_no_pod(render: Render) -> None:
     release = render(tls(verifyClients=True))
     authority = release.get("Secret", "broker-ca").name
-    (guard,) = (pod for _, pod in pod_specs(release) if authority in json.dumps(pod))
-    assert "volumes" not in guard
-    references = [it["valueFrom"]["secretKeyRef"] for it in guard["containers"][0]["env"]]
-    assert [it["key"] for it in references if it["name"] == authority] == ["tls.crt"]
+    assert [name for name, pod in pod_specs(release) if authority in json.dumps(pod)] == []
     for name in ("broker-tls", "broker-client-tls"):
         assert secret(release, "broker-ca")["tls.key"] not in str(secret(release, name))
 
@@ -359,7 +356,7 @@ def test_whoever_verifies_the_broker_expects_the_name_of_its_certificate(render:
         for each in (container(pod, worker), pod["initContainers"][0]):
             env = {variable["name"]: variable.get("value") for variable in each["env"]}
             assert env["MQ_TLS_SERVER_NAME"] == "rabbit.example.com"
-    for name in ("reconciler", "doctor", "upgrade-guard", "rollback-guard"):
+    for name in ("reconciler", "doctor", "guard", "rollback-guard"):
         env = pod_spec(release, name)["containers"][0]["env"]
         assert {"name": "MANAGEMENT_SERVER_NAME", "value": "rabbit.example.com"} in env
     endpoints = release.get("ServiceMonitor", "broker").body["spec"]["endpoints"]

@@ -16,12 +16,11 @@ from chartproof.chart.values import merge
 from chartproof.paths import dig
 from devcluster import CHART, REPOSITORY
 from devcluster.node.cluster import NodeCluster
-from tests.chart.credentials_guard import parse_advice
 from tests.cluster.argo_cd import argo_cd
 from tests.cluster.operators import Operator
 from tests.cluster.reader import reader
 from tests.cluster.releases import TIMEOUT_SECONDS, end, wait_for
-from tests.docs.guide import File, section, steps
+from tests.docs.guide import read_files, section
 from tests.support.clones import commit, git
 
 PAGE = (REPOSITORY / "docs/chart/gitops.md").read_text("utf-8")
@@ -59,8 +58,7 @@ class Application:
 
     def apply(self, tag: str = "current") -> None:
         """Apply the page's Application, with our repositories and namespaces."""
-        (file,) = (step for step in steps(PAGE) if isinstance(step, File))
-        manifest = yaml.safe_load(file.text)
+        manifest = yaml.safe_load(read_files("chart/gitops.md")["application.yaml"])
         manifest["metadata"]["namespace"] = self._argo.target.namespace
         manifest["spec"]["destination"]["namespace"] = self.reader.target.namespace
         chart, values = manifest["spec"]["sources"]
@@ -110,30 +108,17 @@ class Application:
         """Wait until a sync has failed at least once."""
         return self.wait_until(lambda state: "Retrying" in state.message or state.phase == "Failed")
 
-    def types(self, heading: str) -> str:
-        """Type the one command in a section of the page, and return what it printed."""
+    def types(self, heading: str) -> None:
+        """Type the commands in a section of the page."""
         text = section(PAGE, heading)
         text = text.replace("--namespace shop", f"--namespace {self.reader.target.namespace}")
         text = text.replace("--namespace argocd", f"--namespace {self._argo.target.namespace}")
-        (outcome,) = self.reader.types(text)
-        return outcome.printed
+        self.reader.types(text)
 
-    def follow_credentials_advice(self) -> None:
-        """Run the commands that the hook has printed, and commit its values."""
-        logs = []
-
-        def has_log() -> bool:
-            try:
-                logs.append(self.types("Credentials"))
-            except AssertionError:  # Each retry replaces the hook's pod.
-                return False
-            return "gitops.md" in logs[-1]
-
-        wait_for(has_log)
-        commands, values = parse_advice(logs[-1])
-        (self.reader.folder / "advice.sh").write_text(commands)
-        self.reader.runs("sh -e advice.sh")
-        self.commit(values)
+    def follows(self, heading: str) -> None:
+        """Type a section's commands, and commit its values."""
+        self.types(heading)
+        self.commit(yaml.safe_load((self.reader.folder / "values.yaml").read_text()))
 
     def secrets(self) -> dict[str, Any]:
         """Return the data of each Secret in the release's namespace."""
@@ -178,8 +163,8 @@ def _chart_repository(folder: Path) -> Path:
     commit(folder)
     git(folder, "tag", "current")
 
-    # Without this hook, Argo CD installs generated credentials, as in a sync without hooks.
-    guard = folder / "chart/templates/hooks/credentials-guard.yaml"
+    # Without this check, Argo CD installs generated credentials, as in a sync without hooks.
+    guard = folder / "chart/templates/hooks/_guard.tpl"
     guard.write_text(guard.read_text().replace(".Release.IsInstall", "false"))
     commit(folder)
     git(folder, "tag", "unguarded")

@@ -324,7 +324,7 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
         upgrade = pool.submit(on_call.operator.helm, "upgrade", *SCALE_DOWN, code=1)
         log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=TIMEOUT_SECONDS)
         assert any("RabbitMQ is asked to stop" in line for line in log), upgrade.result()
-        (hook,) = watch.pods(f"{COMPONENT}=upgrade-guard")
+        (hook,) = watch.pods(f"{COMPONENT}=guard")
         kill_pod(on_call.target, hook)
         upgrade.result()
     members = on_call.rabbitmqctl("eval", "rabbit_nodes:list_members().")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,7 @@ from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch
 from tests.cluster.application import Application, application
 from tests.cluster.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
+from tests.support.certificates import Authority
 
 pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")
 
@@ -22,6 +24,7 @@ TYPO = {"extraConfig": "management.tcp.idle_timout = 1"}
 BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
 # As docs/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = {"enabled": True, "interNode": False, "plainListeners": True}
+CERTIFICATE_LIFE = timedelta(days=365)
 BROKER = "demo-rabbitmq-workers-broker"
 
 
@@ -46,8 +49,8 @@ def test_changes_and_reverted_mistakes_under_argo_cd_lose_no_message(
         app.commit(yaml.safe_load(worker_image(cluster).read_text()) | TRAFFIC)
         app.apply()
         print(f"\nthe defaults: refused; {app.wait_until_refused()}")
-        app.follow_credentials_advice()
-        print(f"the printed commands and values: {app.wait_until_healthy()}")
+        app.follows("Create the Secrets")
+        print(f"the page's commands and values: {app.wait_until_healthy()}")
 
         commit_something_unrelated(app)
         revert_a_typo(app)
@@ -94,10 +97,16 @@ def revert_a_refused_definition(app: Application) -> None:
 
 
 def turn_on_tls(app: Application) -> None:
-    with step(app, "TLS with the printed commands and values"):
+    with step(app, "TLS with an existing Secret"):
         app.commit({"broker": {"tls": ADD_TLS}})
         print(f"TLS with generated certificates: refused; {app.wait_until_refused()}")
-        app.follow_credentials_advice()
+
+        authority = Authority(app.reader.folder / "authority", CERTIFICATE_LIFE)
+        certificate, key = authority.issue(BROKER, valid=CERTIFICATE_LIFE)
+        files = {"ca.crt": authority.ca, "tls.crt": certificate, "tls.key": key}
+        options = (f"--from-file={name}={file}" for name, file in files.items())
+        app.operator.kubectl("create", "secret", "generic", "tls", *options)
+        app.commit({"broker": {"tls": {"source": "existingSecret", "existingSecret": "tls"}}})
 
     with step(app, "only TLS"):
         app.commit({"broker": {"tls": {"plainListeners": False}}})
@@ -131,7 +140,7 @@ def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credenti
 
         app.apply("current")
         app.wait_until_refused()
-        app.follow_credentials_advice()
+        app.follows("Keep the Secrets of a running release")
         print(f"\nthe upgrade: {app.wait_until_healthy()}")
         app.operator.doctor()
         assert app.secrets().items() >= live.items()
@@ -143,7 +152,7 @@ def test_sync_without_hooks_under_argo_cd_passes_a_full_quota(
     with application(cluster, "argo-quota", tmp_path) as app:
         app.commit(yaml.safe_load(worker_image(cluster).read_text()))
         app.apply()
-        app.follow_credentials_advice()
+        app.follows("Create the Secrets")
         app.wait_until_healthy()
 
         app.operator.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")

@@ -13,6 +13,7 @@ import yaml
 from devcluster.helm import Target
 from devcluster.install import ensure_namespace
 from devcluster.node.cluster import NodeCluster
+from devcluster.programs import Program
 from devcluster.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
 from tests.docs.guide import Outcome, follow
@@ -29,6 +30,7 @@ class Reader:
 
     folder: Path
     target: Target
+    helm: Program = HELM4
 
     @property
     def watch(self) -> Watch:
@@ -37,7 +39,7 @@ class Reader:
 
     def types(self, page: str, code: int = 0, **environment: str) -> Sequence[Outcome]:
         """Do what a page says; every command has to end with `code` and print what is shown."""
-        programs = (HELM4.path().parent, KUBECTL.path().parent, JQ.path().parent)
+        programs = (self.helm.path().parent, KUBECTL.path().parent, JQ.path().parent)
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("KUBECONFIG", str(self.folder / "kubeconfig"))
             for name, text in {**homes(self.folder / "helm"), **environment}.items():

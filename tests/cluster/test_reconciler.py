@@ -72,11 +72,10 @@ class Operator(operators.Operator):
 
 @pytest.fixture(scope="module")
 def operator(cluster: NodeCluster) -> Iterator[Operator]:
-    """Install a release with traffic. Its first revision claims to have an older RabbitMQ."""
+    """Install a release with traffic."""
     operator = Operator(create_target(cluster, "sequence"))
     flowing = f"audit=true,producer.rate={GENTLE_RATE}"
-    operator.upgrade(f"{NO_WORKERS},{POLICIES},broker.upgradeGuard.version=4.2.0")
-    operator.upgrade(f"{flowing},{POLICIES},{FIRST}", "--reset-values")
+    operator.upgrade(f"{flowing},{POLICIES},{FIRST}")
     yield operator
     end(operator.target)
 
@@ -134,15 +133,6 @@ def test_release_without_workers_passes_helm_test_with_its_warnings(
     report = without_workers.helm("test", "--logs")
     assert "warning: values: broker.replicas is 1" in report
     assert "The release is healthy" in report
-
-
-def test_rollback_to_an_older_rabbitmq_is_refused_and_has_a_way_out(
-    without_workers: Operator,
-) -> None:
-    operator = without_workers
-    running = operator.revision()
-    assert "4.2.0 is older than the running 4.3.6" in operator.helm("rollback", "1", code=1)
-    operator.helm("rollback", str(running))  # As the refusal says.
 
 
 def test_upgrade_that_the_broker_refuses_is_rolled_back(without_workers: Operator) -> None:

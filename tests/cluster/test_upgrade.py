@@ -92,7 +92,7 @@ def refused(target: Target, *sets: str) -> str:
 def logs_of_the_guard(target: Target) -> str:
     """Return what kubectl shows of the upgrade guard, as docs/chart/operating.md says."""
     page = (REPOSITORY / "docs/chart/operating.md").read_text("utf-8")
-    (typed,) = re.findall(r"`kubectl (logs .*?upgrade-guard)`", page)
+    (typed,) = re.findall(r"`kubectl (logs .*?guard)`", page)
     return run_kubectl(target, typed)
 
 

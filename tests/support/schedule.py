@@ -34,6 +34,7 @@ LONGEST = (
     "test_migrating",
     "test_node",
     "test_gitops",
+    "test_rollback",
     "test_cert_manager",
     "test_published",
     "test_leaders",

@@ -71,7 +71,7 @@
 {{- if ne .path .component }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" .component) }}
 - $worker: use a name of lower-case letters, digits and dashes that begins with a letter and does not end with a dash
-{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|reconciler|await|doctor|upgrade-guard|workers-dashboard|broker.*)$" .component }}
+{{- else if regexMatch "^(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|reconciler|await|doctor|guard|preflight|workers-dashboard|broker.*)$" .component }}
 - $worker: {{ quote $name }} is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}

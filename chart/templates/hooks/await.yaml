@@ -1,21 +1,81 @@
+{{- /*
+Holds Helm until the brokers are updated and match the values, and prints what they refused or what is left over.
+Argo CD skips it: a sync runs until its PostSync hook can start, and until then its revert can't.
+*/ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- $timeout := int .Values.reconciler.timeoutSeconds -}}
-{{- $events := "post-install,post-upgrade,post-rollback" -}}
-{{- $command := list "wait" "--timeout" (toString $timeout) -}}
-{{- if .Values.broker.enabled -}}
+{{- $scope := dict "root" . "component" "await" "values" .facts.admin -}}
+{{- $image := include "rabbitmq-workers.admin.image" . -}}
+{{- $code := include "rabbitmq-workers.admin.codeVolume" . -}}
 {{- /* A name of its own for each revision, or DNS could answer with the last one from its cache. */ -}}
 {{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.revision)) -}}
-{{- $command = concat $command (list "--service" (printf "%s.%s.svc.%s." $service .Release.Namespace .Values.clusterDomain) "--hosts") -}}
-{{- range until .facts.replicas -}}
-{{- $command = append $command (printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .))) -}}
-{{- end -}}
-# Lists the brokers that are updated and ready, for the Job below.
+{{- /* A hook that fails, or outlasts Helm's --timeout, leaves a rollback pending. So that one is brief, and only reports. */ -}}
+{{- $timeout := int .Values.reconciler.timeoutSeconds -}}
+{{- range list
+      (dict "name" "await" "events" "post-install,post-upgrade" "timeout" $timeout)
+      (dict "name" "rollback-await" "events" "post-rollback" "timeout" (min $timeout 120)) }}
+{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) .timeout $image $code $service $.facts.state.checksum }}
+{{- $name := include "rabbitmq-workers.hashedName" (dict "root" $ "suffix" .name "content" $inputs) }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "await" "name" $name "annotations" (dict
+        "helm.sh/hook" .events
+        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed"
+        "argocd.argoproj.io/hook" "Skip")) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: {{ add .timeout 300 }}
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      {{- include "rabbitmq-workers.podMetadata" $scope | nindent 6 }}
+    spec:
+      restartPolicy: Never
+      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      containers:
+        - name: await
+          {{- $image | nindent 10 }}
+          command:
+            - python3
+            - -m
+            - admin
+            - wait
+            - --timeout={{ .timeout }}
+            {{- if $.Values.broker.enabled }}
+            - --service={{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}.
+            - --hosts
+            {{- range until $.facts.replicas }}
+            - {{ include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .) }}.
+            {{- end }}
+            {{- end }}
+            {{- if eq .events "post-rollback" }}
+            - --report-only
+            {{- end }}
+          env:
+            - name: CHECKSUM
+              value: {{ quote $.facts.state.checksum }}
+            - name: PYTHONPATH
+              value: /code
+            - name: RECONCILER_URL
+              value: http://{{ $.facts.fullname }}-reconciler:8080
+          {{- include "rabbitmq-workers.resourcesAndSecurity" $scope.values | nindent 10 }}
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+      volumes:
+        {{- $code | nindent 8 }}
+{{- end }}
+{{- if .Values.broker.enabled }}
+---
+# Lists the brokers that are updated and ready, for the Jobs above.
 apiVersion: v1
 kind: Service
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "await" "name" $service "annotations" (dict
-        "helm.sh/hook" $events
+        "helm.sh/hook" "post-install,post-upgrade,post-rollback"
         "helm.sh/hook-weight" "-1"
         "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
         "argocd.argoproj.io/hook" "Skip")) | nindent 2 }}
@@ -29,16 +89,5 @@ spec:
     - name: epmd
       port: 4369
       targetPort: epmd
----
-{{ end -}}
-# Holds Helm until the brokers are updated and match the values, and prints what they refused or what is left over.
-{{ include "rabbitmq-workers.admin.job" (dict
-      "root" .
-      "component" "await"
-      "name" "await"
-      "hook" $events
-      "logs" "hook-succeeded,hook-failed"
-      "deadline" (add $timeout 300)
-      "command" $command
-      "env" (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" (printf "http://%s-reconciler:8080" .facts.fullname))) }}
+{{- end }}
 {{- end }}

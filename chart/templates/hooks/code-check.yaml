@@ -9,8 +9,22 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
 {{- end -}}
 {{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}
-{{- $pod := include "rabbitmq-workers.codeCheck.pod" $worker -}}
-{{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" (print $pod (toJson $modules))) -}}
+{{- /* It borrows a worker's image and nodes. A mesh's sidecar would keep the Job from ending. */ -}}
+{{- $values := dict
+      "serviceAccount" (dict "create" false "name" "" "automount" false)
+      "podLabels" (dict "sidecar.istio.io/inject" "false")
+      "podAnnotations" (dict "linkerd.io/inject" "disabled")
+      "resources" $worker.values.resources
+      "securityContext" $worker.values.securityContext
+      "podSecurityContext" $worker.values.podSecurityContext
+      "nodeSelector" $worker.values.nodeSelector
+      "tolerations" $worker.values.tolerations
+      "affinity" (pick $worker.values.affinity "nodeAffinity")
+      "terminationGracePeriodSeconds" 5 -}}
+{{- $scope := dict "root" . "component" "code-check" "values" $values -}}
+{{- $script := .Subcharts.runtime.Files.Get "installer/check_syntax.py" -}}
+{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) $worker.image $worker.pullPolicy $script (toJson $modules) -}}
+{{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" $inputs) -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -31,44 +45,28 @@ spec:
   activeDeadlineSeconds: 1800
   ttlSecondsAfterFinished: 3600
   template:
-    {{- $pod | nindent 4 }}
+    metadata:
+      {{- include "rabbitmq-workers.podMetadata" $scope | nindent 6 }}
+    spec:
+      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: check
+          image: {{ quote $worker.image }}
+          imagePullPolicy: {{ $worker.pullPolicy }}
+          command:
+            - python3
+            - -I
+            - -c
+            - {{ toJson $script }}
+            - /code
+          {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 10 }}
+          volumeMounts:
+            - name: code
+              mountPath: /code
       volumes:
         - name: code
           configMap:
             name: {{ quote $name }}
             {{- include "rabbitmq-workers.codeFiles.items" $modules | nindent 12 }}
 {{- end }}
-
-{{/* The Job's pod template without its volumes. It borrows a worker's image and nodes. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.codeCheck.pod" -}}
-{{- /* A mesh's sidecar would keep the Job from ending. */ -}}
-{{- $values := dict
-      "serviceAccount" (dict "create" false "name" "" "automount" false)
-      "podLabels" (dict "sidecar.istio.io/inject" "false")
-      "podAnnotations" (dict "linkerd.io/inject" "disabled")
-      "podSecurityContext" .values.podSecurityContext
-      "nodeSelector" .values.nodeSelector
-      "tolerations" .values.tolerations
-      "affinity" (pick .values.affinity "nodeAffinity")
-      "terminationGracePeriodSeconds" 5 -}}
-{{- $scope := dict "root" .root "component" "code-check" "values" $values -}}
-metadata:
-  {{- include "rabbitmq-workers.podMetadata" $scope | nindent 2 }}
-spec:
-  {{- include "rabbitmq-workers.podSpec" $scope | nindent 2 }}
-  restartPolicy: Never
-  containers:
-    - name: check
-      image: {{ quote .image }}
-      imagePullPolicy: {{ .pullPolicy }}
-      command:
-        - python3
-        - -I
-        - -c
-        - {{ .root.Subcharts.runtime.Files.Get "installer/check_syntax.py" | toJson }}
-        - /code
-      {{- include "rabbitmq-workers.resourcesAndSecurity" .values | nindent 6 }}
-      volumeMounts:
-        - name: code
-          mountPath: /code
-{{- end -}}

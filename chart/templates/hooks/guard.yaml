@@ -1,93 +1,101 @@
+{{- /*
+Refuses a change that would do harm, and moves the replicas off brokers that leave. It runs before the release's objects
+are updated, so it brings its own files, and sees the old Secrets, which match the running brokers.
+*/ -}}
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
-{{- /* These hooks see the old Secrets, which match the running brokers. */ -}}
-{{- $files := print
-      (include "rabbitmq-workers.admin.cookieSource" .)
-      (include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator"))
-      (include "rabbitmq-workers.admin.caSource" .)
-      (include "rabbitmq-workers.guard.recordSource" .) -}}
-{{- $env := include "rabbitmq-workers.guard.env" . | fromYaml -}}
-{{- $guard := dict "root" . "component" "upgrade-guard" "isPreHook" true "files" $files "env" $env "logs" "hook-failed" "deadline" 300 -}}
-{{- $version := list -}}
-{{- with .facts.version }}{{ $version = list "--version" . }}{{ end -}}
-{{- $image := include "rabbitmq-workers.broker.image" . -}}
-{{- $liveImage := include "rabbitmq-workers.guard.liveImage" . -}}
-{{- $replicas := .facts.replicas -}}
-{{- $firstLeaving := printf "%s." (include "rabbitmq-workers.broker.host" (dict "root" . "ordinal" $replicas)) -}}
-{{- $size := list "--replicas" (toString $replicas) "--first-leaving-host" $firstLeaving -}}
-# Refuses a rollback to an older RabbitMQ, and shrinks the cluster for one to fewer brokers. Helm runs the hook of the
-# revision that it goes back to, so every revision has one.
-{{ include "rabbitmq-workers.admin.job" (merge (dict
-      "name" "rollback-guard"
-      "hook" "pre-rollback"
-      "command" (concat (list "prepare-rollback") $size $version)
-      "toolsImage" $image
-      "deadline" 3600
-    ) $guard) }}
-{{- if and .Values.broker.upgradeGuard.enabled $version (ne $liveImage $image) }}
+{{- if .facts.hasReconciler -}}
+{{- $scope := dict "root" . "component" "guard" "values" .facts.preHook -}}
+{{- $events := .facts.isShared | ternary "pre-install,pre-upgrade" "pre-upgrade,pre-rollback" -}}
+{{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
+{{- $metadata := include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) -}}
+{{- $code := dict "root" . "packages" (.facts.isShared | ternary "**" "{common,brokers,guard}/*") -}}
+{{- $items := include "rabbitmq-workers.admin.codeItems" $code | trim -}}
+{{- $image := include "rabbitmq-workers.admin.image" . -}}
+{{- $env := include "rabbitmq-workers.guard.env" . -}}
+{{- $sources := include "rabbitmq-workers.guard.sources" . | trim -}}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- $metadata | nindent 2 }}
+data:
+  {{- include "rabbitmq-workers.admin.code" $code | trim | nindent 2 }}
+{{- if .facts.isShared }}
 ---
-# Checks that the running brokers can be upgraded to the new RabbitMQ version.
-{{ include "rabbitmq-workers.admin.job" (merge (dict
-      "name" "upgrade-guard"
-      "hook" "pre-upgrade"
-      "command" (prepend $version "check-upgrade")
-    ) $guard) }}
-{{- end }}
-{{- if and (not .facts.liveStatefulSet) (not .facts.hasReplicas) (eq $replicas 1) }}
----
-# Without a view of the cluster, an unset broker.replicas means one. This refuses that if the release has more.
-{{ include "rabbitmq-workers.admin.job" (merge (dict "name" "keep-size" "hook" "pre-upgrade" "command" (list "keep-size")) $guard) }}
-{{- else if include "rabbitmq-workers.guard.mayShrink" . }}
----
-# Moves the replicas off the brokers beyond broker.replicas, and removes those from the cluster.
-{{ include "rabbitmq-workers.admin.job" (merge (dict
-      "name" "scale-down"
-      "hook" "pre-upgrade"
-      "weight" "1"
-      "command" (prepend $size "shrink")
-      "toolsImage" $image
-      "deadline" 3600
-    ) $guard) }}
-{{- end }}
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- $metadata | nindent 2 }}
+type: Opaque
+{{ dict "desired.json" .facts.state.desired "release.json" .facts.state.release | include "rabbitmq-workers.stringData" }}
 {{- end }}
 
-{{/* Prints "true" if an upgrade needs the scale-down hook. Usage: root */}}
-{{- define "rabbitmq-workers.guard.mayShrink" -}}
-{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
-{{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
-{{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
-{{- if not .facts.liveStatefulSet -}}
-{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
-true
-{{- else if gt $liveSize .facts.replicas -}}
-true
-{{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
-{{- /* A scale-down that Helm gave up on goes on until the next hook stops it. */ -}}
-true
-{{- end -}}
-{{- end -}}
-
-{{/* Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. Usage: root */}}
-{{- define "rabbitmq-workers.guard.env" -}}
-{{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
-{{- include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" $host) -}}
-{{- end -}}
-
-{{/* The volume source of what the last revision has recorded in broker/configmap.yaml. Usage: root */}}
-{{- define "rabbitmq-workers.guard.recordSource" }}
-- configMap:
-    name: {{ .facts.broker }}
-    optional: true
-    items:
-      {{- range list "management-url" "replicas" "version" }}
-      - key: {{ . }}
-        path: {{ . }}
+{{- range include "rabbitmq-workers.guard.jobs" . | fromYamlArray }}
+{{- $values := $scope.values }}
+{{- $tools := "" }}
+{{- $toolsVolumes := "" }}
+{{- if .mayShrink }}
+{{- /* Under a quota, a rollback must fit wherever an upgrade did. So the two containers share the limits of one. */}}
+{{- $values = include "rabbitmq-workers.guard.share" (dict "values" $scope.values "percent" 25) | fromJson }}
+{{- $rest := include "rabbitmq-workers.guard.share" (dict "values" $scope.values "percent" 75) | fromJson }}
+{{- $tools = include "rabbitmq-workers.tools.container" (dict "root" $ "values" $rest) }}
+{{- $toolsVolumes = include "rabbitmq-workers.tools.volumes" $ }}
+{{- end }}
+{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) .command $image $env $items $sources $tools $toolsVolumes }}
+{{- $name := include "rabbitmq-workers.hashedName" (dict "root" $ "suffix" .name "content" $inputs) }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- /* It runs last: once brokers have left, no other hook may refuse. */}}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" (dict
+        "helm.sh/hook" .events
+        "helm.sh/hook-weight" "1"
+        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed")) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: {{ if .mayShrink }}3600{{ else }}300{{ end }}
+  # Helm keeps a failed Job, and `kubectl apply` keeps all.
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      {{- include "rabbitmq-workers.podMetadata" $scope | nindent 6 }}
+    spec:
+      restartPolicy: Never
+      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      {{- if .mayShrink }}
+      initContainers:
+        {{- $tools | nindent 8 }}
+          # A sidecar: it ends with the main container.
+          restartPolicy: Always
       {{- end }}
-{{- end -}}
-
-{{/* Prints the image of the running brokers, if there are any. Usage: root */}}
-{{- define "rabbitmq-workers.guard.liveImage" -}}
-{{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
-{{- if eq .name "broker" }}{{ .image }}{{ end -}}
-{{- end -}}
-{{- end -}}
+      containers:
+        - name: guard
+          {{- $image | nindent 10 }}
+          command: {{ toJson .command }}
+          {{- include "rabbitmq-workers.env" (list (fromYaml $env) (dict "PYTHONPATH" "/code")) | nindent 10 }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 10 }}
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            {{- if .mayShrink }}
+            - name: tools
+              mountPath: /run/tools
+            {{- end }}
+      volumes:
+        - name: code
+          configMap:
+            name: {{ $.facts.fullname }}-guard
+            items:
+              {{- $items | nindent 14 }}
+        - name: secrets
+          projected:
+            sources:
+              {{- $sources | nindent 14 }}
+        {{- if .mayShrink }}
+        {{- $toolsVolumes | nindent 8 }}
+        {{- end }}
+{{- end }}
+{{- end }}

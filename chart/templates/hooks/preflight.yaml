@@ -1,18 +1,20 @@
 {{- /*
 RabbitMQ reads its new configuration on its new image, so that a typo or a missing image stops no broker. The release's
 Secrets and volumes may not exist yet, so the pod has none. Not before a rollback, which is often the repair.
+It is no init container of the guard, because Helm wouldn't print its log.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
 {{- $liveLabels := dig "spec" "template" "metadata" "labels" dict .facts.liveStatefulSet -}}
 {{- if ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
-{{- $scope := dict "root" . "component" "preflight" -}}
-{{- $pod := include "rabbitmq-workers.preflight.pod" . -}}
+{{- $broker := .Values.broker -}}
+{{- $values := include "rabbitmq-workers.preflight.values" . | fromJson -}}
+{{- $scope := dict "root" . "component" "preflight" "values" $values -}}
 {{- /* For an image that can't be pulled, Helm prints only the Job's name. */ -}}
-{{- $tag := regexReplaceAll "[^a-z0-9]+" (.Values.broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
+{{- $tag := regexReplaceAll "[^a-z0-9]+" ($broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
 {{- $suffix := printf "-preflight-%s" $tag | trimSuffix "-" -}}
 {{- $prefix := trunc (sub 54 (len $suffix) | int) .facts.fullname | trimSuffix "-" -}}
-{{- $hash := print $pod (toJson .facts.revision) | sha256sum | trunc 8 -}}
+{{- $hash := print (include "rabbitmq-workers.hookInputs" $scope) (toJson .facts.revision) | sha256sum | trunc 8 -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -30,7 +32,7 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- /* Before the guards, one of which has a sidecar on this image. */}}
+  {{- /* Before the guard, which may have a sidecar on this image. */}}
   {{- $annotations := dict
         "helm.sh/hook" "pre-upgrade"
         "helm.sh/hook-weight" "-2"
@@ -42,46 +44,52 @@ spec:
   activeDeadlineSeconds: {{ int .Values.broker.preflight.timeoutSeconds }}
   ttlSecondsAfterFinished: 3600
   template:
-    {{- $pod | nindent 4 }}
+    metadata:
+      {{- include "rabbitmq-workers.podMetadata" $scope | nindent 6 }}
+    spec:
+      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      restartPolicy: Never
+      containers:
+        - name: preflight
+          image: {{ include "rabbitmq-workers.broker.image" . | quote }}
+          imagePullPolicy: {{ $broker.image.pullPolicy }}
+          command: [bash, /etc/rabbitmq/conf.d/preflight.sh]
+          {{- $mountsPlugins := toJson $broker.extraVolumeMounts | regexMatch `"mountPath":"[^"]*plugins` }}
+          {{- if or $mountsPlugins (hasKey $broker.env "RABBITMQ_PLUGINS_DIR") }}
+          env:
+            - name: MAY_MOUNT_PLUGINS
+              value: "true"
+          {{- end }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 10 }}
+          volumeMounts:
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: config
+          configMap:
+            name: {{ .facts.fullname }}-preflight
+        - name: tmp
+          emptyDir: {}
 {{- end }}
 {{- end }}
 
-{{/* The Job's pod: as small as the other hooks, but with the brokers' nodeSelector and tolerations. Usage: root */}}
-{{- define "rabbitmq-workers.preflight.pod" -}}
-{{- $broker := .Values.broker -}}
-{{- $values := omit .facts.preHook "nodeSelector" "tolerations" "serviceAccount" -}}
-{{- $_ := set $values "nodeSelector" $broker.nodeSelector -}}
-{{- $_ := set $values "tolerations" $broker.tolerations -}}
+{{/* The pod's values as JSON: those of the other hooks, but on the brokers' nodes. Usage: root */}}
+{{- define "rabbitmq-workers.preflight.values" -}}
+{{- $values := deepCopy .facts.preHook -}}
+{{- $_ := set $values "nodeSelector" .Values.broker.nodeSelector -}}
+{{- $_ := set $values "tolerations" .Values.broker.tolerations -}}
+
 {{- /* The running brokers' account is sure to exist, and may have the image's pull secret. */ -}}
-{{- $account := dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet -}}
-{{- $_ := set $values "serviceAccount" (dict "create" false "name" $account "automount" false) -}}
-{{- $scope := dict "root" . "component" "preflight" "values" $values -}}
-metadata:
-  {{- include "rabbitmq-workers.podMetadata" $scope | nindent 2 }}
-spec:
-  {{- include "rabbitmq-workers.podSpec" $scope | nindent 2 }}
-  restartPolicy: Never
-  containers:
-    - name: preflight
-      image: {{ include "rabbitmq-workers.broker.image" . | quote }}
-      imagePullPolicy: {{ $broker.image.pullPolicy }}
-      command: [bash, /etc/rabbitmq/conf.d/preflight.sh]
-      {{- $mountsPlugins := toJson $broker.extraVolumeMounts | regexMatch `"mountPath":"[^"]*plugins` }}
-      {{- if or $mountsPlugins (hasKey $broker.env "RABBITMQ_PLUGINS_DIR") }}
-      env:
-        - name: MAY_MOUNT_PLUGINS
-          value: "true"
-      {{- end }}
-      {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 6 }}
-      volumeMounts:
-        - name: config
-          mountPath: /etc/rabbitmq/conf.d
-        - name: tmp
-          mountPath: /tmp
-  volumes:
-    - name: config
-      configMap:
-        name: {{ .facts.fullname }}-preflight
-    - name: tmp
-      emptyDir: {}
+{{- $_ := set $values.serviceAccount "name" (dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet) -}}
+
+{{- /* Erlang needs seconds of CPU, which a tiny request doesn't get on a busy node. Ask for 100m, unless the limit is lower. */ -}}
+{{- $resources := $values.resources | default dict -}}
+{{- $request := dig "requests" "cpu" 0 $resources | include "rabbitmq-workers.amount" | float64 -}}
+{{- $limit := dig "limits" "cpu" 1 $resources | include "rabbitmq-workers.amount" | float64 -}}
+{{- if and (lt $request 0.1) (ge $limit 0.1) -}}
+{{- $_ := set $values "resources" (mergeOverwrite $resources (dict "requests" (dict "cpu" "100m"))) -}}
+{{- end -}}
+{{- toJson $values -}}
 {{- end -}}

@@ -3,7 +3,7 @@ Selects one of three groups. Each pod of the release is in exactly one, so none 
 has all the rest, such as CronJobs. Usage: dict "root" $ "group" (broker, admin or workers)
 */}}
 {{- define "rabbitmq-workers.networkPolicy.pods" -}}
-{{- $admin := "await, doctor, guard, reconciler, upgrade-guard, admission" -}}
+{{- $admin := "await, doctor, guard, reconciler" -}}
 matchLabels:
   {{- .root.facts.releaseLabels | nindent 2 }}
 matchExpressions:

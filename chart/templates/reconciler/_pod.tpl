@@ -1,12 +1,4 @@
-{{/*
-The pods that run charts/runtime/admin: the reconciler, the hooks and `helm test`. They take an ADMIN scope:
-  root, component   as in any SCOPE
-  command           the arguments of `python3 -m admin`, or in a guard of `python3 -m admin.guard`
-  env               variables, if any
-  files             sources of the projected volume /run/secrets/rabbitmq, as YAML, if any
-  toolsImage        the broker image, for a pod that needs the sidecar of _tools.tpl. Only a hook gets the container here
-  isPreHook         true for a hook that runs before the release's objects are updated, and can't rely on them
-*/}}
+{{/* Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of `helm test`. */}}
 
 {{/*
 Stores their values in `.facts.admin`. They follow the broker's pod, so that values written for a cluster's
@@ -35,113 +27,20 @@ rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: roo
 {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
 {{- end -}}
 
-{{/* A pod spec with one container, which the caller may go on with. Usage: ADMIN */}}
-{{- define "rabbitmq-workers.admin.podSpec" -}}
-{{- $values := .root.facts.admin -}}
-{{- $code := printf "%s-reconciler" .root.facts.fullname -}}
-{{- $module := "admin" -}}
-{{- $packages := "**" -}}
-{{- $toolsValues := $values -}}
-{{- if .isPreHook -}}
-{{- $values = .root.facts.preHook -}}
-{{- $code = printf "%s-%s" .root.facts.fullname .component -}}
-{{- if eq .component "upgrade-guard" }}{{ $module = "admin.guard" }}{{ $packages = "{common,brokers,guard}/*" }}{{ end -}}
-{{- end -}}
-{{- /* Under a quota, a rollback must fit wherever an upgrade did. So every hook's pod has the same total of limits. */ -}}
-{{- if and .isPreHook .toolsImage -}}
-{{- $toolsValues = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 75) | fromJson -}}
-{{- $values = include "rabbitmq-workers.admin.share" (dict "values" $values "percent" 25) | fromJson -}}
-{{- end -}}
-{{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "values" $values) }}
-volumes:
-  - name: code
-    configMap:
-      name: {{ $code }}
-      items:
-        {{- include "rabbitmq-workers.admin.codeItems" (dict "root" .root "packages" $packages) | trim | nindent 8 }}
-  {{- with .files }}
-  - name: secrets
-    projected:
-      sources:
-        {{- trim . | nindent 8 }}
-  {{- end }}
-  {{- if .toolsImage }}
-  {{- include "rabbitmq-workers.tools.volumes" .root | nindent 2 }}
-  {{- end }}
-  {{- if and .toolsImage .isPreHook }}
-initContainers:
-  {{- include "rabbitmq-workers.tools.container" (dict "root" .root "image" .toolsImage "values" $toolsValues) | nindent 2 }}
-    # A sidecar: it ends with the main container.
-    restartPolicy: Always
-  {{- end }}
-containers:
-  - name: {{ .component }}
-    {{- $image := .root.Values.reconciler.image }}
-    image: {{ include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" (include "rabbitmq-workers.pythonTag" .root)) | quote }}
-    imagePullPolicy: {{ $image.pullPolicy }}
-    command: {{ concat (list "python3" "-m" $module) .command | toJson }}
-    {{- include "rabbitmq-workers.env" (list (dict "PYTHONPATH" "/code") .env) | nindent 4 }}
-    {{- include "rabbitmq-workers.resourcesAndSecurity" $values | nindent 4 }}
-    volumeMounts:
-      - name: code
-        mountPath: /code/admin
-      {{- if .files }}
-      - name: secrets
-        mountPath: /run/secrets/rabbitmq
-      {{- end }}
-      {{- if .toolsImage }}
-      - name: tools
-        mountPath: /run/tools
-      {{- end }}
+{{/* Their container's image and imagePullPolicy. Usage: root */}}
+{{- define "rabbitmq-workers.admin.image" -}}
+{{- $image := .Values.reconciler.image -}}
+image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" (include "rabbitmq-workers.pythonTag" .)) | quote }}
+imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
-{{/*
-Prints values as JSON, with a part of their limits. The requests stay whole, since a LimitRange may allow no less.
-Usage: dict "values" VALUES "percent" NUMBER
-*/}}
-{{- define "rabbitmq-workers.admin.share" -}}
-{{- $values := deepCopy .values -}}
-{{- $limits := $values.resources.limits | default dict -}}
-{{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
-{{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
-{{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
-{{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
-{{- if eq $name "cpu" -}}
-{{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
-{{- else -}}
-{{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $values -}}
-{{- end -}}
-
-{{/* A hook Job. Usage: ADMIN "name" SUFFIX "hook" EVENTS "logs" OUTPUT_LOG_POLICY "deadline" SECONDS ["weight" ORDER] */}}
-{{- define "rabbitmq-workers.admin.job" -}}
-{{- $pod := include "rabbitmq-workers.podMetadata" (dict "root" .root "component" .component "values" .root.facts.admin) -}}
-{{- $spec := include "rabbitmq-workers.admin.podSpec" . -}}
-{{- $annotations := dict
-      "helm.sh/hook" .hook
-      "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-      "helm.sh/hook-output-log-policy" .logs -}}
-{{- with .weight }}{{ $_ := set $annotations "helm.sh/hook-weight" . }}{{ end -}}
-{{- /* Argo CD starts a PostSync hook once all pods are healthy. Until then the sync runs on, and its revert can't start. */ -}}
-{{- if not .isPreHook }}{{ $_ := set $annotations "argocd.argoproj.io/hook" "Skip" }}{{ end -}}
-{{- $name := include "rabbitmq-workers.hashedName" (dict "root" .root "suffix" .name "content" (print $pod $spec)) -}}
-apiVersion: batch/v1
-kind: Job
-metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" .root "component" .component "name" $name "annotations" $annotations) | nindent 2 }}
-spec:
-  backoffLimit: 0
-  activeDeadlineSeconds: {{ .deadline }}
-  # Helm keeps a failed Job, and `kubectl apply` keeps all.
-  ttlSecondsAfterFinished: 3600
-  template:
-    metadata:
-      {{- $pod | nindent 6 }}
-    spec:
-      restartPolicy: Never
-      {{- $spec | nindent 6 }}
+{{/* The volume with all of the code. Usage: root */}}
+{{- define "rabbitmq-workers.admin.codeVolume" -}}
+- name: code
+  configMap:
+    name: {{ .facts.fullname }}-reconciler
+    items:
+      {{- include "rabbitmq-workers.admin.codeItems" (dict "root" . "packages" "**") | trim | nindent 6 }}
 {{- end -}}
 
 {{/*

@@ -3,10 +3,10 @@ The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/bro
 other, so it has their image, settings and certificate.
 */}}
 
-{{/* The container. Usage: dict "root" $ "image" IMAGE "values" VALUES */}}
+{{/* The container. Usage: dict "root" $ "values" VALUES */}}
 {{- define "rabbitmq-workers.tools.container" -}}
 - name: tools
-  image: {{ quote .image }}
+  image: {{ include "rabbitmq-workers.broker.image" .root | quote }}
   imagePullPolicy: {{ .root.Values.broker.image.pullPolicy }}
   command: [bash, /code/admin/brokers/tools.sh]
   {{- $env := dict

@@ -2,16 +2,10 @@
 {{- if .facts.hasReconciler -}}
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
-{{- $admin := dict
-      "root" .
-      "component" "reconciler"
-      "command" (list "reconcile")
-      "env" (merge $env (dict "CHECKSUM" .facts.state.checksum "RECONCILER_URL" "http://localhost:8080"))
-      "files" (include "rabbitmq-workers.reconciler.files" .) -}}
 {{- /* Helm's last hook reports a refusal, and `--wait` starts it once this pod is ready. Argo CD has only this pod's health. */ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
-{{- if and .Values.broker.enabled (gt .facts.replicas 1) -}}
-{{- $_ := set $admin "toolsImage" (include "rabbitmq-workers.broker.image" .) -}}
+{{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
+{{- if $hasTools -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
@@ -36,7 +30,25 @@ spec:
     metadata:
       {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) $scope) | nindent 6 }}
     spec:
-      {{- include "rabbitmq-workers.admin.podSpec" $admin | nindent 6 }}
+      {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
+      containers:
+        - name: reconciler
+          {{- include "rabbitmq-workers.admin.image" . | nindent 10 }}
+          command: [python3, -m, admin, reconcile]
+          {{- include "rabbitmq-workers.env" (list $env (dict
+                "CHECKSUM" .facts.state.checksum
+                "PYTHONPATH" "/code"
+                "RECONCILER_URL" "http://localhost:8080")) | nindent 10 }}
+          {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.admin | nindent 10 }}
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            {{- if $hasTools }}
+            - name: tools
+              mountPath: /run/tools
+            {{- end }}
           ports:
             - name: metrics
               containerPort: 8080
@@ -52,33 +64,38 @@ spec:
               port: metrics
             periodSeconds: 30
             timeoutSeconds: 10
-        {{- with $admin.toolsImage }}
+        {{- if $hasTools }}
         # Not an init container: `doctor` must run even if the broker's image can't be pulled.
-        {{- include "rabbitmq-workers.tools.container" (dict "root" $ "image" . "values" $.facts.admin) | nindent 8 }}
+        {{- include "rabbitmq-workers.tools.container" $scope | nindent 8 }}
+        {{- end }}
+      volumes:
+        {{- include "rabbitmq-workers.admin.codeVolume" . | nindent 8 }}
+        # The desired state, and every Secret that it refers to.
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: {{ .facts.fullname }}-reconciler
+              {{- if .facts.isShared }}
+              {{- include "rabbitmq-workers.admin.externalSources" . | trim | nindent 14 }}
+              {{- else }}
+              {{- include "rabbitmq-workers.admin.cookieSource" . | trim | nindent 14 }}
+              {{- include "rabbitmq-workers.admin.caSource" . | trim | nindent 14 }}
+              {{- range $role, $user := .facts.users }}
+              {{- include "rabbitmq-workers.admin.loginSource" (dict "root" $ "role" $role) | trim | nindent 14 }}
+              {{- end }}
+              {{- with .Values.broker.definitions }}
+              {{- if .existingSecret }}
+              - secret:
+                  name: {{ quote .existingSecret }}
+                  optional: true
+                  items:
+                    - key: {{ quote .secretKey }}
+                      path: import.json
+              {{- end }}
+              {{- end }}
+              {{- end }}
+        {{- if $hasTools }}
+        {{- include "rabbitmq-workers.tools.volumes" . | nindent 8 }}
         {{- end }}
 {{- end }}
-
-{{/* The desired state, and every Secret that it refers to. Usage: root */}}
-{{- define "rabbitmq-workers.reconciler.files" -}}
-- secret:
-    name: {{ .facts.fullname }}-reconciler
-{{- if .facts.isShared }}
-{{- include "rabbitmq-workers.admin.externalSources" . }}
-{{- else }}
-{{- include "rabbitmq-workers.admin.cookieSource" . }}
-{{- include "rabbitmq-workers.admin.caSource" . }}
-{{- range $role, $user := .facts.users }}
-{{- include "rabbitmq-workers.admin.loginSource" (dict "root" $ "role" $role) }}
-{{- end }}
-{{- with .Values.broker.definitions }}
-{{- if .existingSecret }}
-- secret:
-    name: {{ quote .existingSecret }}
-    optional: true
-    items:
-      - key: {{ quote .secretKey }}
-        path: import.json
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end -}}

@@ -1,13 +1,11 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.hasReconciler -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
-{{- /* A password in an existing Secret may take two minutes to arrive. */ -}}
-{{- $spec := include "rabbitmq-workers.admin.podSpec" (dict
-      "root" .
-      "component" "doctor"
-      "command" (list "doctor" "--timeout" "120")
-      "env" (merge $env (dict "RECONCILER_URL" (printf "http://%s-reconciler:8080" .facts.fullname)))
-      "files" (include "rabbitmq-workers.doctor.files" .)) -}}
+{{- $scope := dict "root" . "component" "doctor" "values" .facts.admin -}}
+{{- $image := include "rabbitmq-workers.admin.image" . -}}
+{{- $code := include "rabbitmq-workers.admin.codeVolume" . -}}
+{{- $sources := include "rabbitmq-workers.doctor.sources" . -}}
+{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) $image $env $code $sources -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 apiVersion: v1
 kind: Pod
@@ -15,18 +13,38 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict
         "root" .
         "component" "doctor"
-        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "doctor" "content" $spec))
+        "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "doctor" "content" $inputs))
         "labels" .facts.admin.podLabels
         "annotations" (merge $hook .facts.admin.podAnnotations)) | nindent 2 }}
 spec:
   restartPolicy: Never
   {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
   activeDeadlineSeconds: 270
-  {{- $spec | nindent 2 }}
+  {{- include "rabbitmq-workers.podSpec" $scope | nindent 2 }}
+  containers:
+    - name: doctor
+      {{- $image | nindent 6 }}
+      {{- /* A password in an existing Secret may take two minutes to arrive. */}}
+      command: [python3, -m, admin, doctor, --timeout, "120"]
+      {{- include "rabbitmq-workers.env" (list $env (dict
+            "PYTHONPATH" "/code"
+            "RECONCILER_URL" (printf "http://%s-reconciler:8080" .facts.fullname))) | nindent 6 }}
+      {{- include "rabbitmq-workers.resourcesAndSecurity" .facts.admin | nindent 6 }}
+      volumeMounts:
+        - name: code
+          mountPath: /code/admin
+        - name: secrets
+          mountPath: /run/secrets/rabbitmq
+  volumes:
+    {{- $code | nindent 4 }}
+    - name: secrets
+      projected:
+        sources:
+          {{- $sources | nindent 10 }}
 {{- end }}
 
 {{/* On the release's own broker it logs in as the administrator, which tests that login too. Usage: root */}}
-{{- define "rabbitmq-workers.doctor.files" -}}
+{{- define "rabbitmq-workers.doctor.sources" -}}
 - secret:
     name: {{ .facts.fullname }}-reconciler
     items:

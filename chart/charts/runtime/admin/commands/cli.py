@@ -12,7 +12,7 @@ from dataclasses import asdict
 from admin.commands.admission import admit
 from admin.commands.doctor import examine_until_healthy, show_report
 from admin.commands.rollout import Rollout
-from admin.commands.wait import wait_for_release
+from admin.commands.wait import report_release, wait_for_release
 from admin.common.command_line import add_timeout, run_command
 from admin.common.settings import Settings
 from admin.reconciler.loop import Loop
@@ -46,6 +46,9 @@ def _doctor(settings: Settings, arguments: argparse.Namespace) -> bool:
 
 def _wait(settings: Settings, arguments: argparse.Namespace) -> bool:
     rollout = Rollout(arguments.service, arguments.hosts)
+    if arguments.report_only:
+        report_release(settings, rollout, arguments.timeout)
+        return True
     return wait_for_release(settings, rollout, arguments.timeout)
 
 
@@ -75,6 +78,7 @@ def _build_parser() -> argparse.ArgumentParser:
     wait = commands.add_parser("wait", help="wait until the brokers are updated and match")
     wait.add_argument("--service", default="", help="the DNS name of the updated, ready brokers")
     wait.add_argument("--hosts", nargs="*", default=[], help="the brokers whose rollout to follow")
+    wait.add_argument("--report-only", action="store_true", help="exit with 0 whatever it finds")
     add_timeout(wait, 240)
     wait.set_defaults(run=_wait)
 

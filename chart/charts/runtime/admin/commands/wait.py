@@ -5,7 +5,7 @@ from __future__ import annotations
 from time import monotonic, sleep
 
 from admin.commands.rollout import Rollout
-from admin.common.errors import UnreachableError
+from admin.common.errors import UnreachableError, describe_error
 from admin.common.findings import (
     DIFFERS,
     EDITED,
@@ -25,6 +25,17 @@ CONFIRMATIONS = 3
 """How many passes in a row must see a refusal. One may have met a broker that was restarting."""
 MATCH_GRACE = 30.0
 """Seconds for the match after a rollout has used up the timeout, since a broker may be starting."""
+
+
+def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None:
+    """Wait and print like `wait_for_release`, but never fail: that leaves a rollback pending."""
+    try:
+        if wait_for_release(settings, rollout, timeout):
+            return
+    except Exception as error:
+        show(f"not checked: whether the broker matches the values ({describe_error(error)})")
+
+    show("The rollback waits no longer, and the reconciler keeps trying. Check it with `doctor`.")
 
 
 def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bool:

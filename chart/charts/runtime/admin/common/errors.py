@@ -35,3 +35,8 @@ class LoginError(AdminError):
 
 class ToolError(AdminError):
     """One of RabbitMQ's command-line tools failed. The message is its output."""
+
+
+def describe_error(error: Exception) -> str:
+    """Return the message of one of these errors, or the type of another: it may quote a secret."""
+    return str(error) if isinstance(error, AdminError) else f"unexpected {type(error).__name__}"

@@ -1,6 +1,6 @@
-"""The hooks before an upgrade or a rollback: `python3 -m admin.guard COMMAND`.
+"""The hook before an upgrade or a rollback: `python3 -m admin.guard COMMAND`.
 
-They have their own command line, so that their ConfigMap needs only a part of the package.
+It has its own command line, so that its ConfigMap needs only some of the packages.
 """
 
 from __future__ import annotations
@@ -13,13 +13,14 @@ from contextlib import suppress
 from dataclasses import replace
 
 from admin.brokers.cluster import Version
+from admin.brokers.pods import existing_hosts
 from admin.common.command_line import add_timeout, run_command
-from admin.common.errors import ApiError, LoginError, UnreachableError
-from admin.common.findings import show
+from admin.common.errors import ApiError, LoginError, UnreachableError, describe_error
+from admin.common.findings import CREDENTIALS, PENDING_ROLLBACK, show
 from admin.common.management import log_in
 from admin.common.settings import Settings
-from admin.guard.shrink import check_size_is_kept, shrink
-from admin.guard.upgrade import WAY_OUT, check_rollback, check_upgrade
+from admin.guard.shrink import check_size_is_kept, removes_brokers, shrink
+from admin.guard.upgrade import check_rollback, check_upgrade
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -27,23 +28,51 @@ def main(argv: Sequence[str] | None = None) -> int:
     return run_command(_build_parser(), argv)
 
 
-def _check_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
-    return check_upgrade(_find_brokers(settings), arguments.version, arguments.timeout)
+def _prepare_upgrade(settings: Settings, arguments: argparse.Namespace) -> bool:
+    """Run the checks that the options ask for. The scale-down changes things, so it comes last."""
+    if arguments.generated:
+        _explain_generated_credentials(arguments.generated)
+        return False
+    if arguments.keep_size and not check_size_is_kept(settings):
+        return False
+
+    settings = _find_brokers(settings)
+    if arguments.version and not check_upgrade(settings, arguments.version, arguments.timeout):
+        return False
+    if arguments.replicas is None:
+        return True
+    return shrink(settings, arguments.replicas, arguments.first_leaving_host)
+
+
+def _explain_generated_credentials(paths: Sequence[str]) -> None:
+    show(
+        "upgrade guard: sync refused; it would generate new credentials, which only Helm can keep",
+        *(f"- set {path}" for path in paths),
+        "If the values have lost one of these, put it back. Otherwise create its Secret first.",
+        f"Runbook: {CREDENTIALS}",
+    )
 
 
 def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
-    if not check_rollback(_find_brokers(settings), arguments.version):
-        return False
-    if _shrink(settings, arguments):
-        return True
-    show(WAY_OUT)
-    return False
+    """Refuse only a proven downgrade or an unsafe scale-down: a failure leaves Helm pending."""
+    size, first_leaving_host = arguments.replicas, arguments.first_leaving_host
+    try:
+        settings = _find_brokers(settings)
+        is_safe = check_rollback(settings, arguments.version)
+        if is_safe:
+            is_safe = shrink(settings, size, first_leaving_host)
+    except Exception as error:
+        show(f"rollback guard: the check did not finish ({describe_error(error)})")
+        is_safe = not removes_brokers(settings, size, existing_hosts(first_leaving_host))
+        if not is_safe:
+            show("rollback guard: rollback refused, because it would remove brokers unchecked")
 
-
-def _shrink(settings: Settings, arguments: argparse.Namespace) -> bool:
-    # Helm deletes this Job before it runs the same one again. Release the lease then.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    return shrink(_find_brokers(settings), arguments.replicas, arguments.first_leaving_host)
+    if not is_safe:
+        show(
+            "Helm now blocks upgrades. Don't repeat this rollback with --no-hooks.",
+            f"Runbook: {PENDING_ROLLBACK}",
+        )
+    return is_safe
 
 
 def _find_brokers(settings: Settings) -> Settings:
@@ -73,32 +102,32 @@ def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m admin.guard")
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
 
-    upgrade = commands.add_parser("check-upgrade", help="check that RabbitMQ can be upgraded")
-    upgrade.add_argument("--version", type=_parse_version, required=True, help="the target version")
+    upgrade = commands.add_parser("upgrade", help="check what the options name, then shrink")
+    upgrade.add_argument(
+        "--generated",
+        action="append",
+        metavar="PATH",
+        help="refuse, because the chart generates credentials until this value is set",
+    )
+    upgrade.add_argument("--keep-size", action="store_true", help="refuse if several brokers run")
+    _add_target(upgrade)
     add_timeout(upgrade, 5)
-    upgrade.set_defaults(run=_check_upgrade)
+    upgrade.set_defaults(run=_prepare_upgrade)
 
-    rollback = commands.add_parser("prepare-rollback", help="check the version, then shrink")
-    rollback.add_argument("--version", type=_parse_version, help="the target version")
-    _add_size(rollback)
+    rollback = commands.add_parser("rollback", help="refuse a downgrade, then shrink")
+    _add_target(rollback)
     rollback.set_defaults(run=_prepare_rollback)
-
-    scale_down = commands.add_parser("shrink", help="move replicas off brokers, and remove those")
-    _add_size(scale_down)
-    scale_down.set_defaults(run=_shrink)
-
-    keep = commands.add_parser("keep-size", help="check that the default size removes no broker")
-    keep.set_defaults(run=lambda settings, _: check_size_is_kept(settings))
 
     return parser
 
 
-def _add_size(command: argparse.ArgumentParser) -> None:
-    command.add_argument("--replicas", type=int, required=True, help="the target broker count")
-    command.add_argument(
-        "--first-leaving-host", required=True, help="the DNS name of the first broker beyond it"
-    )
+def _add_target(command: argparse.ArgumentParser) -> None:
+    command.add_argument("--version", type=_parse_version, help="the target version")
+    command.add_argument("--replicas", type=int, help="the target broker count")
+    command.add_argument("--first-leaving-host", help="the DNS name of the first broker beyond it")
 
 
 if __name__ == "__main__":
+    # Helm deletes this Job before it runs the same one again. Release the lease then.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     sys.exit(main())

@@ -47,7 +47,7 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
     try:
         members = _await_stable_members(settings, leaving_hosts)
     except (UnreachableError, ApiError, LoginError) as error:
-        if leaving_hosts or settings.recorded_size() > size:
+        if removes_brokers(settings, size, leaving_hosts):
             return _refuse(_explain_unchecked(error))
         show(f"scale-down: no broker leaves, so nothing was checked ({error})")
         return True
@@ -68,6 +68,11 @@ def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
         show(f"scale-down: stopped: {error}")
         show("No pod was deleted. Once all brokers run, repeat this command to finish.")
         return False
+
+
+def removes_brokers(settings: Settings, size: int, leaving_hosts: Sequence[str]) -> bool:
+    """Return whether a change to `size` is a scale-down, without asking the brokers."""
+    return bool(leaving_hosts) or settings.recorded_size() > size
 
 
 def check_size_is_kept(settings: Settings) -> bool:

@@ -12,7 +12,7 @@ from time import monotonic, sleep
 
 from admin.brokers.cluster import Node, Series, Version, read_nodes
 from admin.common.errors import AdminError, ApiError, LoginError, NoHostError, UnreachableError
-from admin.common.findings import ROLLBACK, UPGRADE, show
+from admin.common.findings import UPGRADE, show
 from admin.common.management import log_in
 from admin.common.settings import Settings
 
@@ -30,11 +30,6 @@ ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 KHEPRI = "khepri_db"
 """The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
 PAUSE = 2.0
-WAY_OUT = (
-    "If `helm history` shows the release as pending-rollback, `helm rollback` to the revision "
-    "before that. Then undo your other changes with `helm upgrade`. "
-    f"Runbook: {ROLLBACK}"
-)
 
 
 @dataclass(frozen=True)
@@ -103,6 +98,10 @@ def check_rollback(settings: Settings, target: Version | None) -> bool:
 
     A rollback is often the repair, so it passes unless the harm is proven.
     """
+    if target is None:
+        show("rollback guard: the version was not checked, because the image's tag has none")
+        return True
+
     try:
         cluster = read_cluster(settings, timeout=0)
     except (UnreachableError, ApiError, LoginError) as error:
@@ -115,7 +114,6 @@ def check_rollback(settings: Settings, target: Version | None) -> bool:
     show(
         "rollback guard: rollback refused; the brokers are unchanged",
         *(f"- {reason}" for reason in reasons),
-        WAY_OUT,
     )
     return False
 
@@ -168,9 +166,9 @@ def upgrade_refusals(
     yield from _flags(cluster.flags, running, target)
 
 
-def rollback_refusals(cluster: Cluster, target: Version | None) -> Iterator[str]:
+def rollback_refusals(cluster: Cluster, target: Version) -> Iterator[str]:
     """Yield each proof that a rollback would leave the brokers unable to start."""
-    newer = [each for each in cluster.versions if target and each.series > target.series]
+    newer = [each for each in cluster.versions if each.series > target.series]
     if newer:
         yield f"{target} is older than the running {newer[-1]}: RabbitMQ can't be downgraded"
 

@@ -1,0 +1,157 @@
+{{/* The Jobs of guard.yaml, as a YAML list of {name, events, command, mayShrink}. Usage: root */}}
+{{- define "rabbitmq-workers.guard.jobs" -}}
+{{- if .facts.isShared }}
+# Not before a rollback, which a refusal would leave pending.
+- name: guard
+  events: pre-install,pre-upgrade
+  command: [python3, -m, admin, admit]
+{{- else }}
+{{- with include "rabbitmq-workers.guard.upgradeOptions" . }}
+- name: guard
+  events: pre-upgrade
+  mayShrink: {{ contains "--replicas=" . }}
+  command:
+    - python3
+    - -m
+    - admin.guard
+    - upgrade
+    {{- . | nindent 4 }}
+{{- end }}
+# Helm runs the stored hook of the revision that it goes back to. So every revision has this Job, and nothing in it depends
+# on `lookup` or .Release.IsInstall.
+- name: rollback-guard
+  events: pre-rollback
+  mayShrink: true
+  command:
+    - python3
+    - -m
+    - admin.guard
+    - rollback
+    {{- with .facts.version }}
+    - {{ print "--version=" . | quote }}
+    {{- end }}
+    {{- include "rabbitmq-workers.guard.sizeOptions" . | nindent 4 }}
+{{- end }}
+{{- end -}}
+
+{{/* An option for each check that this upgrade needs, as a YAML list; nothing if it needs none. Usage: root */}}
+{{- define "rabbitmq-workers.guard.upgradeOptions" -}}
+{{- /*
+Helm runs no pre-upgrade hook in an install. A tool that does, such as Argo CD, renders every sync as an install and
+without `lookup`, so it would replace generated credentials.
+*/}}
+{{- if .Release.IsInstall }}
+{{- range include "rabbitmq-workers.generatedCredentials" . | fromJsonArray }}
+- {{ print "--generated=" . | quote }}
+{{- end }}
+{{- end }}
+
+{{- $hasNewImage := ne (include "rabbitmq-workers.guard.liveImage" .) (include "rabbitmq-workers.broker.image" .) }}
+{{- if and .Values.broker.upgradeGuard.enabled .facts.version $hasNewImage }}
+- {{ print "--version=" .facts.version | quote }}
+{{- end }}
+
+{{- /* Without a view of the cluster, an unset broker.replicas means one, even if the release has more. */}}
+{{- if and (not .facts.liveStatefulSet) (not .facts.hasReplicas) (eq .facts.replicas 1) }}
+- --keep-size
+{{- else if include "rabbitmq-workers.guard.mayShrink" . }}
+{{ include "rabbitmq-workers.guard.sizeOptions" . }}
+{{- end }}
+{{- end -}}
+
+{{/* The options for a scale-down to this revision's size. Usage: root */}}
+{{- define "rabbitmq-workers.guard.sizeOptions" -}}
+- --replicas={{ .facts.replicas }}
+- --first-leaving-host={{ include "rabbitmq-workers.broker.host" (dict "root" . "ordinal" .facts.replicas) }}.
+{{- end -}}
+
+{{/* Prints "true" if an upgrade may remove brokers, or must stop an earlier scale-down. Usage: root */}}
+{{- define "rabbitmq-workers.guard.mayShrink" -}}
+{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
+{{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
+{{- if not .facts.liveStatefulSet -}}
+{{- /* Without a view of the cluster, as under Argo CD, any upgrade may be a scale-down. */ -}}
+true
+{{- else if gt $liveSize .facts.replicas -}}
+true
+{{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
+{{- /* A scale-down that Helm gave up on goes on until the next hook stops it. */ -}}
+true
+{{- end -}}
+{{- end -}}
+
+{{/* Prints the image of the running brokers, if there are any. Usage: root */}}
+{{- define "rabbitmq-workers.guard.liveImage" -}}
+{{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
+{{- if eq .name "broker" }}{{ .image }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints the paths of the values to set so that the chart generates no credentials, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.generatedCredentials" -}}
+{{- $paths := list -}}
+{{- with .Values.broker.auth -}}
+{{- if not (or .existingSecret (and .password .workerPassword .erlangCookie (or .scalerPassword (not $.facts.scaler)))) -}}
+{{- $paths = append $paths "broker.auth.existingSecret" -}}
+{{- end -}}
+{{- end -}}
+{{- range $name, $_ := .Values.users -}}
+{{- if not (or .existingSecret .password) }}{{ $paths = append $paths (printf "users.%s.existingSecret" $name) }}{{ end -}}
+{{- end -}}
+{{- with .Values.broker.tls -}}
+{{- if and .enabled (eq .source "generated") }}{{ $paths = append $paths "broker.tls.source" }}{{ end -}}
+{{- end -}}
+{{- toJson $paths -}}
+{{- end -}}
+
+{{/* The guard's variables. Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. Usage: root */}}
+{{- define "rabbitmq-workers.guard.env" -}}
+{{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
+{{- include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" $host) -}}
+{{- if .facts.isShared }}
+CHECKSUM: {{ quote .facts.state.checksum }}
+{{- end }}
+{{- end -}}
+
+{{/* The sources of its volume `secrets`. Usage: root */}}
+{{- define "rabbitmq-workers.guard.sources" -}}
+{{- if .facts.isShared }}
+- secret:
+    name: {{ .facts.fullname }}-guard
+{{- include "rabbitmq-workers.admin.externalSources" . }}
+{{- else }}
+{{- include "rabbitmq-workers.admin.cookieSource" . }}
+{{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
+{{- include "rabbitmq-workers.admin.caSource" . }}
+{{- /* What the last revision has recorded in broker/configmap.yaml. */}}
+- configMap:
+    name: {{ .facts.broker }}
+    optional: true
+    items:
+      {{- range list "management-url" "replicas" "version" }}
+      - key: {{ . }}
+        path: {{ . }}
+      {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/*
+Prints values as JSON, with a part of their limits. The requests stay whole, since a LimitRange may allow no less.
+Usage: dict "values" VALUES "percent" NUMBER
+*/}}
+{{- define "rabbitmq-workers.guard.share" -}}
+{{- $values := deepCopy .values -}}
+{{- $limits := $values.resources.limits | default dict -}}
+{{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
+{{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}
+{{- $part := divf (mulf (include "rabbitmq-workers.amount" $limit) $.percent) 100 -}}
+{{- $amount := maxf $part (include "rabbitmq-workers.amount" $request) -}}
+{{- if eq $name "cpu" -}}
+{{- $_ := set $limits $name (mulf $amount 1000 | ceil | int64 | printf "%dm") -}}
+{{- else -}}
+{{- $_ := set $limits $name (divf $amount 1024 | ceil | int64 | printf "%dKi") -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $values -}}
+{{- end -}}

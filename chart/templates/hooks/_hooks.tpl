@@ -1,0 +1,18 @@
+{{/*
+The annotations of a ConfigMap for a hook's Job. If a failed sync left it behind, Argo CD's retry could delete it without
+creating it again, and the Job would wait for it until its deadline. Usage: dict "hook" EVENTS "weight" ORDER
+*/}}
+{{- define "rabbitmq-workers.hookFiles" -}}
+helm.sh/hook: {{ .hook }}
+helm.sh/hook-weight: {{ quote .weight }}
+helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+argocd.argoproj.io/hook-delete-policy: HookFailed
+{{- end -}}
+
+{{/* What every hook's pod is made of, for the hash in its name. The hook adds its own inputs. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.hookInputs" -}}
+{{ .root.Chart.Version }}
+{{ include "rabbitmq-workers.podMetadata" . }}
+{{ include "rabbitmq-workers.podSpec" . }}
+{{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
+{{- end -}}

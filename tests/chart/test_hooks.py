@@ -1,0 +1,93 @@
+"""What holds for all hooks: their order, their names, and which ones a rollback runs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+
+import pytest
+
+from chartproof import Manifest, Release, RenderOptions, load_values
+from tests.admin.pod import pod_spec
+
+Render = Callable[..., Release]
+
+CODE = r"workerDefaults.code.files.shop\.py=pass"
+OWN = f"{CODE},broker.replicas=3,broker.auth.existingSecret=mine"
+SHARED = (
+    f"{CODE},broker.enabled=false,"
+    "externalBroker.existingSecret=mine,externalBroker.management.existingSecret=mine"
+)
+
+
+def jobs(release: Release, event: str) -> list[Manifest]:
+    """Return the Jobs of an event, in the order in which Helm runs them."""
+    found = (job for job in release.of_kind("Job") if event in job.hook_events)
+    return sorted(found, key=lambda job: int(job.annotations.get("helm.sh/hook-weight", 0)))
+
+
+@pytest.mark.parametrize(
+    ("sets", "action", "kinds"),
+    [
+        (OWN, "install", ["code-check", "await"]),
+        (OWN, "upgrade", ["preflight", "code-check", "guard", "await"]),
+        (OWN, "rollback", ["guard", "await"]),
+        (SHARED, "install", ["code-check", "guard", "await"]),
+        (SHARED, "upgrade", ["code-check", "guard", "await"]),
+        (SHARED, "rollback", ["await"]),
+    ],
+)
+def test_each_action_runs_its_hooks_in_order(
+    render: Render, sets: str, action: str, kinds: list[str]
+) -> None:
+    release = render(load_values(sets=[sets]))
+    found = [*jobs(release, f"pre-{action}"), *jobs(release, f"post-{action}")]
+    labels = [job.body["spec"]["template"]["metadata"]["labels"] for job in found]
+    assert [each["app.kubernetes.io/component"] for each in labels] == kinds
+
+
+def test_first_revision_stores_the_same_rollback_guard_as_a_later_one(
+    render: Render, release: Release
+) -> None:
+    live = json.dumps(release.get("StatefulSet", "broker").body)
+    later = render(options=RenderOptions(is_upgrade=True, objects=(live,)))
+    assert pod_spec(render(), "rollback-guard") == pod_spec(later, "rollback-guard")
+
+
+def test_only_the_await_of_a_rollback_is_brief_and_cannot_fail(render: Render) -> None:
+    release = render({"reconciler": {"timeoutSeconds": 900}})
+    upgrade = pod_spec(release, "await")["containers"][0]["command"]
+    rollback = pod_spec(release, "rollback-await")["containers"][0]["command"]
+    assert set(rollback) - set(upgrade) == {"--timeout=120", "--report-only"}
+
+
+@pytest.mark.parametrize(
+    ("sets", "change"),
+    [
+        (OWN, "broker.auth.existingSecret=other"),
+        (OWN, "broker.env.RABBITMQ_PLUGINS_DIR=/plugins"),
+        (OWN, "broker.image.pullPolicy=Always"),
+        (OWN, "broker.replicas=5"),
+        (OWN, "broker.tls.enabled=true"),
+        (OWN, "clusterDomain=example.com"),
+        (OWN, "commonLabels.team=shop"),
+        (OWN, "imagePullSecrets[0].name=registry"),
+        (OWN, "reconciler.image.pullPolicy=Always"),
+        (OWN, "reconciler.resources.limits.memory=200Mi"),
+        (OWN, "reconciler.timeoutSeconds=60"),
+        (OWN, "workerDefaults.resources.limits.memory=400Mi"),
+        (SHARED, "externalBroker.management.url=https://mq.example.com"),
+        (SHARED, "queues.orders.maxLength=5"),
+    ],
+)
+def test_hook_whose_pod_changes_gets_a_new_name_for_kubectl_apply(
+    render: Render, sets: str, change: str
+) -> None:
+    def specs(*sets: str) -> dict[str, object]:
+        manifests = render(load_values(sets=list(sets))).manifests
+        return {it.name: it.body["spec"] for it in manifests if it.kind in ("Job", "Pod")}
+
+    before, after = specs(sets), specs(sets, change)
+
+    assert before != after
+    assert [name for name in before.keys() & after.keys() if before[name] != after[name]] == []

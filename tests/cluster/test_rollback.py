@@ -1,0 +1,112 @@
+"""A rollback passes, or has a way out. rollback_drills.py goes on to three brokers and a quota."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+
+import pytest
+
+from devcluster import CHART, REPOSITORY
+from devcluster.node.cluster import NodeCluster
+from devcluster.programs import Program
+from tests.cluster.operators import WAIT_OPTIONS, Operator
+from tests.cluster.reader import FULLNAME, Reader, reader
+from tests.cluster.releases import end
+from tests.docs.guide import section
+from tests.support.tools import HELM3, HELM4
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
+under_both_helms = pytest.mark.parametrize("helm", [HELM4, HELM3], ids=["helm4", "helm3"])
+
+BROKER = f"{FULLNAME}-broker"
+NO_WORKERS = "--set=producer.enabled=false,consumer.enabled=false"
+BAD_POLICY = "--set=policies.bad.pattern=^x,policies.bad.definition.bogus=1"
+
+
+def statuses(operator: Operator) -> list[str]:
+    """Return the status of each revision, oldest first."""
+    return [each["status"] for each in json.loads(operator.helm("history", "--output=json"))]
+
+
+def clear_pending_rollback(user: Reader) -> None:
+    """Type the runbook, and check that it touches no broker."""
+    operator = Operator(user.target, user.helm)
+    assert "another operation" in operator.helm("upgrade", CHART, "--reuse-values", code=1)
+
+    def brokers() -> object:
+        objects = (f"statefulset/{BROKER}", f"configmap/{BROKER}")
+        settings = operator.kubectl("get", *objects, "-ojsonpath={.items[0].spec}{.items[1].data}")
+        return settings, operator.broker_pods()
+
+    before = brokers()
+    page = (REPOSITORY / "docs/chart/runbooks.md").read_text("utf-8")
+    user.types(section(page, "Pending rollback"))
+
+    assert brokers() == before
+    assert "pending-rollback" not in statuses(operator)
+
+
+@pytest.fixture(scope="module")
+def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+    """Install a broker whose first revision claims to have an older RabbitMQ."""
+    user = reader(cluster, "rollback", tmp_path_factory.mktemp("rollback"))
+    older = "--set=broker.upgradeGuard.version=4.2.0"
+    Operator(user.target).helm("install", CHART, NO_WORKERS, older, *WAIT_OPTIONS)
+    yield user
+    end(user.target)
+
+
+@pytest.fixture(scope="module")
+def after_failed_upgrade(user: Reader) -> Reader:
+    """Let the upgrade to the newer RabbitMQ fail after it has changed the cluster."""
+    Operator(user.target).helm("upgrade", CHART, NO_WORKERS, BAD_POLICY, code=1)
+    return user
+
+
+def test_rollback_of_a_service_passes_after_its_management_password_was_rotated(
+    user: Reader,
+) -> None:
+    service = Operator(replace(user.target, release="shop"))
+    rabbitmqctl = ("exec", f"{BROKER}-0", "--", "rabbitmqctl")
+    service.kubectl(*rabbitmqctl, "add_user", "shop", "old")
+    service.kubectl(*rabbitmqctl, "set_user_tags", "shop", "policymaker")
+    service.kubectl(*rabbitmqctl, "set_permissions", "shop", ".*", ".*", ".*")
+    login = ("--from-literal=username=shop", "--from-literal=password=old")
+    service.kubectl("create", "secret", "generic", "shop", *login)
+    values = (
+        NO_WORKERS,
+        "--set=broker.enabled=false,reconciler.timeoutSeconds=10",
+        f"--set=externalBroker.url=amqp://shop:old@{BROKER}/",
+        f"--set=externalBroker.management.url=http://{BROKER}:15672",
+        "--set=externalBroker.management.existingSecret=shop",
+    )
+    service.helm("install", CHART, *values, *WAIT_OPTIONS)
+    service.helm("upgrade", CHART, *values, "--set=queues.orders.maxLength=5", *WAIT_OPTIONS)
+    service.kubectl(*rabbitmqctl, "change_password", "shop", "new")
+
+    output = service.helm("rollback", "1", *WAIT_OPTIONS)
+
+    assert "Correct the Secret of externalBroker.management" in output
+    assert statuses(service) == ["superseded", "superseded", "deployed"]
+
+
+@under_both_helms
+def test_runbook_clears_a_refused_downgrade_to_the_revision_that_helm_calls_deployed(
+    after_failed_upgrade: Reader, helm: Program
+) -> None:
+    operator = Operator(after_failed_upgrade.target, helm)
+
+    output = operator.helm("rollback", "1", code=1)
+    assert "4.2.0 is older than the running 4.3.6" in output
+    assert "runbooks.md#pending-rollback" in output
+    assert statuses(operator) == ["deployed", "failed", "pending-rollback"]
+
+    clear_pending_rollback(replace(after_failed_upgrade, helm=helm))
+    assert statuses(operator) == ["deployed", "failed"]
+
+
+def test_upgrade_passes_after_the_runbook(after_failed_upgrade: Reader) -> None:
+    operator = Operator(after_failed_upgrade.target)
+    assert "The broker matches the values" in operator.helm("upgrade", CHART, NO_WORKERS)
