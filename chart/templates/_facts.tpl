@@ -1,153 +1,184 @@
 {{/*
-Computes what the templates share, once per render, and stores it in the root context as `.facts`:
-  fullname, broker        the prefix of every name; the name of the broker's objects
-  isShared                whether the release declares its queues on an external broker
-  hasReconciler           whether it declares them anywhere
-  owner                   its name in the marks on a broker's objects
-  releaseLabels           the labels of every pod in the release, as YAML
-  labels, labelsText      the other labels of every object, as a map and as YAML
-  liveStatefulSet         the brokers' StatefulSet, if Helm can reach the cluster
-  terminating             whether that is being deleted
-  replicas, hasReplicas   the number of brokers; whether the values set it. Never read broker.replicas, which may be unset
-  testQueue               tests.queue, or its default
-  resources               {broker, reconciler}: their requests and limits
-  keptReplicas            a sentence for the user, if that number is the live size
-  tls                     {server, client, keys, serverName, names}: the broker's certificates
-  ports                   client ports: {name, number, protocol, for}, where `for` is a key of networkPolicy.from
-  clientService           {name, ports}: the Service that broker.service describes
-  listener                {scheme, port}: the AMQP listener that clients should use
-  management              {scheme, port, number, path}: the management API, for probes and monitoring
-  uiPort                  {name, number}: the management port for an Ingress or gateway
-  version                 the RabbitMQ version to install; empty if unknown
-  memory                  {limit, watermark, freeDisk}: bytes as strings; empty if unknown
-  movedDefaults           a sentence for each default request or limit that gave way
-  workers, scaler         the enabled workers; whether the chart gives KEDA its login
-  frameworkWorkers        those of them that run `workers`, and not their image's own program
-  codeFiles               workerDefaults.code.files
-  installer               {component, hasArchive, checksum}; empty if no worker installs packages at start-up
-  queuesWithNulls         `queues` as given: a null there removes a limit or an argument of `queueDefaults`
-  consumers               the framework's consumers of each queue, by queue name
-  queueVhosts             the virtual host of each worker queue, by queue name
-  externalPorts           the unique ports in externalBroker.url, as strings
-  clientTls               {env, sources}: the workers' TLS settings
-With hasReconciler, also:
-  users                   the broker's users; none on an external broker
-  queues                  every queue, in the format of `queues`
-  bindings                those of `queues` and `exchanges`, as a list
-  revision                {label: hash of the brokers' pod template}
-  ca                      the generated CA
-  state, admin            what the reconciler reads, and the values of its pods
-  preHook                 `admin` for the hooks before an upgrade
-Every manifest template starts with: include "rabbitmq-workers.facts" .
+Computes what the templates share, and stores it in the root context as `.facts`. Every manifest template starts by
+including this, and only the first one does the work, which halves the time of a render. No other file sets a fact.
 */}}
 {{- define "rabbitmq-workers.facts" -}}
 {{- if not (hasKey . "facts") -}}
-{{- $fullname := include "rabbitmq-workers.fullname" . -}}
-{{- $_ := set . "facts" (dict "fullname" $fullname "broker" (printf "%s-broker" $fullname)) -}}
-{{- $_ := set .facts "queuesWithNulls" (deepCopy .Values.queues) -}}
-{{- include "rabbitmq-workers.values.dropNulls" . -}}
-{{- include "rabbitmq-workers.values.evaluateNames" . -}}
-{{- include "rabbitmq-workers.facts.owner" . -}}
+{{- $broker := .Values.broker -}}
 
-{{- include "rabbitmq-workers.facts.liveStatefulSet" . -}}
-{{- include "rabbitmq-workers.facts.replicas" . -}}
-{{- include "rabbitmq-workers.facts.labels" . -}}
-{{- include "rabbitmq-workers.facts.listeners" . -}}
-{{- include "rabbitmq-workers.facts.clientService" . -}}
-{{- include "rabbitmq-workers.facts.tls" . -}}
-{{- include "rabbitmq-workers.facts.ca" . -}}
-{{- include "rabbitmq-workers.values.fitResources" . -}}
-{{- include "rabbitmq-workers.facts.memory" . -}}
-{{- $_ := set .facts "version" (include "rabbitmq-workers.broker.version" .) -}}
+{{- /* queuesWithNulls: `queues` as given. A null there removes a limit or an argument of `queueDefaults`. */ -}}
+{{- $_ := set . "facts" (dict "queuesWithNulls" (deepCopy .Values.queues)) -}}
+{{- /* A worker keeps its nulls until they have unset what it inherits. */ -}}
+{{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
+{{- range $name, $worker := .Values.workers }}{{ if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end }}{{ end -}}
+{{- include "rabbitmq-workers.evaluateNames" . -}}
 
-{{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
-{{- include "rabbitmq-workers.facts.workers" . -}}
-{{- include "rabbitmq-workers.facts.queueVhosts" . -}}
-{{- $_ := set .facts "scaler" (include "rabbitmq-workers.needsScalerUser" . | empty | not) -}}
-{{- include "rabbitmq-workers.facts.installer" . -}}
-{{- include "rabbitmq-workers.facts.consumers" . -}}
+{{- /* fullname, broker: the prefix of every name; the name of the broker's objects.
+       releaseLabels: the labels that select every pod in the release, as YAML.
+       labels, labelsText: the other labels of every object, as a map and as YAML. */ -}}
+{{- $_ := set .facts "fullname" (include "rabbitmq-workers.fullname" .) -}}
+{{- $_ := set .facts "broker" (printf "%s-broker" .facts.fullname) -}}
+{{- $_ := set .facts "releaseLabels" (toYaml (dict
+      "app.kubernetes.io/name" (include "rabbitmq-workers.name" .)
+      "app.kubernetes.io/instance" .Release.Name)) -}}
+{{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
+      "app.kubernetes.io/part-of" .Chart.Name
+      "app.kubernetes.io/version" .Chart.AppVersion
+      "app.kubernetes.io/managed-by" .Release.Service
+      "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
+{{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
 
-{{- include "rabbitmq-workers.facts.externalPorts" . -}}
-{{- include "rabbitmq-workers.facts.clientTls" . -}}
+{{- /* isShared, hasReconciler: whether the release declares its queues on an external broker; on any broker.
+       owner: its name in the marks on a broker's objects, see admin/topology/marks.py.
+       testQueue: tests.queue, or its default. */ -}}
+{{- $isShared := and (not $broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
+{{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
+{{- $_ := set .facts "isShared" $isShared -}}
+{{- $_ := set .facts "hasReconciler" (or $broker.enabled $isShared) -}}
+{{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
+{{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
 
-{{- /*
-auth                {secret, keys}: the brokers' Secret. Pods read a generated one like an existing one
-users               the brokers' users by role, see broker/_users.tpl; none on an external broker
-*/ -}}
-{{- $auth := dict "secret" .facts.broker "keys" dict -}}
-{{- range $name, $_ := .Values.broker.auth.secretKeys }}{{ $_ := set $auth.keys $name (kebabcase $name) }}{{ end -}}
-{{- with .Values.broker.auth.existingSecret }}{{ $auth = dict "secret" . "keys" $.Values.broker.auth.secretKeys }}{{ end -}}
-{{- $_ := set .facts "auth" $auth -}}
-{{- $_ := set .facts "users" dict -}}
-{{- if .Values.broker.enabled }}{{ $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) }}{{ end -}}
-{{- range .facts.workers }}{{ $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) }}{{ end -}}
+{{- /* terminating: whether the brokers' StatefulSet is being deleted.
+       liveStatefulSet: that StatefulSet otherwise, if Helm can reach the cluster. */ -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
+{{- $_ := set .facts "terminating" (hasKey ($live.metadata | default dict) "deletionTimestamp") -}}
+{{- $_ := set .facts "liveStatefulSet" (.facts.terminating | ternary dict $live) -}}
 
-{{- if .facts.hasReconciler -}}
-{{- include "rabbitmq-workers.facts.queues" . -}}
-{{- include "rabbitmq-workers.facts.bindings" . -}}
-{{- include "rabbitmq-workers.facts.admin" . -}}
-{{- include "rabbitmq-workers.facts.state" . -}}
+{{- /* replicas, hasReplicas: the number of brokers; whether the values set it. A forgotten file must not remove brokers.
+       keptReplicas: a sentence for the user, if that number is the live one. */ -}}
+{{- $_ := set .facts "replicas" (int $broker.replicas) -}}
+{{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
+{{- if not .facts.hasReplicas -}}
+{{- /* The ConfigMap still has the size after somebody has stopped the brokers, or deleted their StatefulSet. */ -}}
+{{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
+{{- $_ := set .facts "replicas" (max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) $recorded | int) -}}
+{{- if and $broker.enabled (gt .facts.replicas 1) -}}
+{{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" .facts.replicas) -}}
+{{- end -}}
 {{- end -}}
 
-{{- /* The StatefulSet, still without this label, has every input of the pods and nothing else. */ -}}
+{{- /* version: the RabbitMQ version to install; empty if unknown. */ -}}
+{{- $tag := $broker.image.tag | default .Chart.AppVersion -}}
+{{- $_ := set .facts "version" ($broker.upgradeGuard.version | default (regexFind "^v?[0-9]+\\.[0-9]+(\\.[0-9]+)?" $tag)) -}}
+
+{{- /* ports: the client ports, see broker/_broker.tpl.
+       uiPort: the first management port. That is the plaintext one if any, since an Ingress needs more setup for TLS.
+       listener, management: where clients find AMQP and the management API. */ -}}
+{{- $_ := set .facts "ports" (include "rabbitmq-workers.broker.ports" . | fromYamlArray) -}}
+{{- $_ := set .facts "uiPort" (index .facts.ports 1) -}}
+{{- if $broker.tls.enabled -}}
+{{- $_ := set .facts "listener" (dict "scheme" "amqps" "port" 5671) -}}
+{{- $_ := set .facts "management" (dict "scheme" "https" "port" "management-tls" "number" 15671 "path" $broker.managementPath) -}}
+{{- else -}}
+{{- $_ := set .facts "listener" (dict "scheme" "amqp" "port" 5672) -}}
+{{- $_ := set .facts "management" (dict "scheme" "http" "port" "management" "number" 15672 "path" $broker.managementPath) -}}
+{{- end -}}
+
+{{- /* clientService: the Service of broker.service. The release needs every port, so a choice of ports gets its own. */ -}}
+{{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
+{{- if $broker.service.ports -}}
+{{- $chosen := list -}}
+{{- range .facts.ports }}{{ if has .name $broker.service.ports }}{{ $chosen = append $chosen . }}{{ end }}{{ end -}}
+{{- $_ := set .facts "clientService" (dict "name" (printf "%s-external" .facts.broker) "ports" $chosen) -}}
+{{- end -}}
+
+{{- /* tls: the Secrets with the `server` and `client` certificates, their `keys`, and the `serverName` to verify, if any.
+       ca: {Cert, Key}, if the chart generates the certificates.
+       clientTls: the workers' side, see workers/_login.tpl. */ -}}
+{{- $tls := dict
+      "server" (printf "%s-tls" .facts.broker)
+      "client" (printf "%s-client-tls" .facts.broker)
+      "keys" (dict "certificate" "tls.crt" "key" "tls.key" "ca" "ca.crt") -}}
+{{- if eq $broker.tls.source "existingSecret" -}}
+{{- $tls = dict "server" $broker.tls.existingSecret "client" $broker.tls.existingClientSecret "keys" $broker.tls.secretKeys -}}
+{{- end -}}
+{{- $_ := set .facts "tls" $tls -}}
+{{- if and $broker.enabled $broker.tls.enabled -}}
+{{- $_ := set $tls "serverName" $broker.tls.serverName -}}
+{{- if eq $broker.tls.source "generated" }}{{ $_ := set .facts "ca" (include "rabbitmq-workers.broker.ca" . | fromJson) }}{{ end -}}
+{{- end -}}
+{{- $_ := set .facts "clientTls" (include "rabbitmq-workers.clientTls" . | fromJson) -}}
+
+{{- /* workers: the enabled workers, see workers/_workers.tpl.
+       codeFiles: workerDefaults.code.files.
+       queueVhosts: the virtual host of each of their queues. If two workers disagree, the checks report it. */ -}}
+{{- $all := list
+      (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
+      (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
+{{- range $name, $own := .Values.workers -}}
+{{- $all = append $all (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
+{{- end -}}
+{{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
+{{- $_ := set .facts "workers" list -}}
+{{- range $all -}}
+{{- include "rabbitmq-workers.worker.mergeValues" . -}}
+{{- if .values.enabled -}}
+{{- include "rabbitmq-workers.worker.describe" . -}}
+{{- $_ := set $.facts "workers" (append $.facts.workers .) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set .facts "queueVhosts" (include "rabbitmq-workers.workers.assignVhosts" . | fromJson) -}}
+
+{{- /* frameworkWorkers: those that run `workers`, and not their image's own program.
+       consumers: the consumers among those, by queue name.
+       installer: a `component` that installs packages at start-up, and `hasArchive` if `workers` is one; or empty.
+       scaler: whether KEDA logs in with the chart's monitoring user, or the login of externalBroker.management. */ -}}
+{{- $_ := merge .facts (dict "frameworkWorkers" list "consumers" dict "installer" dict "scaler" false) -}}
+{{- range $worker := .facts.workers -}}
+{{- if .hasFramework }}{{ $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) }}{{ end -}}
+{{- if and .hasFramework (eq .role "consumer") -}}
+{{- range .queues }}{{ $_ := set $.facts.consumers . (append (get $.facts.consumers . | default list) $worker) }}{{ end -}}
+{{- end -}}
+{{- if .installs }}{{ $_ := set $.facts.installer "component" .component }}{{ end -}}
+{{- if not .hasImage }}{{ $_ := set $.facts.installer "hasArchive" true }}{{ end -}}
+{{- if and (eq .values.autoscaling.type "keda") (not .values.autoscaling.keda.authentication) -}}
+{{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* resources: the requests and limits of the `broker` and the `reconciler`.
+       movedDefaults: a sentence for each default request or limit that gave way.
+       memory: the brokers' thresholds, see broker/_broker.tpl. */ -}}
+{{- $_ := set .facts "resources" (dict "broker" $broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
+{{- $moved := "" -}}
+{{- range $path, $resources := .facts.resources -}}
+{{- $moved = print $moved (include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources)) -}}
+{{- end -}}
+{{- range .facts.workers -}}
+{{- $moved = print $moved (include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .values.resources "own" .own.resources)) -}}
+{{- end -}}
+{{- $_ := set .facts "movedDefaults" (splitList "\n" $moved | compact) -}}
+{{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
+
+{{- /* auth: the brokers' `secret` and its `keys`. Pods read a generated Secret like an existing one.
+       users: see broker/_users.tpl; none on an external broker. */ -}}
+{{- $auth := dict "secret" .facts.broker "keys" dict -}}
+{{- range $name, $_ := $broker.auth.secretKeys }}{{ $_ := set $auth.keys $name (kebabcase $name) }}{{ end -}}
+{{- with $broker.auth.existingSecret }}{{ $auth = dict "secret" . "keys" $broker.auth.secretKeys }}{{ end -}}
+{{- $_ := set .facts "auth" $auth -}}
+{{- $_ := set .facts "users" dict -}}
+{{- if $broker.enabled }}{{ $_ := set .facts "users" (include "rabbitmq-workers.users" . | fromJson) }}{{ end -}}
+{{- range .facts.workers }}{{ $_ := set . "connection" (include "rabbitmq-workers.worker.connection" . | fromJson) }}{{ end -}}
+
+{{- /* externalPorts: the ports in externalBroker.url, as strings. */ -}}
+{{- $_ := set .facts "externalPorts" (include "rabbitmq-workers.externalPorts" . | fromJsonArray) -}}
+
+{{- if .facts.hasReconciler -}}
+{{- /* queues, bindings: what the release declares, see broker/_queues.tpl.
+       state: the two files that the reconciler reads, and their checksum. */ -}}
+{{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
+{{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
+{{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
+{{- $release := include "rabbitmq-workers.state.release" . | println -}}
+{{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
+
+{{- include "rabbitmq-workers.facts.admin" . -}}
+{{- end -}}
+
+{{- /* revision: a label with the hash of the brokers' pod template, since hooks can't read the one that Kubernetes adds.
+       The StatefulSet, still without this label, has every input of the pods and nothing else. */ -}}
 {{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}
 {{- $hash := dig "spec" "template" dict $statefulSet | toJson | sha256sum | trunc 10 -}}
 {{- $_ := set .facts "revision" (dict "rabbitmq-workers/revision" $hash) -}}
 {{- end -}}
-{{- end -}}
-
-{{/* Sets `.facts.isShared`, `hasReconciler` and `owner`, and fills in an empty tests.queue. See admin/topology/marks.py. */}}
-{{- define "rabbitmq-workers.facts.owner" -}}
-{{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
-{{- $owner := printf "%s.%s" .Release.Namespace .facts.fullname -}}
-{{- $_ := set .facts "isShared" $isShared -}}
-{{- $_ := set .facts "hasReconciler" (or .Values.broker.enabled $isShared) -}}
-{{- $_ := set .facts "owner" ($isShared | ternary $owner "chart") -}}
-{{- $_ := set .facts "testQueue" (.Values.tests.queue | default (printf "%s.helm-test" ($isShared | ternary $owner "test"))) -}}
-{{- end -}}
-
-{{/* Sets `.facts.liveStatefulSet` and `terminating`. One that is being deleted doesn't count as live. */}}
-{{- define "rabbitmq-workers.facts.liveStatefulSet" -}}
-{{- $live := include "rabbitmq-workers.lookup.statefulSet" (dict "root" . "name" .facts.broker) | fromJson -}}
-{{- $terminating := hasKey ($live.metadata | default dict) "deletionTimestamp" -}}
-{{- if $terminating }}{{ $live = dict }}{{ end -}}
-{{- $_ := set .facts "terminating" $terminating -}}
-{{- $_ := set .facts "liveStatefulSet" $live -}}
-{{- end -}}
-
-{{/* Sets `.facts.hasReplicas` and `keptReplicas`, and fills in an unset broker.replicas: a forgotten file must not remove brokers. */}}
-{{- define "rabbitmq-workers.facts.replicas" -}}
-{{- $_ := set .facts "hasReplicas" (hasKey .Values.broker "replicas") -}}
-{{- $_ := set .facts "replicas" (int .Values.broker.replicas) -}}
-{{- if not .facts.hasReplicas -}}
-{{- /* The ConfigMap still has the size after somebody has stopped the brokers, or deleted their StatefulSet. */ -}}
-{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
-{{- $size := max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
-{{- $_ := set .facts "replicas" (int $size) -}}
-{{- if and .Values.broker.enabled (gt $size 1) -}}
-{{- $_ := set .facts "keptReplicas" (printf "broker.replicas is not set, so the release keeps its %d brokers. Did you leave out a values file? If not, set broker.replicas" $size) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Prints the virtual host in externalBroker.url; nothing if the URL is in a Secret, or invalid. Usage: root */}}
-{{- define "rabbitmq-workers.externalVhost" -}}
-{{- $url := .Values.externalBroker.url -}}
-{{- if regexMatch "^[a-z]+://[^/]+(/([^/?#%[:cntrl:]]|%[0-9a-fA-F]{2})*)?$" $url -}}
-{{- $path := regexReplaceAll "^[a-z]+://[^/]+/?" $url "" -}}
-{{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
-{{- end -}}
-{{- end -}}
-
-{{- define "rabbitmq-workers.facts.externalPorts" -}}
-{{- $ports := list -}}
-{{- with .Values.externalBroker.url -}}
-{{- $defaultPort := "5672" -}}
-{{- if hasPrefix "amqps:" . }}{{ $defaultPort = "5671" }}{{ end -}}
-{{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
-{{- range $hosts -}}
-{{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
-{{- end -}}
-{{- end -}}
-{{- $_ := set .facts "externalPorts" (uniq $ports) -}}
 {{- end -}}

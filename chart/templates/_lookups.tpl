@@ -20,10 +20,6 @@ caller must work with an empty result. Unless noted, a helper prints an object a
 {{- lookup "v1" "PersistentVolumeClaim" .root.Release.Namespace .name | toJson -}}
 {{- end -}}
 
-{{- define "rabbitmq-workers.lookup.statefulSet" -}}
-{{- lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
-
 {{/* Prints one decoded value of a Secret, or nothing. Usage: dict "root" $ "name" NAME "key" KEY */}}
 {{- define "rabbitmq-workers.lookup.secretValue" -}}
 {{- include "rabbitmq-workers.lookup.secret" . | fromJson | dig "data" .key "" | b64dec -}}

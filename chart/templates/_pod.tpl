@@ -9,7 +9,12 @@ enableServiceLinks: false
 terminationGracePeriodSeconds: {{ int .values.terminationGracePeriodSeconds }}
 securityContext:
   {{- toYaml (.values.podSecurityContext | default dict) | nindent 2 }}
-{{- with include "rabbitmq-workers.imagePullSecrets" .root | fromJsonArray }}
+{{- /* Server-side apply refuses a name that occurs twice. */}}
+{{- $pullSecrets := list }}
+{{- range concat ((.root.Values.global).imagePullSecrets | default list) .root.Values.imagePullSecrets }}
+{{- $pullSecrets = append $pullSecrets (kindIs "map" . | ternary . (dict "name" .)).name }}
+{{- end }}
+{{- with uniq $pullSecrets }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
@@ -41,36 +46,10 @@ topologySpreadConstraints:
     {{- end }}
   {{- end }}
 {{- end }}
-{{- with .values.hostAliases }}
-hostAliases:
-  {{- include "rabbitmq-workers.hostAliases" . | nindent 2 }}
-{{- end }}
 {{- with .values.dnsConfig }}
 dnsConfig:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- end -}}
-
-{{/* Prints the pull Secrets' names as a JSON array. Server-side apply refuses a name that occurs twice. Usage: root */}}
-{{- define "rabbitmq-workers.imagePullSecrets" -}}
-{{- $names := list -}}
-{{- range concat ((.Values.global).imagePullSecrets | default list) .Values.imagePullSecrets -}}
-{{- if kindIs "map" . }}{{ $names = append $names .name }}{{ else }}{{ $names = append $names . }}{{ end -}}
-{{- end -}}
-{{- uniq $names | toJson -}}
-{{- end -}}
-
-{{/* Prints one entry per address. Server-side apply refuses an address that occurs twice. Usage: a list of host aliases */}}
-{{- define "rabbitmq-workers.hostAliases" -}}
-{{- $addresses := list -}}
-{{- range . }}{{ $addresses = append $addresses .ip }}{{ end -}}
-{{- $merged := list -}}
-{{- range $ip := uniq $addresses -}}
-{{- $hostnames := list -}}
-{{- range $ }}{{ if eq .ip $ip }}{{ $hostnames = concat $hostnames .hostnames }}{{ end }}{{ end -}}
-{{- $merged = append $merged (dict "ip" $ip "hostnames" (uniq $hostnames)) -}}
-{{- end -}}
-{{- toYaml $merged -}}
 {{- end -}}
 
 {{/*
@@ -152,20 +131,6 @@ env:
 {{- .values.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
 {{- else -}}
 {{- .values.serviceAccount.name | default "default" -}}
-{{- end -}}
-{{- end -}}
-
-{{/* Usage: SCOPE */}}
-{{- define "rabbitmq-workers.serviceAccount" -}}
-{{- if .values.serviceAccount.create -}}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict
-        "name" (include "rabbitmq-workers.serviceAccountName" .)
-        "annotations" .values.serviceAccount.annotations
-      ) .) | nindent 2 }}
-automountServiceAccountToken: false
 {{- end -}}
 {{- end -}}
 

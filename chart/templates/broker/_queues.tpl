@@ -27,10 +27,10 @@
 {{- end -}}
 
 {{/*
-Sets `.facts.queues`: by name, each queue that a worker or `queues` names, with its type, virtual host and defaults.
+Prints as JSON, by name, each queue that a worker or `queues` names, with its type, virtual host and defaults.
 NAME.dead is left out, since it is declared along with NAME. A worker with framework none declares its own.
 */}}
-{{- define "rabbitmq-workers.facts.queues" -}}
+{{- define "rabbitmq-workers.queues" -}}
 {{- $queues := dict -}}
 {{- $names := keys .Values.queues -}}
 {{- range .facts.frameworkWorkers -}}
@@ -59,7 +59,7 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- with .facts.frameworkWorkers }}{{ $vhost = (first .).vhost | default "/" }}{{ end -}}
 {{- $_ := set $queues .facts.testQueue (dict "type" "quorum" "vhost" $vhost) -}}
 {{- end -}}
-{{- $_ := set .facts "queues" $queues -}}
+{{- toJson $queues -}}
 {{- end -}}
 
 {{/* Prints what a queue inherits from `queueDefaults`, as JSON. Usage: dict "root" $ "name" NAME "own" (its entry) */}}
@@ -92,8 +92,8 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- toJson $defaults -}}
 {{- end -}}
 
-{{/* Sets `.facts.bindings`, those of `queues` and `exchanges`: {path, vhost, source, destination, kind, routingKey, arguments} */}}
-{{- define "rabbitmq-workers.facts.bindings" -}}
+{{/* Prints the bindings of `queues` and `exchanges` as JSON: {path, vhost, source, destination, kind, routingKey, arguments} */}}
+{{- define "rabbitmq-workers.bindings" -}}
 {{- $bindings := list -}}
 {{- range $kind, $entries := dict "queue" .Values.queues "exchange" .Values.exchanges -}}
 {{- range $name, $entry := $entries -}}
@@ -118,7 +118,7 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $_ := set .facts "bindings" $bindings -}}
+{{- toJson $bindings -}}
 {{- end -}}
 
 {{/* Prints where a queue's value comes from, such as queueDefaults.type, for messages. Usage: list $ NAME KEY */}}

@@ -1,20 +1,16 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- with .Values.broker -}}
-{{- if and .enabled .tls.enabled (eq .tls.source "certManager") -}}
-{{- $server := dict "suffix" "tls" "secret" $.facts.tls.server "names" $.facts.tls.dnsNames "addresses" $.facts.tls.addresses -}}
-{{- $client := dict "suffix" "client-tls" "secret" $.facts.tls.client "names" (list $.facts.fullname) -}}
-{{- $certificates := list $server }}
-{{- if .tls.verifyClients }}{{ $certificates = append $certificates $client }}{{ end }}
-{{- range $certificates }}
+{{- $tls := .Values.broker.tls -}}
+{{- if and .Values.broker.enabled $tls.enabled (eq $tls.source "certManager") -}}
+{{- range include "rabbitmq-workers.broker.certificates" . | fromYamlArray }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker" "suffix" .suffix) | nindent 2 }}
 spec:
-  secretName: {{ .secret }}
+  secretName: {{ $.facts.broker }}-{{ .suffix }}
   dnsNames:
-    {{- toYaml .names | nindent 4 }}
+    {{- toYaml .dnsNames | nindent 4 }}
   {{- with .addresses }}
   ipAddresses:
     {{- toYaml . | nindent 4 }}
@@ -29,12 +25,9 @@ spec:
     algorithm: ECDSA
     size: 256
     rotationPolicy: Always
-  {{- with $.Values.broker.tls.certManager }}
-  duration: {{ .duration }}
-  renewBefore: {{ .renewBefore }}
+  duration: {{ $tls.certManager.duration }}
+  renewBefore: {{ $tls.certManager.renewBefore }}
   issuerRef:
-    {{- toYaml .issuerRef | nindent 4 }}
-  {{- end }}
-{{- end }}
+    {{- toYaml $tls.certManager.issuerRef | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -121,7 +121,7 @@ data:
     {{- with .limit }}{{ $logBytes = div . 8 | min $logBytes }}{{ end }}
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
     {{- /* 4.3 accepts the old key, but ignores it. An unknown key would stop an older broker. */}}
-    {{- $isOld := include "rabbitmq-workers.broker.isBefore" (dict "root" $ "version" "4.3") }}
+    {{- $isOld := and $.facts.version (semverCompare "<4.3.0-0" $.facts.version) }}
     {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
   {{- with .Values.broker.extraConfig }}

@@ -1,15 +1,26 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
 {{- /* A claim template has one data source for all, but each broker needs its own data back. */ -}}
-{{- $keep := include "rabbitmq-workers.keep" . | fromYaml -}}
+{{- $template := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml -}}
+{{- $keep := dict
+      "helm.sh/resource-policy" "keep"
+      "argocd.argoproj.io/sync-options" "Prune=false,Delete=false"
+      "argocd.argoproj.io/compare-options" "IgnoreExtraneous" -}}
 {{- range $ordinal, $source := .Values.broker.persistence.restoreFrom }}
-{{- $claim := include "rabbitmq-workers.broker.volumeClaim" $ | fromYaml }}
-{{- $_ := set $claim.metadata "name" (printf "data-%s-%d" $.facts.broker $ordinal) }}
-{{- $_ := set $claim.metadata "namespace" $.Release.Namespace }}
-{{- $_ := set $claim.metadata "annotations" (merge (dict) $keep $.Values.broker.persistence.annotations) }}
-{{- $_ := set $claim.spec "dataSource" $source }}
 ---
 # The StatefulSet uses a claim of this name instead of creating an empty one.
-{{ toYaml $claim }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: data-{{ $.facts.broker }}-{{ $ordinal }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels:
+    {{- toYaml $template.metadata.labels | nindent 4 }}
+  annotations:
+    {{- merge $keep $.Values.broker.persistence.annotations | toYaml | nindent 4 }}
+spec:
+  {{- toYaml $template.spec | nindent 2 }}
+  dataSource:
+    {{- toYaml $source | nindent 4 }}
 {{- end }}
 {{- end }}

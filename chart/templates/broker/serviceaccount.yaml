@@ -1,4 +1,9 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .Values.broker.enabled -}}
-{{- include "rabbitmq-workers.serviceAccount" (dict "root" . "component" "broker" "values" .Values.broker) -}}
-{{- end -}}
+{{- $account := .Values.broker.serviceAccount -}}
+{{- if and .Values.broker.enabled $account.create -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "broker" "name" $account.name "annotations" $account.annotations) | nindent 2 }}
+automountServiceAccountToken: false
+{{- end }}

@@ -1,12 +1,5 @@
 {{/* What the reconciler reads. charts/runtime/admin/topology/desired.py and settings.py are the other end. */}}
 
-{{/* Stores `desired`, `release` and their `checksum` in `.facts.state`. Usage: root */}}
-{{- define "rabbitmq-workers.facts.state" -}}
-{{- $desired := printf "%s\n" (include "rabbitmq-workers.state.desired" .) -}}
-{{- $release := printf "%s\n" (include "rabbitmq-workers.state.release" .) -}}
-{{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
-{{- end -}}
-
 {{/* desired.json: the values, from which topology.py and permissions.py make RabbitMQ's definitions. Usage: root */}}
 {{- define "rabbitmq-workers.state.desired" -}}
 {{- $queues := list -}}
@@ -126,11 +119,4 @@
 {{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
 {{- end -}}
 {{- toPrettyJson $release -}}
-{{- end -}}
-
-{{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.alwaysRuns" -}}
-{{- $fewest := .values.autoscaling.minReplicas -}}
-{{- if eq .values.autoscaling.type "none" }}{{ $fewest = .values.replicas }}{{ end -}}
-{{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}

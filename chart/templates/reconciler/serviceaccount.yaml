@@ -1,5 +1,9 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- /* Otherwise its pods use the brokers' account. */ -}}
 {{- if .facts.isShared -}}
-{{- include "rabbitmq-workers.serviceAccount" (dict "root" . "component" "reconciler" "values" (dict "serviceAccount" (dict "create" true))) -}}
-{{- end -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
+automountServiceAccountToken: false
+{{- end }}

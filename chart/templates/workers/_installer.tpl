@@ -3,23 +3,6 @@ A worker without an image starts from the Python image, and an init container in
 same container installs the requirements.txt of workerDefaults.code.files, with or without an image.
 */}}
 
-{{/* Sets `.facts.installer` if a worker needs it: {component, hasArchive, checksum}, where `component` is one such worker. */}}
-{{- define "rabbitmq-workers.facts.installer" -}}
-{{- $installer := dict -}}
-{{- range .facts.workers -}}
-{{- if .installs }}{{ $_ := set $installer "component" .component }}{{ end -}}
-{{- if not .hasImage }}{{ $_ := set $installer "hasArchive" true }}{{ end -}}
-{{- end -}}
-{{- if $installer.hasArchive -}}
-{{- $sums := list -}}
-{{- range list "install.py" "requirements.txt" "workers.tar.bz2" -}}
-{{- $sums = append $sums ($.Subcharts.runtime.Files.Get (print "installer/" .) | sha256sum) -}}
-{{- end -}}
-{{- $_ := set $installer "checksum" (join "" $sums) -}}
-{{- end -}}
-{{- $_ := set .facts "installer" $installer -}}
-{{- end -}}
-
 {{/* The variables that lead a worker to its code and packages, as JSON. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.installer.paths" -}}
 {{- $folders := list -}}

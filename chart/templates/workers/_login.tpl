@@ -52,11 +52,11 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 {{- end -}}
 
 {{/*
-Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the system's CAs are enough:
+Prints the workers' TLS settings as JSON. Both fields are empty if the system's CAs are enough:
   env                     variables that point to the mounted files
   sources                 sources of the projected volume with those files
 */}}
-{{- define "rabbitmq-workers.facts.clientTls" -}}
+{{- define "rabbitmq-workers.clientTls" -}}
 {{- $external := .Values.externalBroker.tls -}}
 {{- $keys := $external.secretKeys -}}
 {{- $authority := $external.existingSecret -}}
@@ -82,7 +82,7 @@ Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the
 {{- $sources = append $sources (dict "secret" (dict "name" $login "items" $items)) -}}
 {{- end -}}
 {{- if $serverName }}{{ $_ := set $env "MQ_TLS_SERVER_NAME" $serverName }}{{ end -}}
-{{- $_ := set .facts "clientTls" (dict "env" $env "sources" $sources) -}}
+{{- dict "env" $env "sources" $sources | toJson -}}
 {{- end -}}
 
 {{/* Prints something if the worker's env names a certificate or a login on this volume. Usage: dict "worker" SCOPE "name" NAME */}}
@@ -94,4 +94,27 @@ Sets `.facts.clientTls`, the workers' TLS settings. Both fields are empty if the
 {{- if and (eq $mount.name $.name) (hasPrefix (printf "%s/" (clean $mount.mountPath)) (printf "%v/" $path)) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Prints the virtual host in externalBroker.url; nothing if the URL is in a Secret, or invalid. Usage: root */}}
+{{- define "rabbitmq-workers.externalVhost" -}}
+{{- $url := .Values.externalBroker.url -}}
+{{- if regexMatch "^[a-z]+://[^/]+(/([^/?#%[:cntrl:]]|%[0-9a-fA-F]{2})*)?$" $url -}}
+{{- $path := regexReplaceAll "^[a-z]+://[^/]+/?" $url "" -}}
+{{- (urlParse (printf "amqp://host/%s" $path)).path | trimPrefix "/" | default "/" -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Prints the ports in externalBroker.url as a JSON array of strings. Usage: root */}}
+{{- define "rabbitmq-workers.externalPorts" -}}
+{{- $ports := list -}}
+{{- with .Values.externalBroker.url -}}
+{{- $defaultPort := "5672" -}}
+{{- if hasPrefix "amqps:" . }}{{ $defaultPort = "5671" }}{{ end -}}
+{{- $hosts := regexReplaceAll "^[a-z]*://([^@]*@)?" . "" | splitList "/" | first | splitList "," -}}
+{{- range $hosts -}}
+{{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":" | default $defaultPort) -}}
+{{- end -}}
+{{- end -}}
+{{- uniq $ports | toJson -}}
 {{- end -}}

@@ -7,7 +7,10 @@
       "configmap" (include "rabbitmq-workers.worker.settings" .)
       "address" (include "rabbitmq-workers.worker.address" .) -}}
 {{- with .codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
-{{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
+{{- if not .hasImage -}}
+{{- $files := .root.Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
+{{- $_ := set $fingerprints "installer" $files -}}
+{{- end -}}
 
 metadata:
   {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) .) | nindent 2 }}

@@ -16,19 +16,13 @@ maxMessagesPerProcess: 0
 MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
 {{- end -}}
 
-{{/* The data of a worker's ConfigMap. Usage: SCOPE */}}
+{{/* The data of a worker's ConfigMap. toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
-{{- if .hasFramework -}}
-{{- include "rabbitmq-workers.worker.frameworkSettings" . -}}
-{{- else -}}
+{{- $values := .values -}}
+{{- if not .hasFramework -}}
 MQ_QUEUE: {{ first .queues | quote }}
 MQ_CH: {{ first .queues | quote }}
-{{- end -}}
-{{- end -}}
-
-{{/* toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.frameworkSettings" -}}
-{{- $values := .values -}}
+{{- else -}}
 MQ_APP_ID: {{ quote .root.Release.Name }}
 MQ_AUDIT: {{ quote .root.Values.audit }}
 MQ_LOG_LEVEL: {{ quote $values.logLevel }}
@@ -64,6 +58,7 @@ MQ_HANDLER: {{ quote $values.handler }}
 {{- $value := dig $key $default $values | toJson }}
 {{- if ne $value (toJson $default) }}
 {{ include "rabbitmq-workers.worker.variable" $key }}: {{ trimAll `"[]` $value | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,12 +1,12 @@
 {{/*
-Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries of `workers` by name. Each has:
+`.facts.workers` has the enabled workers: producer, consumer, then the entries of `workers` by name. Each has:
   root                the root context, so that a worker can be passed as a SCOPE
   component           its name and component label
   path                its values path, for error messages
   role                producer or consumer
   own, values         the values that it sets itself; those merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
-  user                its key in `.facts.users`
+  user, connection    its key in `.facts.users`; how it reaches the broker, see _login.tpl
   image, pullPolicy   its container image
   hasImage            whether that has `workers`; if not, it is the Python image
   hasFramework        whether it runs `workers`, and not its image's own program
@@ -14,30 +14,6 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
   installs            whether an init container installs packages
   isJob               whether it stops when its source ends
 */}}
-{{- define "rabbitmq-workers.facts.workers" -}}
-{{- $workers := list
-      (dict "root" . "component" "producer" "path" "producer" "role" "producer" "own" .Values.producer)
-      (dict "root" . "component" "consumer" "path" "consumer" "role" "consumer" "own" .Values.consumer) -}}
-{{- range $name, $own := .Values.workers -}}
-{{- $workers = append $workers (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
-{{- end -}}
-
-{{- $enabled := list -}}
-{{- range $workers -}}
-{{- include "rabbitmq-workers.worker.mergeValues" . -}}
-{{- if .values.enabled }}{{ $enabled = append $enabled . }}{{ end -}}
-{{- end -}}
-
-{{- $withFramework := list -}}
-{{- range $enabled -}}
-{{- include "rabbitmq-workers.fitResources" (dict "root" $ "path" .path "resources" .values.resources "own" .own.resources
-      "defaults" (dict "requests.cpu" "50m" "requests.memory" "64Mi" "limits.memory" "256Mi")) -}}
-{{- include "rabbitmq-workers.worker.describe" . -}}
-{{- if .hasFramework }}{{ $withFramework = append $withFramework . }}{{ end -}}
-{{- end -}}
-{{- $_ := set .facts "frameworkWorkers" $withFramework -}}
-{{- $_ := set .facts "workers" $enabled -}}
-{{- end -}}
 
 {{/* Adds the fields that follow from a worker's values alone. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.describe" -}}
@@ -67,8 +43,8 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
       "isJob" (eq (.values.kind | default "") "Job")) -}}
 {{- end -}}
 
-{{/* Sets each worker's `vhost`, and `.facts.queueVhosts`. If two workers disagree about a queue, the checks report it. */}}
-{{- define "rabbitmq-workers.facts.queueVhosts" -}}
+{{/* Sets each worker's `vhost`, and prints those of their queues as JSON. Usage: root */}}
+{{- define "rabbitmq-workers.workers.assignVhosts" -}}
 {{- /* NAME.dead is in the virtual host of NAME. */ -}}
 {{- $deadVhosts := dict -}}
 {{- range $name, $queue := .Values.queues -}}
@@ -89,15 +65,7 @@ Sets `.facts.workers`, the enabled workers: producer, consumer, then the entries
 {{- $_ := set . "vhost" $vhost -}}
 {{- range .queues }}{{ $_ := set $vhosts . (get $vhosts . | default $vhost) }}{{ end -}}
 {{- end -}}
-{{- $_ := set .facts "queueVhosts" $vhosts -}}
-{{- end -}}
-
-{{/* Prints "true" if KEDA logs in with the chart's monitoring user, or the login of externalBroker.management. Usage: root */}}
-{{- define "rabbitmq-workers.needsScalerUser" -}}
-{{- range .facts.workers -}}
-{{- $autoscaling := .values.autoscaling -}}
-{{- if and $.facts.hasReconciler (eq $autoscaling.type "keda") (not $autoscaling.keda.authentication) }}true{{ end -}}
-{{- end -}}
+{{- toJson $vhosts -}}
 {{- end -}}
 
 {{/* Prints what to set if nodes cannot pull the shared image. In a clone, a tag or digest may lack a registry. Usage: root */}}
@@ -112,13 +80,15 @@ workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that v
 {{- end -}}
 {{- end -}}
 
-{{/* Sets `.facts.consumers`, the framework's consumers of each queue by its name. */}}
-{{- define "rabbitmq-workers.facts.consumers" -}}
-{{- $consumers := dict -}}
-{{- range $worker := .facts.frameworkWorkers -}}
-{{- if eq .role "consumer" -}}
-{{- range .queues }}{{ $_ := set $consumers . (append (get $consumers . | default list) $worker) }}{{ end -}}
+{{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.alwaysRuns" -}}
+{{- $fewest := .values.autoscaling.minReplicas -}}
+{{- if eq .values.autoscaling.type "none" }}{{ $fewest = .values.replicas }}{{ end -}}
+{{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}
-{{- end -}}
-{{- $_ := set .facts "consumers" $consumers -}}
+
+{{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: list $ KEY */}}
+{{- define "rabbitmq-workers.schedule.name" -}}
+{{- $name := printf "%s-%s" (first .).facts.fullname (last . | lower | replace "_" "-" | trimAll "-") -}}
+{{- if gt (len $name) 52 }}{{ trunc 43 $name | trimAll "-" }}-{{ sha256sum $name | trunc 8 }}{{ else }}{{ $name }}{{ end -}}
 {{- end -}}

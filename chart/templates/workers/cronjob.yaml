@@ -5,6 +5,34 @@
 {{- $worker := first . }}
 {{- $timeZone := $schedule.timeZone | default "Etc/UTC" }}
 {{- $cronJob := include "rabbitmq-workers.schedule.name" (list $ $name) }}
+
+{{- /* The pod that publishes a tick has a consumer's image, login and nodes, but neither its code nor its secrets. */}}
+{{- $values := omit $worker.values "envFrom" "topologySpreadConstraints" }}
+{{- $_ := set $values "affinity" (pick ($values.affinity | default dict) "nodeAffinity") }}
+{{- $_ := set $values "resources" $.facts.resources.reconciler }}
+{{- $_ := set $values "serviceAccount" (set (deepCopy $values.serviceAccount) "automount" false) }}
+
+{{- /* Only what it takes to install `workers` and to connect. */}}
+{{- $env := pick (include "rabbitmq-workers.worker.settings" $worker | fromYaml) "MQ_APP_ID" "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" }}
+{{- range $name, $value := $values.env }}
+{{- if regexMatch "^(MQ_|PIP_|SSL_CERT_|(PYTHON)?PATH$|(?i:https?|no)_(?i:proxy)$)" $name }}{{ $_ := set $env $name $value }}{{ end }}
+{{- end }}
+{{- $_ := set $values "env" $env }}
+{{- range $key := list "extraVolumes" "extraVolumeMounts" }}
+{{- $needed := list }}
+{{- range include "rabbitmq-workers.rendered" (dict "root" $ "value" (get $values $key)) | fromYamlArray }}
+{{- if include "rabbitmq-workers.worker.needsVolume" (dict "worker" $worker "name" .name) }}{{ $needed = append $needed . }}{{ end }}
+{{- end }}
+{{- $_ := set $values $key $needed }}
+{{- end }}
+
+{{- $scope := dict "root" $ "values" $values "codeFiles" dict "installs" (not $worker.hasImage) }}
+{{- range $key, $value := omit $worker "root" "values" "codeFiles" "installs" }}{{ $_ := set $scope $key $value }}{{ end }}
+{{- $volumes := include "rabbitmq-workers.worker.volumes" $scope }}
+{{- /* The volumes have the login of this Secret. Its other keys are the app's. */}}
+{{- $_ := unset $values "existingSecret" }}
+{{- $job := dict "JOB_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.labels['job-name']")) }}
+{{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" $job) $scope) }}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -22,7 +50,26 @@ spec:
       activeDeadlineSeconds: 86400
       backoffLimit: 1000
       template:
-        {{- $args := list (print "--schedule=" $schedule.schedule) (print "--time-zone=" $timeZone) "--" $schedule.queue $name }}
-        {{- include "rabbitmq-workers.schedule.pod" (dict "worker" $worker "args" $args) | nindent 8 }}
+        metadata:
+          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "values" $values) | nindent 10 }}
+        spec:
+          {{- include "rabbitmq-workers.podSpec" $scope | nindent 10 }}
+          restartPolicy: OnFailure
+          {{- if $scope.installs }}
+          initContainers:
+            {{- include "rabbitmq-workers.installer.container" $scope | nindent 12 }}
+          {{- end }}
+          containers:
+            - name: tick
+              {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "tick" "environment" $environment) $scope) | nindent 14 }}
+              args:
+                - --job=$(JOB_NAME)
+                - {{ print "--schedule=" $schedule.schedule | quote }}
+                - {{ print "--time-zone=" $timeZone | quote }}
+                - --
+                - {{ quote $schedule.queue }}
+                - {{ quote $name }}
+          volumes:
+            {{- $volumes | trim | nindent 12 }}
 {{- end }}
 {{- end }}

@@ -39,30 +39,6 @@ Usage: dict "root" $ "suffix" "await" "content" TEXT
 {{- printf "%s-%s" .root.facts.fullname .suffix | trunc 54 | trimSuffix "-" }}-{{ sha256sum .content | trunc 8 -}}
 {{- end -}}
 
-{{/* The annotations of an object that outlives its values and its release, under Helm and under Argo CD. */}}
-{{- define "rabbitmq-workers.keep" -}}
-helm.sh/resource-policy: keep
-argocd.argoproj.io/sync-options: Prune=false,Delete=false
-argocd.argoproj.io/compare-options: IgnoreExtraneous
-{{- end -}}
-
-{{/* Labels that select every pod in the release. Usage: root */}}
-{{- define "rabbitmq-workers.releaseLabels" -}}
-app.kubernetes.io/name: {{ include "rabbitmq-workers.name" . | quote }}
-app.kubernetes.io/instance: {{ quote .Release.Name }}
-{{- end -}}
-
-{{/* Sets `.facts.releaseLabels`, `labels` and `labelsText`. */}}
-{{- define "rabbitmq-workers.facts.labels" -}}
-{{- $_ := set .facts "releaseLabels" (include "rabbitmq-workers.releaseLabels" .) -}}
-{{- $_ := set .facts "labels" (merge (dict) .Values.commonLabels (dict
-      "app.kubernetes.io/part-of" .Chart.Name
-      "app.kubernetes.io/version" .Chart.AppVersion
-      "app.kubernetes.io/managed-by" .Release.Service
-      "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_."))) -}}
-{{- $_ := set .facts "labelsText" (toYaml .facts.labels) -}}
-{{- end -}}
-
 {{/* Labels that select a component's pods. Selectors are immutable, so never add to these. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.selectorLabels" -}}
 {{ .root.facts.releaseLabels }}
@@ -88,3 +64,53 @@ annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
+
+{{/* Prints a scalar. By default, templates print large numbers as 1e+06. */}}
+{{- define "rabbitmq-workers.text" -}}
+{{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
+{{- end -}}
+
+{{/* Encodes a URL's user, password or path. urlquery alone would turn spaces into plus signs. */}}
+{{- define "rabbitmq-workers.percentEncoded" -}}
+{{- urlquery . | replace "+" "%20" -}}
+{{- end -}}
+
+{{/*
+Prints a value as YAML and evaluates its template expressions. `tpl` is slow, so it only runs if there are any.
+Usage: dict "root" $ "value" VALUE
+*/}}
+{{- define "rabbitmq-workers.rendered" -}}
+{{- $text := .value -}}
+{{- if not (kindIs "string" $text) }}{{ $text = toYaml $text }}{{ end -}}
+{{- if contains "{{" $text }}{{ tpl $text .root }}{{ else }}{{ $text }}{{ end -}}
+{{- end -}}
+
+{{/* Converts a quantity such as 100m or 1.5Gi to a number. Prints nothing if it is invalid. Usage: QUANTITY */}}
+{{- define "rabbitmq-workers.amount" -}}
+{{- $text := include "rabbitmq-workers.text" . -}}
+{{- $number := regexFind "^[0-9]+(\\.[0-9]+)?" $text -}}
+{{- $factor := get (dict "m" 0.001 "" 1
+      "k" 1000 "M" 1000000 "G" 1000000000 "T" 1000000000000 "P" 1000000000000000
+      "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624) (trimPrefix $number $text) -}}
+{{- if and $number $factor }}{{ mulf $number $factor }}{{ end -}}
+{{- end -}}
+
+{{/* The same in whole bytes, rounded up like Kubernetes does. Usage: QUANTITY */}}
+{{- define "rabbitmq-workers.bytes" -}}
+{{- with include "rabbitmq-workers.amount" . }}{{ ceil . | int64 }}{{ end -}}
+{{- end -}}
+
+{{/*
+Prints a Secret's stringData. toYaml garbles or drops text with DEL or C1 control characters, which a password may have.
+Usage: MAP of strings
+*/}}
+{{- define "rabbitmq-workers.stringData" -}}
+stringData:
+  {{- range $key, $text := . }}
+  {{- if regexMatch "^[ -~\n]*\n$" $text }}
+  {{- dict $key $text | toYaml | nindent 2 }}
+  {{- else }}
+  {{ $key }}: {{ quote $text }}
+  {{- end }}
+  {{- end }}
+{{ end -}}
