@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from contextlib import closing
 from typing import Any
 
@@ -113,6 +114,15 @@ class Deployment:
     def delete_policy(self, name: str) -> None:
         """Delete one of the chart's policies."""
         self.send("DELETE", "policies", "/", self.stored_policy(f"chart:{name}")["name"])
+
+    def follow(self, finding: Finding) -> None:
+        """Run the command in a finding's next step, as a shell and `kubectl exec` would."""
+        command = finding.next_step.partition(": ")[2]
+        kubectl = r"""kubectl() { printf '%s\0' "$@"; echo; }"""
+        calls = subprocess.check_output(["/bin/sh", "-c", f"{kubectl}; {command}"], text=True)
+        for call in calls.splitlines():
+            words = call.split("\0")[:-1]
+            self.broker.ctl(*words[words.index("rabbitmqctl") + 1 :])
 
     def bindings(self, source: str) -> set[tuple[str, str]]:
         """Return the destination and routing key of an exchange's bindings."""

@@ -62,11 +62,41 @@ def metric(running: Deployment, name: str, **labels: str) -> float:
 def test_wait_passes_once_the_broker_matches_and_lists_leftovers(running: Deployment) -> None:
     deploy(running, {"queues": {"au\x1bdit": {}}})
     assert running.pod.run("wait") == (0, "The broker matches the values.\n")
+    running.publish("au\x1bdit")
     deploy(running, {})
+    wait_until(lambda: "holds 1 message" in running.pod.status().findings[0].message, 30)
     code, output = running.pod.run("wait")
     assert code == 0
     assert output.startswith("warning: queue au\\x1bdit: no longer in the values, and ")
     assert "created queue au\\x1bdit\n" in running.pod.log.read_text()
+
+
+def test_empty_leftover_is_listed_by_doctor_but_not_by_wait(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    deployment.upgrade({"consumer": {"queues": ["test", "jobs"]}})
+    deploy(deployment, {})
+    deployment.pod.start()
+    wait_until(lambda: "empty" in deployment.pod.status().findings[0].message, 30)
+
+    assert deployment.pod.run("wait") == (0, "The broker matches the values.\n")
+    lines = [finding.lines()[0] for finding in doctor(deployment, monkeypatch).findings]
+    assert "note: queue jobs: no longer in the values, and empty" in lines
+
+
+def test_wait_counts_many_warnings_and_doctor_lists_them(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """As after a reinstall with default values, on the volume of a larger release."""
+    deployment.upgrade({"users": {f"app{number}": {"password": "pw"} for number in range(15)}})
+    deploy(deployment, {})
+    deployment.pod.start()
+
+    code, output = deployment.pod.run("wait")
+    assert (code, output.count("warning: ")) == (0, 3)
+    assert "Those are 3 of 15 warnings. To see all: kubectl exec deploy/" in output
+    findings = doctor(deployment, monkeypatch).findings
+    assert sum(finding.code == "deleted" for finding in findings) == 15
 
 
 def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+import json
 import shlex
+import sys
+from collections.abc import Callable
 from signal import SIGKILL
 
 import pytest
-from pika.exceptions import ConnectionClosedByBroker
+from pika.exceptions import ConnectionClosedByBroker, NackError
 
 from admin.common.findings import DELETED, EDITED, REFUSED
 from admin.common.management import Management
-from admin.reconciler import changes, deletions
-from admin.topology.notes import Notes
-from admin.topology.plan import Change
+from admin.reconciler import deletions
 from devcluster import REPOSITORY
 from tests.admin.deployment import AUTH, Deployment, Values
+from tests.admin.services import Service, consuming
 from tests.admin.test_commands import deploy, metric
 from tests.docs.guide import Command, section, steps
 from tests.support.waiting import wait_until
@@ -60,41 +62,92 @@ def test_limit_raised_by_hand_keeps_its_messages_through_a_restart_and_an_upgrad
     assert (limit(deployment), deployment.depth("jobs")) == (50, 10)
 
 
-def test_edit_that_drops_the_dead_letter_route_is_an_error(deployment: Deployment) -> None:
-    deployment.upgrade(jobs(type="classic"))
-    policy = {"pattern": "^jobs$", "definition": {"max-length": 100}}
-    deployment.send("PUT", "policies", "/", "chart:jobs", **policy)
+def test_deleted_policy_returns_whole_and_a_new_limit_drops_no_confirmed_message(
+    deployment: Deployment,
+) -> None:
+    deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
+    whole = deployment.policy("jobs") or {}
+    deployment.delete_policy("jobs")
+    deployment.publish("jobs", 30)
 
-    (finding,) = deployment.upgrade(jobs(type="classic"))
-    assert (finding.severity, finding.code) == ("error", EDITED)
-    assert "miss their dead-letter queue" in finding.next_step
+    assert deployment.upgrade({"queues": {"jobs": {"maxLength": 10}}}) == []
+    assert deployment.policy("jobs") == whole | {"max-length": 10}
+    with pytest.raises(NackError):
+        deployment.publish("jobs", 30)
+    assert deployment.depth("jobs") >= 30
 
 
-def test_policy_deleted_by_hand_stays_away_until_the_printed_command_is_run(
+def test_policy_replaced_by_hand_keeps_its_limit_and_gets_all_else_back(
+    deployment: Deployment,
+) -> None:
+    deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
+    expected = deployment.stored_policy("chart:jobs")
+    expected["definition"]["max-length"] = 100
+    definition = {"max-length": 100, "overflow": "drop-head", "expires": 600_000}
+    policy = {"pattern": "^job", "priority": 7, "definition": definition}
+    deployment.send("PUT", "policies", "/", "chart:jobs|max-length=3", **policy)
+
+    assert [finding.code for finding in deployment.pod.reconcile()] == [EDITED]
+    assert deployment.stored_policy("chart:jobs") == expected
+
+
+def test_limits_removed_and_added_by_hand_stay_until_the_printed_command_is_run(
     deployment: Deployment,
 ) -> None:
     values = {"policies": {"-a b": {"pattern": "^a'", "definition": {"max-length": 3}}}}
     deployment.upgrade(values)
-    deployment.send("DELETE", "policies", "/", "chart:-a b")
+    deployment.edit_policy("-a b", {"max-length": None, "max-age": "7D"})
 
     (finding,) = deployment.upgrade(values)
-    assert finding.message == "deleted by hand, and left so: max-length is unset, not 3"
-    assert deployment.policy("-a b") is None
+    assert finding.message.endswith('max-age is "7D", not unset; max-length is unset, not 3')
+    assert deployment.policy("-a b") == {"max-age": "7D"}
 
-    deployment.broker.ctl(*shlex.split(finding.next_step.partition(" -- rabbitmqctl ")[2]))
+    deployment.follow(finding)
     assert deployment.pod.reconcile() == []
 
 
-def test_policy_goes_when_the_values_remove_what_an_edit_left_of_it(deployment: Deployment) -> None:
-    def values(definition: Values) -> Values:
-        return {"policies": {"jobs": {"pattern": "^jobs$", "definition": definition}}}
+def test_policy_that_an_edit_would_leave_empty_is_written_whole(deployment: Deployment) -> None:
+    deployment.upgrade({"policies": {"jobs": {"pattern": "^a$", "definition": {"max-length": 3}}}})
+    deployment.edit_policy("jobs", {"max-length": None, "expires": 9000})
+    assert deployment.pod.reconcile() == []
+    assert deployment.policy("jobs") == {"max-length": 3}
 
-    deployment.upgrade(values({"max-length": 3, "expires": 9000}))
-    deployment.send(
-        "PUT", "policies", "/", "chart:jobs", pattern="^jobs$", definition={"expires": 9000}
-    )
-    deployment.upgrade(values({"max-length": 3}))
-    assert deployment.policy("jobs") is None
+
+@pytest.mark.parametrize("name", ["jobs|max-length=3", "jobs|", "a|b:c", "ü" * 120])
+def test_queue_of_any_name_has_its_own_policy_and_keeps_an_edit(
+    deployment: Deployment, name: str
+) -> None:
+    assert deployment.upgrade({"queues": {"jobs": {"maxLength": 3}, name: {}}}) == []
+    deployment.edit_policy(name, {"max-length": 100})
+
+    limits = {"maxLengthBytes": "20Gi", "messageTtlSeconds": 600, "deliveryLimit": 9}
+    (finding,) = deployment.upgrade({"queues": {"jobs": {"maxLength": 3}, name: limits}})
+    assert finding.subject == f"policy chart:{name}"
+    assert ((deployment.policy(name) or {})["max-length"], limit(deployment)) == (100, 3)
+    assert deployment.pod.reconciler.deletions.findings() == [], "a rename is no deletion"
+
+
+def test_imported_export_brings_back_no_earlier_limit(deployment: Deployment) -> None:
+    deployment.upgrade(jobs())
+    secrets = {"export": {"definitions.json": json.dumps(deployment.get("definitions"))}}
+    importing = {"broker": {"definitions": {"existingSecret": "export"}}}
+
+    assert deployment.upgrade(jobs(maxLength=50) | importing, secrets) == []
+    names = [each["name"] for each in deployment.get("policies") if each["pattern"] == "^jobs$"]
+    assert names == ["chart:jobs|max-length=50"]
+
+
+def test_full_queue_takes_messages_again_by_the_runbook(deployment: Deployment) -> None:
+    deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
+    runbook = section((REPOSITORY / "docs/chart/runbooks.md").read_text(), "Full queue")
+    for command in (it for it in steps(runbook) if isinstance(it, Command)):
+        words = command.words.replace("\\\n", "").partition(" -- rabbitmqctl ")[2]
+        output = deployment.broker.ctl(*shlex.split(words))
+        assert all(line in output for line in command.shows)
+
+    assert [finding.code for finding in deployment.pod.reconcile()] == [EDITED]
+    deployment.publish("jobs", 30)
+    assert deployment.depth("jobs") == 30
 
 
 def test_policy_returns_with_its_deleted_vhost(deployment: Deployment) -> None:
@@ -116,24 +169,23 @@ def test_edit_survives_a_refused_upgrade_and_its_rollback(deployment: Deployment
     assert limit(deployment) == 100
 
 
-def test_change_of_a_reconciler_that_died_is_no_edit_for_the_rollback(
-    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize("next_ttl", [600, 700, 800], ids=["reverted", "repeated", "changed"])
+def test_rename_that_a_crash_interrupted_ends_with_one_policy_and_keeps_the_edit(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch, next_ttl: int
 ) -> None:
-    apply = changes.apply
-
-    def apply_and_die(api: Management, notes: Notes, change: Change, first_node: str) -> None:
-        apply(api, notes, change, first_node)
-        raise SystemExit
-
-    deployment.upgrade(jobs())
+    deployment.upgrade(jobs(messageTtlSeconds=600))
+    deployment.edit_policy("jobs", {"max-length": 100})
+    deployment.publish("jobs", 10)
     with monkeypatch.context() as patch:
-        patch.setattr(changes, "apply", apply_and_die)
+        patch.setattr(Management, "delete", lambda *_: sys.exit())
         with pytest.raises(SystemExit):
-            deployment.attempt(jobs(maxLength=5))
+            deployment.attempt(jobs(messageTtlSeconds=700))
+    assert [each["pattern"] for each in deployment.get("policies")].count("^jobs$") == 2
 
-    assert limit(deployment) == 5
-    assert deployment.upgrade(jobs()) == []
-    assert limit(deployment) == 3
+    deployment.upgrade(jobs(messageTtlSeconds=next_ttl))
+    deployment.publish("jobs")
+    assert (deployment.policy("jobs") or {})["message-ttl"] == next_ttl * 1000
+    assert (limit(deployment), deployment.depth("jobs")) == (100, 11)
 
 
 def test_pause_holds_through_an_upgrade_and_helm_doctor_and_metrics_say_so(
@@ -209,7 +261,7 @@ def test_leaked_password_stays_locked_out_by_the_runbook(deployment: Deployment)
         wait_until(lambda: channel.basic_get("test", auto_ack=True)[2] == b"0")
 
 
-def test_hook_lists_each_deletion_of_its_revision_also_after_a_restart(
+def test_each_deletion_of_a_revision_is_listed_for_an_hour(
     deployment: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     reader = {"password": "pw", "permissions": {"/": {"read": ".*"}}}
@@ -222,12 +274,11 @@ def test_hook_lists_each_deletion_of_its_revision_also_after_a_restart(
         }
     )
     forgetful = {"users": {"crm": {"password": "pw"}}}
-    deployment.upgrade(forgetful)
+    deploy(deployment, forgetful)
 
     deployment.pod.start()
-    code, output = deployment.pod.run("wait")
-    assert code == 0
-    assert [line.split(": ")[1] for line in output.splitlines() if "deleted at" in line] == [
+    findings = deployment.pod.status().findings
+    assert [finding.subject for finding in findings if finding.code == DELETED] == [
         "binding from events to test with key 'a'",
         "permissions of crm",
         "policy chart:short",
@@ -239,7 +290,22 @@ def test_hook_lists_each_deletion_of_its_revision_also_after_a_restart(
 
     deployment.pod.stop()
     deployment.upgrade(jobs())
-    assert [finding.subject for finding in deployment.pod.reconciler.deletions] == ["user crm"]
+    listed = deployment.pod.reconciler.deletions
+    assert [finding.subject for finding in listed.findings()] == ["user crm"]
     monkeypatch.setattr(deletions, "LISTED_SECONDS", 0)
-    deployment.pod.reconcile()
-    assert deployment.pod.reconciler.deletions == []
+    assert listed.findings() == []
+
+
+def test_queue_that_moves_to_another_release_is_no_deletion(
+    deployment: Deployment, add_service: Callable[..., Service]
+) -> None:
+    """Step 4 of the guide to a shared broker, with a binding that both releases have."""
+    billing = add_service("billing", "/")
+    invoices = {"maxLength": 100_000, "bindings": {"amq.topic": ["order.placed"]}}
+    deployment.upgrade({"queues": {"invoices": invoices}})
+    billing.upgrade(consuming("invoices", invoices=invoices | {"adopt": True}))
+
+    assert deployment.upgrade({}) == []
+    for pod in (billing.pod, deployment.pod):
+        assert pod.reconcile() == []
+        assert pod.reconciler.deletions.findings() == []

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shlex
 from typing import Any
 
 import pytest
@@ -126,7 +125,7 @@ def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: De
     limits = {"messageTtlSeconds": 600, "maxLength": 9, "deliveryLimit": 1}
     deployment.upgrade({"queues": {"old": {**limits, "deadLetter": {"enabled": True}}}})
     deployment.publish("old", 5)
-    assert subjects(deployment.upgrade({}), LEFTOVER) == ["queue old", "queue old.dead"]
+    assert subjects(deployment.upgrade({}), LEFTOVER) == ["queue old"]
     assert deployment.policy("old") == {
         "delivery-limit": 1,
         "dead-letter-exchange": "old.dead",
@@ -149,10 +148,26 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
     deployment.upgrade({})
     wait_until(lambda: "holds 5 messages" in deployment.pod.reconcile()[0].message, every_s=0.5)
     for finding in deployment.pod.reconcile():
-        deployment.broker.ctl(*shlex.split(finding.next_step.partition(" -- rabbitmqctl ")[2]))
+        deployment.follow(finding)
     assert deployment.pod.reconcile() == []
+    (listed,) = deployment.pod.reconciler.deletions.findings()
+    assert listed.subject == "permissions of admin in vhost v", "nobody misses its policies"
     deployment.send("DELETE", "exchanges", "/", "-o ld.dead")
     assert deployment.definitions() == before
+
+
+@pytest.mark.slow
+def test_leftover_with_delayed_messages_is_one_finding_that_counts_them(
+    deployment: Deployment,
+) -> None:
+    deployment.upgrade({"consumer": {"queues": ["test", "jobs"]}})
+    deployment.publish("jobs.delay.10m", 40)
+    deployment.upgrade({})
+    wait_until(lambda: "holds 40" in deployment.pod.reconcile()[0].message, 30, every_s=0.5)
+
+    (finding,) = deployment.pod.reconcile()
+    assert (finding.severity, finding.subject) == ("warning", "queue jobs")
+    assert finding.message.endswith("holds 40 messages: 40 in jobs.delay.10m")
 
 
 def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(

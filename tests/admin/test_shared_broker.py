@@ -315,7 +315,6 @@ def test_queue_that_left_the_values_is_a_leftover_only_for_its_owner(
     findings = shop.upgrade(consuming())
     assert [(each.code, each.subject) for each in findings] == [
         (LEFTOVER, "queue orders in vhost apps"),
-        (LEFTOVER, "queue orders.dead in vhost apps"),
     ]
     assert "kubectl" not in findings[0].next_step
 

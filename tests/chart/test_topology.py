@@ -307,7 +307,7 @@ def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
         ("orders.dead", "orders.dead", "queue", ""),
     } <= bindings
     policies = {each["name"]: each for each in list_by_api(broker, "policies/%2F")}
-    assert policies["chart:returns"]["priority"] == 10
+    assert policies["chart:returns|max-length=100"]["priority"] == 10
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
@@ -339,7 +339,7 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
     assert [queue["name"] for queue in list_by_api(broker, "queues/added")] == ["more"]
     policies = {each["name"]: each["definition"] for each in list_by_api(broker, "policies")}
     assert policies["chart:more|max-length=5"] == {"max-length": 5}
-    assert policies["chart:letters|max-length=4"]["max-length"] == 4
+    assert policies["chart:letters|delivery-limit=-1,max-length=4"]["max-length"] == 4
 
 
 @pytest.mark.parametrize(

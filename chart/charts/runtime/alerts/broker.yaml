@@ -156,7 +156,7 @@
   for: 10m
   severity: warning
   summary: A policy was edited by hand
-  description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+  description: '{{ $value }} policies differ from the values. Run doctor.'
 - alert: RabbitMQReconcilerPaused
   to: reconciler
   expr: max(rabbitmq_reconciler_paused{$reconciler}) > 0

@@ -136,7 +136,9 @@ def _verdict(report: Report) -> str:
         return "The release is not healthy."
     if report.unchecked:
         return "No error was found, but some checks could not run."
-    if any(finding.code != "values" for finding in report.findings):
+
+    warnings = (finding for finding in report.findings if finding.severity == "warning")
+    if any(warning.code != "values" for warning in warnings):
         return "The release is healthy, apart from the warnings above."
     return "The release is healthy, and the broker matches the values."
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from time import monotonic, sleep
+from urllib.parse import urlsplit
 
 from admin.commands.rollout import Rollout
 from admin.common.errors import UnreachableError, describe_error
@@ -23,6 +24,8 @@ from admin.reconciler.status import Status, fetch_status
 PAUSE = 0.5
 CONFIRMATIONS = 3
 """How many passes in a row must see a refusal. One may have met a broker that was restarting."""
+MAX_WARNINGS = 3
+"""Helm 4 prints a hook's whole log as one line."""
 MATCH_GRACE = 30.0
 """Seconds for the match after a rollout has used up the timeout, since a broker may be starting."""
 
@@ -46,7 +49,7 @@ def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bo
 
     findings = rollout.findings(pending, timeout)
     if any(finding.severity == "error" for finding in findings):
-        show_findings([*revision_status(settings).findings, *findings])
+        _show_briefly([*revision_status(settings).findings, *findings], settings)
         return False
 
     show_findings(findings)
@@ -68,9 +71,21 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
             break
         sleep(PAUSE)
 
-    show_findings(status.findings)
+    _show_briefly(status.findings, settings)
     show(_verdict(status, timeout))
     return not status.drift
+
+
+def _show_briefly(findings: list[Finding], settings: Settings) -> None:
+    """Print the first warnings, a count of them all, and every error."""
+    warnings = [finding for finding in findings if finding.severity == "warning"]
+    show_findings(warnings[:MAX_WARNINGS])
+    if len(warnings) > MAX_WARNINGS:
+        reconciler = urlsplit(settings.reconciler_url).hostname
+        doctor = f"kubectl exec deploy/{reconciler} -- python3 -m admin doctor"
+        show(f"Those are {MAX_WARNINGS} of {len(warnings)} warnings. To see all: {doctor}")
+
+    show_findings(finding for finding in findings if finding.severity == "error")
 
 
 def _verdict(status: Status, timeout: float) -> str:

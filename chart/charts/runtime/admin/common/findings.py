@@ -36,7 +36,8 @@ UPGRADE = "docs/chart/runbooks.md#upgrade-from-rabbitmq-42"
 class Finding:
     """Something that is wrong or risky, and what to do about it."""
 
-    severity: Literal["error", "warning"]
+    severity: Literal["error", "warning", "note"]
+    """A note needs no action, so Helm's hook leaves it out."""
     code: str
     subject: str
     message: str

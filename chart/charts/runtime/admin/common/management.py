@@ -58,7 +58,7 @@ class Management:
         self._last_used = monotonic()
         self.login = login
         self.certificate_expiry: float | None = None
-        """When the broker's certificate or a CA of it expires, as Unix time, once connected."""
+        """When the broker's certificate or its CA expires, as Unix time, once connected."""
 
     def get(self, path: str) -> Any:
         """Return the JSON at a path below /api."""
@@ -143,10 +143,7 @@ class Management:
 
         name = self._settings.server_name or self._url.hostname
         secured = context.wrap_socket(connection, server_hostname=name)
-        # The public method came with Python 3.13, and returns only undecoded certificates.
-        chain = secured._sslobj.get_verified_chain()  # type: ignore[attr-defined]  # noqa: SLF001
-        dates = (certificate.get_info()["notAfter"] for certificate in chain)
-        self.certificate_expiry = min(map(ssl.cert_time_to_seconds, dates))
+        self.certificate_expiry = _expiry(secured.getpeercert(), context.get_ca_certs())
         return secured
 
     def _tls_context(self) -> ssl.SSLContext | None:
@@ -171,6 +168,16 @@ def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Manag
 
     names = " and ".join(dict.fromkeys(login.username for login in logins))
     raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
+
+
+def _expiry(certificate: Any, trusted: Sequence[Any]) -> float:
+    """Return when a certificate or its trusted issuer expires. Python decodes no intermediates."""
+    own = ssl.cert_time_to_seconds(certificate["notAfter"])
+
+    # While a CA is being renewed, both its versions are trusted.
+    issuers = [ca for ca in trusted if ca["subject"] == certificate["issuer"]]
+    latest = max((ssl.cert_time_to_seconds(ca["notAfter"]) for ca in issuers), default=own)
+    return min(own, latest)
 
 
 def _parse_url(text: str) -> SplitResult:

@@ -27,11 +27,12 @@ class Deletions:
 
     def findings(self) -> list[Finding]:
         """Return a warning for each deletion of the last hour."""
-        findings = []
+        findings: list[Finding] = []
         for key, when in sorted(self._deleted_at.items()):
             if time() - when < LISTED_SECONDS:
                 message = f"deleted at {strftime('%H:%M', gmtime(when))} UTC: it left the values"
-                findings.append(Finding("warning", DELETED, str(key), message, STEP))
+                step = "" if findings else STEP
+                findings.append(Finding("warning", DELETED, str(key), message, step))
         return findings
 
 

@@ -44,7 +44,7 @@ class Broker:
     alarms: list[str] | None = None
     """None without statistics: just after a start, or if their collector is off."""
     certificate_days: int | None = None
-    """Whole days until its certificate or a CA of it expires; None without TLS."""
+    """Whole days until its certificate or its CA expires; None without TLS."""
     missing_plugins: list[str] = field(default_factory=list)
     open_ports: list[int] = field(default_factory=list)
     """Plaintext ports that should be closed."""
@@ -175,7 +175,7 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
         yield error("plaintext", f"port {port} is open without TLS", step)
 
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
-        message = f"its certificate or a CA of it expires in {broker.certificate_days} days"
+        message = f"its certificate or its CA expires in {broker.certificate_days} days"
         yield Finding("warning", "certificate", broker.pod, message, _renewal(release))
 
 
@@ -187,7 +187,7 @@ def _external_findings(broker: Broker) -> Iterator[Finding]:
     if broker.alarms:
         yield Finding("error", "alarm", EXTERNAL, "an alarm blocks all publishers", step)
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
-        message = f"its certificate or a CA of it expires in {broker.certificate_days} days"
+        message = f"its certificate or its CA expires in {broker.certificate_days} days"
         yield Finding("warning", "certificate", EXTERNAL, message, step)
 
 

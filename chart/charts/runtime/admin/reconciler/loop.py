@@ -139,4 +139,4 @@ class Loop:
 
 def _identity(finding: Finding) -> tuple[str, str]:
     """A leftover is not news each time that its message count changes."""
-    return finding.subject, LEFTOVER if finding.code == LEFTOVER else finding.message
+    return finding.subject, finding.severity if finding.code == LEFTOVER else finding.message

@@ -20,12 +20,12 @@ from admin.reconciler.deletions import Deletions
 from admin.reconciler.growth import Growth
 from admin.reconciler.health import find_removed_members
 from admin.reconciler.pause import paused_finding
+from admin.reconciler.unmanaged import unmanaged_findings
 from admin.topology import imports, marks
 from admin.topology.actual import Actual, read_actual
 from admin.topology.dependencies import admits_clients, find_blocker
 from admin.topology.desired import Desired, read_desired
 from admin.topology.notes import PAUSED_SINCE, Notes
-from admin.topology.notices import read_notices
 from admin.topology.plan import Change, Plan, make_plan
 
 HANDOVER_SECONDS = 60.0
@@ -95,7 +95,7 @@ class Reconciler:
             self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
             findings += scaling
 
-        return [*dict.fromkeys(findings), *read_notices(api, plan, release)]
+        return [*dict.fromkeys(findings), *unmanaged_findings(api, plan, actual, release)]
 
     def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
         """Give new brokers their replicas, and return what keeps the cluster from its size."""

@@ -1,0 +1,132 @@
+"""Findings for what a plan can only report: leftovers, edits, and settings that can't change."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Iterator, Mapping
+
+from admin.common.definitions import Key, index, of_kind
+from admin.common.findings import DIFFERS, EDITED, LEFTOVER, Finding
+from admin.common.management import Management
+from admin.common.settings import Release
+from admin.topology.actual import Actual
+from admin.topology.objects import delayed_queue
+from admin.topology.plan import Difference, Edit, Plan
+
+QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
+
+Counts = Mapping[Key, int | None]
+"""The messages in each queue, up to 5 seconds ago. None if the broker doesn't know yet."""
+
+
+def unmanaged_findings(
+    api: Management, plan: Plan, actual: Actual, release: Release
+) -> Iterator[Finding]:
+    """Yield a finding for each leftover, difference and edit."""
+    yield from plan.notices
+    if plan.leftovers:
+        counts = _count_messages(api, actual, release)
+        yield from _leftover_findings(plan.leftovers, counts, release)
+    for difference in plan.differences:
+        yield _difference_finding(difference, release)
+    for edit in plan.edits:
+        yield _edit_finding(edit, release)
+
+
+def _count_messages(api: Management, actual: Actual, release: Release) -> Counts:
+    # The release's own broker was read from its export, which has no counts.
+    objects = actual.objects if release.is_external else index({"queues": api.get(QUEUE_TOTALS)})
+    return {key: queue.get("messages") for key, queue in of_kind(objects, "queue")}
+
+
+def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -> Iterator[Finding]:
+    """Report a queue together with its dead-letter and delay queues."""
+    families: dict[Key, list[Key]] = {}
+    for queue in (key for key in leftovers if key.kind == "queue"):
+        name = (delayed_queue(queue.name) or queue.name).removesuffix(".dead")
+        families.setdefault(queue._replace(name=name), []).append(queue)
+
+    for queues in families.values():
+        contents = {queue: counts.get(queue) for queue in queues}
+        yield _leftover_finding(queues[0], contents, _delete_command(queues, release))
+
+    for vhost in (key for key in leftovers if key.kind == "vhost"):
+        contents = {queue: count for queue, count in counts.items() if queue.vhost == vhost.name}
+        command = release.on_broker("rabbitmqctl", "delete_vhost", "--", vhost.name)
+        yield _leftover_finding(vhost, contents, command)
+
+
+def _leftover_finding(key: Key, contents: Counts, delete_command: str) -> Finding:
+    if all(count == 0 for count in contents.values()):
+        step = f"To delete it: {delete_command}"
+        return Finding("note", LEFTOVER, str(key), "no longer in the values, and empty", step)
+
+    message = f"no longer in the values, and {_describe_contents(key, contents)}"
+    step = f"To drain it, add it again. To delete it with its messages: {delete_command}"
+    return Finding("warning", LEFTOVER, str(key), message, step)
+
+
+def _describe_contents(key: Key, contents: Counts) -> str:
+    if None in contents.values():
+        return "may hold messages"
+
+    filled = {queue: count for queue, count in contents.items() if count}
+    total = sum(filled.values())
+    holds = "holds 1 message" if total == 1 else f"holds {total} messages"
+    if key.kind == "vhost" or list(filled) == [key]:
+        return holds
+
+    places = (f"{count} in {queue.name}" for queue, count in filled.items())
+    return f"{holds}: {', '.join(places)}"
+
+
+def _difference_finding(difference: Difference, release: Release) -> Finding:
+    key, setting, actual, desired = difference
+    message = (
+        f"its {setting} is {_format(actual)} and can't change; the values say {_format(desired)}"
+    )
+
+    if key.kind == "exchange":
+        step = (
+            "Use a new name. Or, if nobody else uses it, delete it in the management UI "
+            "to have it declared again."
+        )
+    else:
+        command = _delete_command([key], release)
+        step = f"Use a new name, or empty it and have it declared again: {command}"
+
+    if setting != "type":
+        return Finding("warning", DIFFERS, str(key), message, step)
+
+    # Such a queue works, but lacks what the values promise, such as replicas or a delivery limit.
+    return Finding("error", DIFFERS, str(key), message, step)
+
+
+def _edit_finding(edit: Edit, release: Release) -> Finding:
+    key, kept, wanted = edit
+    found = kept["definition"]
+    details = [
+        f"{name} is {_format(found.get(name))}, not {_format(wanted.get(name))}"
+        for name in sorted({*found, *wanted})
+        if found.get(name) != wanted.get(name)
+    ]
+    message = f"edited by hand, and left so: {'; '.join(details)}"
+
+    options = [f"--{name}={kept[name]}" for name in ("vhost", "apply-to", "priority")]
+    arguments = [kept["name"], kept["pattern"], json.dumps(wanted)]
+    command = release.on_broker("rabbitmqctl", "set_policy", *options, "--", *arguments)
+    step = f"Put the change into the values. To undo it, which may drop messages: {command}"
+    return Finding("warning", EDITED, str(key), message, step)
+
+
+def _format(value: object) -> str:
+    return "unset" if value is None else json.dumps(value)
+
+
+def _delete_command(queues: list[Key], release: Release) -> str:
+    delete = release.on_broker("rabbitmqctl", "delete_queue", f"--vhost={queues[0].vhost}", "--")
+    names = shlex.join(queue.name for queue in queues)
+    if len(queues) == 1:
+        return f"{delete} {names}"
+    return f'for queue in {names}; do {delete} "$queue"; done'
