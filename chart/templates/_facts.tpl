@@ -121,7 +121,8 @@ including this, and only the first one does the work, which halves the time of a
 
 {{- /* frameworkWorkers: those that run `workers`, and not their image's own program.
        consumers: the consumers among those, by queue name.
-       installer: a `component` that installs packages at start-up, and `hasArchive` if `workers` is one; or empty.
+       installer: a `component` that installs packages at start-up, or empty. To install `workers`, also `hasArchive`
+         and a `checksum`.
        scaler: whether KEDA logs in with the chart's monitoring user, or the login of externalBroker.management. */ -}}
 {{- $_ := merge .facts (dict "frameworkWorkers" list "consumers" dict "installer" dict "scaler" false) -}}
 {{- range $worker := .facts.workers -}}
@@ -134,6 +135,10 @@ including this, and only the first one does the work, which halves the time of a
 {{- if and (eq .values.autoscaling.type "keda") (not .values.autoscaling.keda.authentication) -}}
 {{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
 {{- end -}}
+{{- end -}}
+{{- if .facts.installer.hasArchive -}}
+{{- $files := .Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
+{{- $_ := set .facts.installer "checksum" (toJson $files | sha256sum) -}}
 {{- end -}}
 
 {{- /* resources: the requests and limits of the `broker` and the `reconciler`.
@@ -172,8 +177,32 @@ including this, and only the first one does the work, which halves the time of a
 {{- $release := include "rabbitmq-workers.state.release" . | println -}}
 {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}
 
-{{- include "rabbitmq-workers.facts.admin" . -}}
+{{- /* admin: the pod values of the reconciler, the hooks and the doctor. They follow the broker's, so that values written
+       for a cluster's rules, such as OpenShift's user ids or tainted nodes, cover them too. */ -}}
+{{- $own := .Values.reconciler -}}
+{{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
+{{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
+{{- $_ := set .facts "admin" (dict
+      "resources" .facts.resources.reconciler
+      "podLabels" $own.podLabels
+      "podAnnotations" $own.podAnnotations
+      "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
+      "tolerations" ($own.tolerations | default $broker.tolerations)
+      "affinity" (pick $broker.affinity "nodeAffinity")
+      "priorityClassName" $broker.priorityClassName
+      "podSecurityContext" $broker.podSecurityContext
+      "securityContext" $broker.securityContext
+      "dnsConfig" $broker.dnsConfig
+      "serviceAccount" (dict "create" false "name" $account "automount" false)
+      "terminationGracePeriodSeconds" 5) -}}
+{{- /* preHook: the same for the hooks before an upgrade, when that ServiceAccount may not exist yet. */ -}}
+{{- $noAccount := dict "create" false "name" "" "automount" false -}}
+{{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
 {{- end -}}
+
+{{- /* brokerFiles: the files in the brokers' ConfigMap whose change restarts them. */ -}}
+{{- $configMap := include (print .Template.BasePath "/broker/configmap.yaml") . | fromYaml -}}
+{{- $_ := set .facts "brokerFiles" (omit ($configMap.data | default dict) "replicas" "version" "management-url") -}}
 
 {{- /* revision: a label with the hash of the brokers' pod template, since hooks can't read the one that Kubernetes adds.
        The StatefulSet, still without this label, has every input of the pods and nothing else. */ -}}

@@ -4,14 +4,6 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "broker") | nindent 2 }}
-{{ include "rabbitmq-workers.broker.files" . -}}
-{{- /* Not among the files above, whose checksum would restart the brokers. */}}
-  replicas: {{ .facts.replicas | quote }}
-  version: {{ quote .facts.version }}
-  management-url: {{ (include "rabbitmq-workers.guard.env" . | fromYaml).MANAGEMENT_URL | quote }}
-{{- end }}
-
-{{- define "rabbitmq-workers.broker.files" -}}
 data:
   enabled_plugins: |
     {{- $plugins := concat (list "rabbitmq_management" "rabbitmq_peer_discovery_k8s" "rabbitmq_prometheus") .Values.broker.plugins | uniq }}
@@ -132,4 +124,8 @@ data:
   advanced.config: |2
     {{- . | trimSuffix "\n" | nindent 4 }}
   {{- end }}
-{{ end -}}
+  {{- /* `.facts.brokerFiles` leaves these out, so that they restart no broker. */}}
+  replicas: {{ .facts.replicas | quote }}
+  version: {{ quote .facts.version }}
+  management-url: {{ (include "rabbitmq-workers.guard.env" . | fromYaml).MANAGEMENT_URL | quote }}
+{{- end }}

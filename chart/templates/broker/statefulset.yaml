@@ -16,7 +16,7 @@ spec:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
   template:
     metadata:
-      {{- $fingerprints := dict "configmap" (include "rabbitmq-workers.broker.files" $) }}
+      {{- $fingerprints := dict "configmap" $.facts.brokerFiles }}
       {{- include "rabbitmq-workers.podMetadata" (merge (dict "labels" $.facts.revision "fingerprints" $fingerprints) $scope) | nindent 6 }}
     spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}

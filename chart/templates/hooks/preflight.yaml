@@ -23,7 +23,7 @@ metadata:
 data:
   preflight.sh: |
     {{- .Subcharts.runtime.Files.Get "broker/preflight.sh" | trim | nindent 4 }}
-  {{- range $name, $text := (include "rabbitmq-workers.broker.files" . | fromYaml).data }}
+  {{- range $name, $text := .facts.brokerFiles }}
   {{- if regexMatch "\\.conf$|^advanced|^enabled" $name }}
   {{ $name }}: {{ toJson $text }}
   {{- end }}

@@ -46,34 +46,30 @@ metadata:
 spec:
   groups:
     {{- range $about := list "broker" "workers" }}
-    {{- $rules := list }}
-    {{- range $alert := $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" $about) | fromYamlArray }}
-    {{- $changes := get $rule.alerts .alert | default dict }}
-    {{- if and (dig "enabled" true $changes) (get $subjects .to) }}
-    {{- $alert = mergeOverwrite . $changes }}
-    {{- $texts := dict }}
-    {{- range $part := list "expr" "summary" "description" }}
-    {{- $text := get $alert . | trim }}
-    {{- range $word, $meaning := merge (dict "threshold" (include "rabbitmq-workers.text" $alert.threshold)) $words }}
-    {{- $text = replace (printf "$%s" $word) $meaning $text }}
+    {{- $alerts := list }}
+    {{- range $.Subcharts.runtime.Files.Get (printf "alerts/%s.yaml" $about) | fromYamlArray }}
+    {{- $alert := mergeOverwrite . (get $rule.alerts .alert | default dict) }}
+    {{- if and (dig "enabled" true $alert) (get $subjects .to) }}{{ $alerts = append $alerts $alert }}{{ end }}
     {{- end }}
-    {{- $_ := set $texts $part $text }}
-    {{- end }}
-    {{- $rules = append $rules (dict
-          "alert" $alert.alert
-          "expr" $texts.expr
-          "for" $alert.for
-          "labels" (merge (dict "severity" $alert.severity) $rule.alertLabels)
-          "annotations" (dict
-            "summary" $texts.summary
-            "description" $texts.description
-            "runbook_url" (printf "%s#%s" $rule.runbookUrl (lower $alert.alert)))) }}
-    {{- end }}
-    {{- end }}
-    {{- with $rules }}
+    {{- if $alerts }}
     - name: {{ $.facts.fullname }}-{{ $about }}
       rules:
-        {{- toYaml . | nindent 8 }}
+        {{- range $alert := $alerts }}
+        {{- range $word, $meaning := set $words "threshold" (include "rabbitmq-workers.text" .threshold) }}
+        {{- range $part, $text := pick $alert "expr" "summary" "description" }}
+        {{- $_ := set $alert $part (trim $text | replace (print "$" $word) $meaning) }}
+        {{- end }}
+        {{- end }}
+        - alert: {{ .alert }}
+          expr: {{ quote .expr }}
+          for: {{ quote .for }}
+          labels:
+            {{- merge (dict "severity" .severity) $rule.alertLabels | toYaml | nindent 12 }}
+          annotations:
+            summary: {{ quote .summary }}
+            description: {{ quote .description }}
+            runbook_url: {{ printf "%s#%s" $rule.runbookUrl (lower .alert) | quote }}
+        {{- end }}
     {{- end }}
     {{- end }}
     {{- with $rule.extraGroups }}

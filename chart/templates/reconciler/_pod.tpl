@@ -1,32 +1,5 @@
 {{/* Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of `helm test`. */}}
 
-{{/*
-Stores their values in `.facts.admin`. They follow the broker's pod, so that values written for a cluster's
-rules, such as OpenShift's user ids or tainted nodes, cover them too. Usage: root
-*/}}
-{{- define "rabbitmq-workers.facts.admin" -}}
-{{- $own := .Values.reconciler -}}
-{{- $broker := .Values.broker -}}
-{{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
-{{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
-{{- $_ := set .facts "admin" (dict
-      "resources" .facts.resources.reconciler
-      "podLabels" $own.podLabels
-      "podAnnotations" $own.podAnnotations
-      "nodeSelector" ($own.nodeSelector | default $broker.nodeSelector)
-      "tolerations" ($own.tolerations | default $broker.tolerations)
-      "affinity" (pick $broker.affinity "nodeAffinity")
-      "priorityClassName" $broker.priorityClassName
-      "podSecurityContext" $broker.podSecurityContext
-      "securityContext" $broker.securityContext
-      "dnsConfig" $broker.dnsConfig
-      "serviceAccount" (dict "create" false "name" $account "automount" false)
-      "terminationGracePeriodSeconds" 5) -}}
-{{- /* A hook before an upgrade can't rely on the brokers' ServiceAccount, which may not exist yet. */ -}}
-{{- $noAccount := dict "create" false "name" "" "automount" false -}}
-{{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
-{{- end -}}
-
 {{/* Their container's image and imagePullPolicy. Usage: root */}}
 {{- define "rabbitmq-workers.admin.image" -}}
 {{- $image := .Values.reconciler.image -}}

@@ -24,13 +24,24 @@
 {{- range .facts.bindings }}{{ $bindings = append $bindings (omit . "path") }}{{ end -}}
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
+
+{{- /* What decides the permissions of a worker's user, and which queues get delay queues. */ -}}
 {{- $workers := list -}}
 {{- range .facts.workers -}}
+{{- $worker := pick . "role" "user" "vhost" "queues" -}}
 {{- if .hasFramework -}}
-{{- $workers = append $workers (include "rabbitmq-workers.state.worker" . | fromJson) -}}
+{{- if and $.Values.tests.enabled (eq .component (first $.facts.frameworkWorkers).component) -}}
+{{- $_ := set $worker "testQueue" $.facts.testQueue -}}
+{{- end -}}
+{{- range eq .role "consumer" | ternary .queues list -}}
+{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" .) | fromJson -}}
+{{- $_ := set $worker "deadLetterTargets" (append ($worker.deadLetterTargets | default list) .) -}}
+{{- end -}}
+{{- end -}}
+{{- $workers = append $workers $worker -}}
 {{- else if .values.user -}}
 {{- /* Never for the shared user: anyone who may declare a queue may delete it. */ -}}
-{{- $workers = append $workers (set (pick . "user" "vhost" "queues") "role" "own-image") -}}
+{{- $workers = append $workers (set $worker "role" "own-image") -}}
 {{- end -}}
 {{- end -}}
 
@@ -67,20 +78,6 @@
     {{ toJson $object }}
 {{- end }}
   ]
-{{- end -}}
-
-{{/* One worker as JSON: what decides its user's permissions, and which queues get delay queues. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.state.worker" -}}
-{{- $worker := pick . "role" "user" "vhost" "queues" -}}
-{{- if and .root.Values.tests.enabled (eq .component (first .root.facts.frameworkWorkers).component) -}}
-{{- $_ := set $worker "testQueue" .root.facts.testQueue -}}
-{{- end -}}
-{{- range eq .role "consumer" | ternary .queues list -}}
-{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
-{{- $_ := set $worker "deadLetterTargets" (append ($worker.deadLetterTargets | default list) .) -}}
-{{- end -}}
-{{- end -}}
-{{- toJson $worker -}}
 {{- end -}}
 
 {{/* release.json: what the brokers should look like. It holds no secret. Usage: root */}}

@@ -1,7 +1,7 @@
 {{/* The spec of the pod that publishes and consumes a message. It has what the worker needs to connect. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.test.spec" -}}
 {{- $env := include "rabbitmq-workers.test.variables" . | fromYaml -}}
-{{- $scope := merge (dict "environment" (include "rabbitmq-workers.worker.environment" (merge (dict "env" $env) .))) . -}}
+{{- $scope := merge (dict "env" $env) . -}}
 {{- /* A single pod has nothing to spread, and must fit beside the workers. */ -}}
 {{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .values "topologySpreadConstraints" "affinity") -}}
 {{- $_ := set $values "affinity" (omit (.values.affinity | default dict) "podAntiAffinity") -}}

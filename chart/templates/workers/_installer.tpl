@@ -42,10 +42,9 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- $_ := set $env "INDEX_USERNAME" (dict "secretKeyRef" (dict "name" . "key" "username")) -}}
 {{- $_ := set $env "INDEX_PASSWORD" (dict "secretKeyRef" (dict "name" . "key" "password")) -}}
 {{- end -}}
-{{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" $env) .) -}}
 - name: install
   terminationMessagePolicy: FallbackToLogsOnError
-  {{- include "rabbitmq-workers.worker.container" (merge (dict "installCommand" $command "environment" $environment) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.worker.container" (merge (dict "installCommand" $command "env" $env) .) | nindent 2 }}
 {{- end -}}
 
 {{/* A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart. Usage: PATH */}}

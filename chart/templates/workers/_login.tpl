@@ -46,11 +46,6 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 {{- toJson $connection -}}
 {{- end -}}
 
-{{/* The URL without the password. Pods restart when this changes. Usage: SCOPE */}}
-{{- define "rabbitmq-workers.worker.address" -}}
-{{- regexReplaceAll "(//[^:@/]*):[^@/]*@" (.connection.url | default "") "${1}@" -}}
-{{- end -}}
-
 {{/*
 Prints the workers' TLS settings as JSON. Both fields are empty if the system's CAs are enough:
   env                     variables that point to the mounted files

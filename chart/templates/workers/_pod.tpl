@@ -1,16 +1,12 @@
-{{/* A worker's pod template. Usage: SCOPE */}}
+{{/* The pod template of a worker's Deployment or Job. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.template" -}}
-{{- $name := include "rabbitmq-workers.componentName" . -}}
-{{- $scope := merge (dict "environment" (include "rabbitmq-workers.worker.environment" (merge (dict "configMap" $name) .))) . -}}
+{{- $scope := merge (dict "configMap" (include "rabbitmq-workers.componentName" .)) . -}}
 
-{{- $fingerprints := dict
-      "configmap" (include "rabbitmq-workers.worker.settings" .)
-      "address" (include "rabbitmq-workers.worker.address" .) -}}
+{{- /* A new password restarts no pod. */ -}}
+{{- $address := regexReplaceAll "(//[^:@/]*):[^@/]*@" (.connection.url | default "") "${1}@" -}}
+{{- $fingerprints := dict "configmap" (include "rabbitmq-workers.worker.settings" .) "address" $address -}}
 {{- with .codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
-{{- if not .hasImage -}}
-{{- $files := .root.Subcharts.runtime.Files.Glob "installer/{install.py,requirements.txt,workers.tar.bz2}" -}}
-{{- $_ := set $fingerprints "installer" $files -}}
-{{- end -}}
+{{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
 
 metadata:
   {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) .) | nindent 2 }}
@@ -60,8 +56,27 @@ spec:
     {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
 {{- end -}}
 
-{{/* The fields that all containers in a worker's pod share. Usage: SCOPE ["configMap" NAME] ["env" MAP] */}}
-{{- define "rabbitmq-workers.worker.environment" -}}
+{{/*
+A worker container, without its name.
+Usage: SCOPE ("command" "produce" | "installCommand" LIST) ["configMap" NAME] ["env" MAP]
+*/}}
+{{- define "rabbitmq-workers.worker.container" -}}
+image: {{ quote .image }}
+imagePullPolicy: {{ .pullPolicy }}
+{{- if .hasFramework }}
+command: {{ .installCommand | default (list "workers" .command) | toJson }}
+{{- else }}
+{{- with .values.command }}
+command: {{ toJson . }}
+{{- end }}
+{{- with .values.args }}
+args: {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- if and .codeFiles (not .hasImage) }}
+workingDir: /src
+{{- end }}
+
 {{- $secret := .values.existingSecret }}
 {{- $url := dict }}
 {{- with and (not .hasFramework) .connection.urlFrom }}
@@ -92,29 +107,6 @@ envFrom:
 {{ include "rabbitmq-workers.env" (list $tls .values.env $url $paths .env) }}
 {{- end }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
-{{- end -}}
-
-{{/*
-A worker container, without its name.
-Usage: SCOPE "environment" RENDERED_FIELDS ("command" "produce" | "installCommand" LIST)
-*/}}
-{{- define "rabbitmq-workers.worker.container" -}}
-image: {{ quote .image }}
-imagePullPolicy: {{ .pullPolicy }}
-{{- if .hasFramework }}
-command: {{ .installCommand | default (list "workers" .command) | toJson }}
-{{- else }}
-{{- with .values.command }}
-command: {{ toJson . }}
-{{- end }}
-{{- with .values.args }}
-args: {{ toJson . }}
-{{- end }}
-{{- end }}
-{{- if and .codeFiles (not .hasImage) }}
-workingDir: /src
-{{- end }}
-{{- .environment }}
 volumeMounts:
   {{- if .hasFramework }}
   - name: login

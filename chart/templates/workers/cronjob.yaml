@@ -26,13 +26,12 @@
 {{- $_ := set $values $key $needed }}
 {{- end }}
 
-{{- $scope := dict "root" $ "values" $values "codeFiles" dict "installs" (not $worker.hasImage) }}
-{{- range $key, $value := omit $worker "root" "values" "codeFiles" "installs" }}{{ $_ := set $scope $key $value }}{{ end }}
+{{- $scope := dict "values" $values "codeFiles" dict "installs" (not $worker.hasImage) }}
+{{- $scope = merge $scope (omit $worker "values" "codeFiles" "installs") }}
 {{- $volumes := include "rabbitmq-workers.worker.volumes" $scope }}
 {{- /* The volumes have the login of this Secret. Its other keys are the app's. */}}
 {{- $_ := unset $values "existingSecret" }}
 {{- $job := dict "JOB_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.labels['job-name']")) }}
-{{- $environment := include "rabbitmq-workers.worker.environment" (merge (dict "env" $job) $scope) }}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -61,7 +60,7 @@ spec:
           {{- end }}
           containers:
             - name: tick
-              {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "tick" "environment" $environment) $scope) | nindent 14 }}
+              {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "tick" "env" $job) $scope) | nindent 14 }}
               args:
                 - --job=$(JOB_NAME)
                 - {{ print "--schedule=" $schedule.schedule | quote }}
