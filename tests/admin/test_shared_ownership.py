@@ -44,8 +44,7 @@ def test_queue_of_another_type_keeps_a_dead_letter_route_with_its_new_owner(
 ) -> None:
     shop = add_service("shop", "/")
     shop.upgrade(earlier)
-    if "adopt" in later:
-        shop.upgrade(consuming())
+    shop.upgrade(consuming())
     findings = add_service("billing", "/").upgrade(consuming("jobs", jobs=later))
     assert [(each.severity, each.code) for each in findings] == [("error", DIFFERS)]
 

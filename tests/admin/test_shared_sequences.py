@@ -1,7 +1,7 @@
 """Random sequences of changes to three releases and to hand-made objects, in one virtual host.
 
 One release runs the broker. After each step, the broker must equal a model.
-SEQUENCES=10 STEPS=100 gives a long run.
+SEQUENCES=15 STEPS=100 gives a long run.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 from collections import Counter, defaultdict
 from collections.abc import Callable
-from copy import deepcopy
 from dataclasses import dataclass
 
 import pytest
@@ -17,19 +16,20 @@ from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
     RuleBasedStateMachine,
+    initialize,
     invariant,
     precondition,
     rule,
     run_state_machine_as_test,
 )
 
-from admin.common.findings import REFUSED, Finding
-from admin.topology.policies import group_by_name
-from tests.admin.deployment import Deployment, Values
+from admin.common.findings import Finding
+from tests.admin.deployment import OPERATOR, Deployment, Values
 from tests.admin.services import Service, consuming, topology
 
 PLATFORM, HAND = "chart", ""
-RELEASES = st.sampled_from([PLATFORM, "shop", "billing"])
+SERVICES = ("shop", "billing")
+RELEASES = st.sampled_from([PLATFORM, *SERVICES])
 QUEUES = st.sampled_from(["q1", "q2", "q3", "q4"])
 ENTRIES: st.SearchStrategy[Values] = st.one_of(
     st.just({}),
@@ -47,166 +47,241 @@ THEIR_POLICY = {"pattern": "^q", "priority": -5, "definition": {"max-length": 50
 
 @dataclass
 class Queue:
-    """Who made a queue, whose it is, and whether another release has to adopt it."""
+    """What the model knows of a queue."""
 
-    creator: str
     owner: str
-    is_claimed: bool
+    first_release: str
+    """The one that declared it, or else its dead-letter queue."""
+    is_claimed: bool = False
+    limit: int | None = None
+    messages: int = 0
+
+
+class Model:
+    """The rules under "Who owns what" in docs/chart/shared-broker.md. It never reads the broker."""
+
+    def __init__(self) -> None:
+        self.queues: dict[str, Queue] = {}
+        self.routes: dict[str, set[tuple[str, str]]] = defaultdict(set)
+        """Each owner's bindings, as a queue and a routing key."""
+
+    def conflicts(self, release: str, entries: Values) -> set[str]:
+        """Return the queues that a revision is refused for."""
+        refused = set()
+        for name, queue in self.queues.items():
+            entry = entries.get(name)
+            if not entry or entry.get("adopt") or release in (queue.owner, queue.first_release):
+                continue
+            if queue.is_claimed or queue.owner == HAND:
+                refused.add(name)
+        return refused
+
+    def reconcile(self, release: str, entries: Values) -> set[str]:
+        """Follow one pass of a release, and return its conflicts."""
+        self.release_claims(release, entries)
+        if conflicts := self.conflicts(release, entries):
+            return conflicts
+
+        for name, entry in entries.items():
+            queue = self.queues.setdefault(name, Queue(release, release))
+            if entry and not queue.is_claimed:
+                queue.owner, queue.is_claimed = release, True
+                queue.first_release = queue.first_release or release
+
+        for name, queue in self.queues.items():
+            if queue.owner == release:
+                queue.limit = entries.get(name, {}).get("maxLength")
+
+        self.routes[release] = {
+            (name, key)
+            for name, entry in entries.items()
+            for key in entry.get("bindings", {}).get("amq.topic", [])
+        }
+        return set()
+
+    def release_claims(self, release: str, entries: Values) -> None:
+        """Let go of the queues that the entries don't describe."""
+        for name, queue in self.queues.items():
+            if queue.owner == release and not entries.get(name):
+                queue.is_claimed = False
+
+    def publish(self, key: str) -> None:
+        """Deliver an event once to each queue that anybody has bound."""
+        for name, queue in self.queues.items():
+            if any((name, key) in routes for routes in self.routes.values()):
+                queue.messages += 1
 
 
 class Releases(RuleBasedStateMachine):
-    """Three releases, and what their broker should have."""
+    """Three releases on one broker."""
 
     counts: Counter[str] = Counter()  # noqa: RUF012 - a total over all sequences
 
     def __init__(self, deployment: Deployment, add_service: Callable[..., Service]) -> None:
         super().__init__()
         self.deployment = deployment
-        self.services = {name: add_service(name, "/") for name in ("shop", "billing")}
-        self.entries: dict[str, Values] = {PLATFORM: {}}
-        """The `queues` of each release's last revision."""
-        self.history: dict[str, list[Values]] = defaultdict(list)
+        self.services = {name: add_service(name, "/") for name in SERVICES}
+        self.history: dict[str, list[Values]] = {name: [{}] for name in (PLATFORM, *SERVICES)}
+        """The `queues` of each revision."""
         self.running = {PLATFORM}
-        self.queues: dict[str, Queue] = {}
-        self.their_bindings: set[str] = set()
-        self.has_their_policy = False
-        self.messages: Counter[str] = Counter()
+        self.last_move: list[tuple[str, Values]] = []
+        """The two releases, each with its revision from before."""
+        self.model = Model()
 
     def teardown(self) -> None:
         self.deployment.reset()
 
+    @initialize(release=RELEASES)
+    def install_with_a_bound_queue(self, release: str) -> None:
+        self.set_queue(release, "q1", {"maxLength": 1000, "bindings": {"amq.topic": ["a"]}})
+
     @rule(release=RELEASES, name=QUEUES, entry=ENTRIES)
     def set_queue(self, release: str, name: str, entry: Values) -> None:
-        self._upgrade(release, self.entries.get(release, {}) | {name: entry})
+        self._upgrade(release, self.history[release][-1] | {name: entry})
 
     @rule(release=RELEASES, name=QUEUES)
     def remove_queue(self, release: str, name: str) -> None:
-        entries = self.entries.get(release, {})
+        entries = self.history[release][-1]
         self._upgrade(release, {key: entries[key] for key in entries.keys() - {name}})
 
-    @precondition(lambda self: self.history)
+    @precondition(lambda self: any(queue.is_claimed for queue in self.model.queues.values()))
     @rule(data=st.data())
-    def roll_back(self, data: st.DataObject) -> None:
-        release = data.draw(st.sampled_from(sorted(self.history)))
-        self._upgrade(release, data.draw(st.sampled_from(self.history[release])))
+    def move_queue(self, data: st.DataObject) -> None:
+        claimed = sorted(name for name, queue in self.model.queues.items() if queue.is_claimed)
+        name = data.draw(st.sampled_from(claimed))
+        old = self.model.queues[name].owner
+        new = data.draw(st.sampled_from(sorted(self.history.keys() - {old})))
 
-    @rule(release=st.sampled_from(["shop", "billing"]))
-    def uninstall(self, release: str) -> None:
-        self.running.discard(release)
+        Releases.counts["moves"] += 1
+        self.last_move = [(release, self.history[release][-1]) for release in (new, old)]
+        self.set_queue(new, name, self.history[old][-1][name] | {"adopt": True})
+        self.remove_queue(old, name)
 
-    @rule(name=QUEUES)
-    def create_objects_by_hand(self, name: str) -> None:
+    @precondition(lambda self: self.last_move)
+    @rule(data=st.data())
+    def revert_move(self, data: st.DataObject) -> None:
+        Releases.counts["reverts"] += 1
+        for release, entries in data.draw(st.permutations(self.last_move)):
+            self._deploy(release, entries)
+        self.last_move = []
+
+    @rule(release=RELEASES, data=st.data())
+    def roll_back(self, release: str, data: st.DataObject) -> None:
+        Releases.counts["rollbacks"] += 1
+        self._deploy(release, data.draw(st.sampled_from(tuple(self.history[release]))))
+
+    @precondition(lambda self: self.running - {PLATFORM})
+    @rule(data=st.data(), deletes_exchange=st.booleans())
+    def uninstall(self, data: st.DataObject, deletes_exchange: bool) -> None:
+        release = data.draw(st.sampled_from(sorted(self.running - {PLATFORM})))
+        self.running.remove(release)
+        if deletes_exchange:
+            with self.deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+                connection.channel().exchange_delete(f"owner:{self._mark(release)}")
+            self.model.release_claims(release, {})
+
+    @rule(name=QUEUES, key=st.sampled_from(["a", "theirs"]))
+    def create_objects_by_hand(self, name: str, key: str) -> None:
         send = self.deployment.send
-        if name not in self.queues:
+        if name not in self.model.queues:
             send("PUT", "queues", "/", name, durable=True, arguments={"x-queue-type": "quorum"})
-            self.queues[name] = Queue(HAND, HAND, is_claimed=True)
+            self.model.queues[name] = Queue(HAND, HAND)
 
-        send("POST", "bindings", "/", "e", "amq.topic", "q", name, routing_key="theirs")
+        send("POST", "bindings", "/", "e", "amq.topic", "q", name, routing_key=key)
         send("PUT", "policies", "/", "theirs", **THEIR_POLICY)
-        self.their_bindings.add(name)
-        self.has_their_policy = True
-
-    @precondition(lambda self: self.queues)
-    @rule(data=st.data(), count=st.integers(1, 3))
-    def publish(self, data: st.DataObject, count: int) -> None:
-        queue = data.draw(st.sampled_from(sorted(self.queues)))
-        self.deployment.publish(queue, count)
-        self.messages[queue] += count
+        self.model.routes[HAND].add((name, key))
 
     @invariant()
     def broker_equals_model(self) -> None:
         Releases.counts["steps"] += 1
         for release in sorted(self.running):
-            pod = self.services.get(release, self.deployment).pod
-            assert _refused(pod.reconcile()) == self._conflicts(release, self.entries[release])
-
-        definitions = self.deployment.get("definitions")
-        assert _limits(definitions) == self._expected_limits()
-        assert _routes(definitions) == self._expected_routes()
-        assert {name: self.deployment.depth(name) for name in self.messages} == self.messages
+            findings = self.services.get(release, self.deployment).pod.reconcile()
+            assert _refused(findings) == self.model.reconcile(release, self.history[release][-1])
+        self._compare()
 
     def _upgrade(self, release: str, entries: Values) -> None:
-        conflicts = self._conflicts(release, entries)
-        if conflicts:
-            Releases.counts["refused"] += 1
-            before = topology(self.deployment.get("definitions"))
-            self._expect_refusal(release, entries, conflicts)
-            assert topology(self.deployment.get("definitions")) == before
-            return
+        conflicts = self.model.conflicts(release, entries)
+        Releases.counts["refused" if conflicts else "applied"] += 1
 
         if release == PLATFORM:
-            self.deployment.upgrade({"queues": entries})
-        else:
-            self.services[release].upgrade(consuming(**entries))
-
-        Releases.counts["applied"] += 1
-        self.entries[release] = deepcopy(entries)
-        self.history[release].append(deepcopy(entries))
-        self.running.add(release)
-        for name, entry in entries.items():
-            queue = self.queues.setdefault(name, Queue(release, release, is_claimed=False))
-            if entry:
-                queue.owner, queue.is_claimed = release, True
-            elif queue.owner == queue.creator == release:
-                queue.is_claimed = False
-
-    def _expect_refusal(self, release: str, entries: Values, conflicts: set[str]) -> None:
-        if release != PLATFORM:
-            output = self.services[release].refusal(consuming(**entries))
-            assert all(f"error: queue {name}: " in output for name in conflicts)
+            self._deploy(release, entries)
+            if conflicts:
+                self._deploy(release, self.history[release][-2])
             return
 
-        assert _refused(self.deployment.attempt({"queues": entries})) == conflicts
-        self.deployment.attempt({"queues": self.entries[PLATFORM]})
+        service = self.services[release]
+        before = topology(self.deployment.get("definitions"))
+        is_admitted, output = service.admit(service.render(consuming(**entries)))
+        assert topology(self.deployment.get("definitions")) == before
+        assert is_admitted == (not conflicts), output
+        assert all(f"error: queue {name}: " in output for name in conflicts)
+        if is_admitted:
+            self._deploy(release, entries)
 
-    def _conflicts(self, release: str, entries: Values) -> set[str]:
-        """Return the queues that a revision can't have. Each adopts only once."""
-        is_new_revision = entries != self.entries.get(release)
-        return {
-            name
-            for name, entry in entries.items()
-            if entry and name in self.queues
-            if self.queues[name].owner != release and self.queues[name].is_claimed
-            if not (entry.get("adopt") and is_new_revision)
-        }
+    def _deploy(self, release: str, entries: Values) -> None:
+        """Start a revision without admission, as a rollback does."""
+        if release == PLATFORM:
+            findings = self.deployment.attempt({"queues": entries})
+        else:
+            findings = self.services[release].attempt(consuming(**entries))
+
+        self.history[release].append(entries)
+        self.running.add(release)
+        assert _refused(findings) == self.model.reconcile(release, entries)
+        self._compare()
+
+    def _compare(self) -> None:
+        definitions = self.deployment.get("definitions")
+        assert _limits(definitions) == self._expected_limits()
+        assert _routes(definitions, "amq.topic") == self._expected_routes()
+        for name, queue in self.model.queues.items():
+            assert queue.owner == HAND or _routes(definitions, f"{name}.dead")
+
+        self.model.publish("a")
+        with self.deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.basic_publish("amq.topic", "a", b"event")
+            for name, queue in self.model.queues.items():
+                found = channel.queue_declare(name, passive=True)
+                assert found.method.message_count == queue.messages
 
     def _mark(self, release: str) -> str:
         return self.services[release].owner if release in self.services else release
 
     def _expected_limits(self) -> dict[str, int | None]:
-        limits: dict[str, int | None] = {"theirs": 5000} if self.has_their_policy else {}
-        for name, queue in self.queues.items():
+        limits: dict[str, int | None] = {"theirs": 5000} if self.model.routes[HAND] else {}
+        for name, queue in self.model.queues.items():
             if queue.owner != HAND:
-                entry = self.entries[queue.owner].get(name, {})
-                limits[f"{self._mark(queue.owner)}:{name}"] = entry.get("maxLength")
+                suffix = f"|max-length={queue.limit}" if queue.limit else ""
+                limits[f"{self._mark(queue.owner)}:{name}{suffix}"] = queue.limit
         return limits
 
     def _expected_routes(self) -> set[tuple[str, str, str]]:
-        return {(HAND, name, "theirs") for name in self.their_bindings} | {
-            (self._mark(release), name, key)
-            for release, entries in self.entries.items()
-            for name, entry in entries.items()
-            for key in entry.get("bindings", {}).get("amq.topic", [])
+        return {
+            (self._mark(owner), name, key)
+            for owner, routes in self.model.routes.items()
+            for name, key in routes
         }
 
 
 def _refused(findings: list[Finding]) -> set[str]:
-    return {each.subject.removeprefix("queue ") for each in findings if each.code == REFUSED}
+    return {each.subject.removeprefix("queue ") for each in findings if each.severity == "error"}
 
 
 def _limits(definitions: Values) -> dict[str, int | None]:
     return {
         policy["name"]: policy["definition"].get("max-length")
-        for policy in group_by_name(definitions["policies"])
-        if policy["pattern"].startswith("^q") and not policy["name"].endswith(".dead")
+        for policy in definitions["policies"]
+        if policy["pattern"].startswith("^q") and ".dead" not in policy["name"]
     }
 
 
-def _routes(definitions: Values) -> set[tuple[str, str, str]]:
+def _routes(definitions: Values, exchange: str) -> set[tuple[str, str, str]]:
     return {
         (each["arguments"].get("x-owner", HAND), each["destination"], each["routing_key"])
         for each in definitions["bindings"]
-        if each["source"] == "amq.topic"
+        if each["source"] == exchange
     }
 
 

@@ -65,13 +65,12 @@ class _Division:
         return self._share
 
     def _divide_family(self, family: Family) -> None:
-        head = family.head
         if family.is_consumed:
             self._share.consumed += family.queues
 
-        if self._can_take(head, family):
+        if self._can_take(family.head, family):
             self._take(family)
-        elif family.claims and (family.adopt or self._creator(head) == self._owner):
+        elif self._may_wait_for(family):
             self._wait_for(family)
         else:
             self._use_as_it_is(family)
@@ -85,6 +84,12 @@ class _Division:
             return family.claims
         return bool(family.adopt)
 
+    def _may_wait_for(self, family: Family) -> bool:
+        """Who declared one of the queues needs no `adopt`: its old revisions don't have that."""
+        if not (family.claims and self._is_held(family.head)):
+            return False
+        return family.adopt or self._owner in map(self._creator, family.queues)
+
     def _is_foreign(self, queue: Key) -> bool:
         return queue in self._actual.objects and queue not in self._actual.owned
 
@@ -94,7 +99,7 @@ class _Division:
         return self._owners[queue] in claimants[:1]
 
     def _creator(self, queue: Key) -> str:
-        return marks.creator_of(self._actual.objects[queue])
+        return marks.creator_of(self._actual.objects.get(queue, {}))
 
     def _take(self, family: Family) -> None:
         if family.claims:

@@ -25,7 +25,6 @@ class Desired:
     objects: dict[Key, Body] = field(default_factory=dict)
     """With their marks. Users, their permissions and imports also have a `role`."""
     owner: str = marks.BROKER_OWNER
-    checksum: str = ""
     families: list[Family] = field(default_factory=list)
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
@@ -44,9 +43,9 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
     values = json.loads(text)
     if release.is_external:
         values = _move_to_vhost(values, release.vhost) | {"version": version}
-        return _build_desired(values, release.owner, settings.checksum)
+        return _build_desired(values, release.owner)
 
-    desired = _build_desired(values, release.owner, settings.checksum)
+    desired = _build_desired(values, release.owner)
 
     # The administrator comes first, so it keeps its name if another user has the same.
     for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
@@ -66,11 +65,11 @@ def _move_to_vhost(values: Body, vhost: str) -> dict[str, object]:
     return {**values, **moved, "vhosts": [vhost]}
 
 
-def _build_desired(values: Body, owner: str, checksum: str) -> Desired:
+def _build_desired(values: Body, owner: str) -> Desired:
     topology = build_topology(values)
     topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
 
-    desired = Desired(owner=owner, checksum=checksum, families=list(find_families(values)))
+    desired = Desired(owner=owner, families=list(find_families(values)))
     for key, body in index(topology).items():
         marked = marks.mark(key.kind, body, owner)
         desired.objects[key_of(key.kind, marked)] = marked
