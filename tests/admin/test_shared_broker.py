@@ -13,6 +13,7 @@ import pika
 import pytest
 import yaml
 from pika.adapters.blocking_connection import BlockingChannel
+from pika.exceptions import ChannelClosedByBroker
 from prometheus_client.parser import text_string_to_metric_families
 
 from admin.commands.doctor import examine
@@ -26,6 +27,7 @@ from admin.topology.policies import group_by_name
 from chartproof import Chart
 from tests.admin.deployment import EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, add_deployer, consuming, topology
+from tests.docs.guide import read_files
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.worker_process import ask
 from tests.support.broker import OldBroker
@@ -148,6 +150,25 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
             service.pod.start()
             code, output = service.pod.run("doctor")
             assert (code, "3.13.7" in output) == (0, True), output
+
+
+def test_login_of_the_guide_renames_its_queue_and_reads_no_other_services(
+    deployment: Deployment, shop: Service
+) -> None:
+    platform = yaml.safe_load(read_files("chart/shared-broker.md")["platform.yaml"])
+    deployment.upgrade({name: platform[name] for name in ("vhosts", "exchanges", "queues")})
+    rights = platform["users"]["shop-management"]["permissions"][VHOST]
+    deployment.send("PUT", "permissions", VHOST, DEPLOYER, **rights)
+
+    for queue in ("shop-timeline", "shop-history"):
+        values = consuming(queue, **{queue: {"bindings": {"events": ["#"]}}})
+        shop.upgrade(values | {"exchanges": {"events": {"type": "topic"}}})
+
+    with (
+        pika.BlockingConnection(pika.URLParameters(shop.url)) as connection,
+        pytest.raises(ChannelClosedByBroker, match="ACCESS_REFUSED"),
+    ):
+        connection.channel().basic_get("billing-invoices")
 
 
 def test_unchanged_service_sends_no_change(shop: Service) -> None:

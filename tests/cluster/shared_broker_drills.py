@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch
 from tests.cluster import addons
-from tests.cluster.reader import Reader
 from tests.cluster.releases import sizes, wait_for
-from tests.cluster.test_shared_broker import read_guide, user  # noqa: F401 - a fixture
+from tests.cluster.shared_broker import platform_reader, read_guide
 from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -25,18 +26,19 @@ SCALING = (
 
 
 def test_keda_scales_from_zero_with_the_management_login(
-    cluster: NodeCluster,
-    user: Reader,  # noqa: F811
+    cluster: NodeCluster, tmp_path: Path
 ) -> None:
     addons.keda(cluster)
     page = read_guide(cluster).replace("values: [shop, billing]", "values: [shop, keda]")
     page = page.replace("-f - --wait", f"-f - --set {','.join(SCALING)} --wait")
-    for heading in ("1. Install the broker", "2. Hand out the logins", "3. Install a service"):
-        user.types(section(page, heading))
 
-    shop = Watch(Target(cluster, "shop", "shop"))
-    wait_for(lambda: sizes(shop)["consumer"] == 0)
+    with platform_reader(cluster, tmp_path) as user:
+        for heading in ("1. Install the broker", "2. Hand out the logins", "3. Install a service"):
+            user.types(section(page, heading))
 
-    traffic = "--set producer.enabled=true,producer.queue=orders"
-    user.runs(f"helm upgrade shop ./chart --namespace shop --reuse-values {traffic}")
-    wait_for(lambda: sizes(shop)["consumer"] > 0)
+        shop = Watch(Target(cluster, "shop", "shop"))
+        wait_for(lambda: sizes(shop)["consumer"] == 0)
+
+        traffic = "--set producer.enabled=true,producer.queue=shop-orders"
+        user.runs(f"helm upgrade shop ./chart --namespace shop --reuse-values {traffic}")
+        wait_for(lambda: sizes(shop)["consumer"] > 0)

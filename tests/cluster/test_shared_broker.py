@@ -17,19 +17,20 @@ import pytest
 from devcluster.helm import Target
 from devcluster.logs import Line
 from devcluster.node.cluster import NodeCluster
-from tests.cluster.conftest import REPOSITORY
 from tests.cluster.node_logs import following
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image
+from tests.cluster.reader import Reader
+from tests.cluster.releases import GENTLE_RATE, loses_nothing, wait_for
+from tests.cluster.shared_broker import platform_reader, read_guide
 from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 TRAFFIC = (
-    f"--set producer.enabled=true,producer.queue=orders,producer.rate={GENTLE_RATE},audit=true"
+    f"--set producer.enabled=true,producer.queue=shop-orders,producer.rate={GENTLE_RATE},audit=true"
 )
 HANDLER = "def invoice(event: dict[str, str]) -> None:\n"
 FAILURE = '    if sum(event["order"].encode()) % 4 == 0:\n        raise ValueError("no address")\n'
+INVOICES = "queue billing-invoices in vhost apps"
 EVENT = re.compile(r"\b(placed|billed) (\S+)")
 PEEK = """
 import json, os
@@ -38,7 +39,7 @@ from admin.common.settings import Settings
 settings = Settings.from_environment(os.environ)
 api = log_in(settings, settings.logins())
 options = {"count": 10000, "ackmode": "ack_requeue_true", "encoding": "auto"}
-for queue in ("invoices.delay.5s", "invoices", "invoices.dead"):
+for queue in ("billing-invoices.delay.5s", "billing-invoices", "billing-invoices.dead"):
     for message in json.loads(api.request("POST", f"queues/apps/{queue}/get", options)):
         print(queue, json.loads(message["payload"])["order"])
 """
@@ -63,17 +64,8 @@ class Timeline:
 
 @pytest.fixture
 def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
-    yield reader(cluster, "platform", tmp_path)
-    for namespace in ("billing", "shop", "platform"):
-        end(Target(cluster, namespace, namespace))
-
-
-def read_guide(cluster: NodeCluster) -> str:
-    """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
-    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
-    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
-    small = "--set broker.resources.requests.cpu=100m"
-    return page.replace("-f platform.yaml", f"-f platform.yaml {small}")
+    with platform_reader(cluster, tmp_path) as reader:
+        yield reader
 
 
 def doctor(user: Reader, namespace: str) -> dict[str, str]:
@@ -100,7 +92,7 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
 ) -> None:
     page = read_guide(cluster)
     page = page.replace("-f - --wait", f"-f - {TRAFFIC} --wait").replace(HANDLER, HANDLER + FAILURE)
-    uninstalling, deleting = section(page, "Retire a service").split("So `invoices` keeps filling")
+    uninstalling, deleting = section(page, "Retire a service").split("So `billing-invoices`")
     timeline = Timeline()
 
     user.types(section(page, "1. Install the broker") + section(page, "2. Hand out the logins"))
@@ -110,24 +102,27 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
         stack.enter_context(loses_nothing(Target(cluster, "shop", "shop")))
         start = time.time()
 
-        user.types(section(page, "4. Take over an existing queue"))
+        *_, dropping = user.types(section(page, "4. Take over an existing queue"))
+        assert "billing-invoices" not in dropping.printed, "nothing is wrong, so no warning"
         timeline.wait_for_more("placed", 4)  # Those were published before billing's binding.
         unbound = set(timeline.events["placed"])
         timeline.wait_for_more("billed", 15)
         wait_for(lambda: "dead-letters" in doctor(user, "billing").values())
 
         user.types(uninstalling)
-        wait_for(lambda: doctor(user, "shop").get("queue invoices in vhost apps") == "abandoned")
+        wait_for(lambda: doctor(user, "shop").get(INVOICES) == "abandoned")
         placed = set(timeline.events["placed"]) - unbound
         waiting = peek(user)
         lost = placed.difference(timeline.events["billed"], *waiting.values())
 
         user.types(deleting)
         wait_for(lambda: "abandoned" not in doctor(user, "shop").values())
+        broker = "kubectl exec mq-rabbitmq-workers-broker-0 --"
+        assert "billing" not in user.runs(f"{broker} rabbitmqctl list_policies --vhost apps")
 
     assert lost == set()
-    assert waiting["invoices"]
-    assert waiting["invoices.dead"]
+    assert waiting["billing-invoices"]
+    assert waiting["billing-invoices.dead"]
 
     times = sorted(when for when in timeline.events["placed"].values() if when > start)
     stall = max(later - earlier for earlier, later in pairwise(times))

@@ -1,0 +1,31 @@
+"""What the test and the drill of docs/chart/shared-broker.md share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from devcluster.helm import Target
+from devcluster.node.cluster import NodeCluster
+from tests.cluster.conftest import REPOSITORY
+from tests.cluster.reader import Reader, reader
+from tests.cluster.releases import end, worker_image
+
+
+@contextmanager
+def platform_reader(cluster: NodeCluster, folder: Path) -> Iterator[Reader]:
+    """Provide a reader of the page, and remove its three namespaces afterwards."""
+    try:
+        yield reader(cluster, "platform", folder)
+    finally:
+        for namespace in ("billing", "shop", "platform"):
+            end(Target(cluster, namespace, namespace))
+
+
+def read_guide(cluster: NodeCluster) -> str:
+    """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
+    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
+    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
+    small = "--set broker.resources.requests.cpu=100m"
+    return page.replace("-f platform.yaml", f"-f platform.yaml {small}")
