@@ -339,12 +339,13 @@ queueDefaults:
 # leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
 # -- Virtual hosts in addition to `/`
 vhosts: []
-# -- Queues by name; a queue that a worker names needs no entry. Each takes the keys of
-# `queueDefaults`, `vhost`, `bindings` (routing keys by exchange), `adopt` (true to take it from its
-# owner, false to use it as it is), the limits `maxLength`, `maxLengthBytes`, `messageTtlSeconds`,
-# `maxAgeSeconds`, `overflow`, `deliveryLimit` and `consumerTimeoutSeconds`, and for the workers
-# `concurrency`, `prefetch`, `pool`, `batch`, `batchWaitSeconds`, `timeoutSeconds`, `retries`,
-# `backoffSeconds` and `maxMessagesPerProcess`, which override the decorator
+# -- Queues by name; a queue that a worker names needs no entry, except a producer's on a shared
+# broker. Each takes the keys of `queueDefaults`, `vhost`, `bindings` (routing keys by exchange),
+# `adopt` (true to take it over when its owner lets go, false to use it as it is), the limits
+# `maxLength`, `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit`
+# and `consumerTimeoutSeconds`, and for the workers `concurrency`, `prefetch`, `pool`, `batch`,
+# `batchWaitSeconds`, `timeoutSeconds`, `retries`, `backoffSeconds` and `maxMessagesPerProcess`,
+# which override the decorator
 queues: {}
 # -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
 # keys by source exchange), `arguments`, `vhost`
