@@ -18,7 +18,10 @@ from admin.common.errors import AdminError
 from admin.common.management import Management
 from admin.common.settings import Login, Settings
 from admin.guard.__main__ import main
+from tests.admin.pod import pod_spec
+from tests.admin.services import Service, consuming
 from tests.rabbitmq_workers.management import answers_of, serving
+from tests.rabbitmq_workers.worker_process import ask
 from tests.support.broker import Broker
 from tests.support.certificates import Authority, be_strict_like_python_3_13
 from tests.support.waiting import wait_until
@@ -152,6 +155,29 @@ def test_await_after_a_rollback_reports_a_failure_and_passes(
     monkeypatch.setenv("RECONCILER_URL", url)
     assert cli.main(["wait", "--timeout=0", "--report-only"]) == 0
     assert reported in capsys.readouterr().out
+
+
+@pytest.mark.needs("broker")
+@pytest.mark.parametrize(
+    "secret",
+    [{"password": "rotated"}, {"password": ""}, {"management_url": SILENT}],
+    ids=["rotated password", "missing key", "broker down"],
+)
+def test_rollback_of_a_service_passes_with_wait_though_it_cannot_log_in(
+    add_service: Callable[..., Service], secret: dict[str, str]
+) -> None:
+    shop = add_service("shop")
+    shop.secrets["rabbitmq-management"] |= secret
+    release = shop.render(consuming("orders"))
+    shop.pod.deploy(release, shop.secrets)
+    shop.pod.start()
+    command = pod_spec(release, "rollback-await")["containers"][0]["command"]
+
+    code, output = shop.pod.run(*command[3:], "--timeout=0")
+
+    assert (code, "externalBroker.management" in output) == (0, True), output
+    assert ask(shop.pod.port, "/readyz")[0] == 200
+    assert ask(shop.pod.port, "/matched")[0] == 503
 
 
 def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: Path) -> None:

@@ -35,7 +35,7 @@ class Loop:
         self.reconciler = reconciler
         self.status = self._waiting_status("the first pass has not ended")
         self.is_ready = False
-        """True after the first pass that reached the broker, even if it refused something."""
+        """True once a pass has reached our own broker, or has tried an external one."""
         self.failed_passes = 0
         self.matched_at = 0.0
         """When the broker last matched the values, as Unix time."""
@@ -108,6 +108,10 @@ class Loop:
         else:
             self.is_ready = True
             return findings
+
+        # No rollback can repair somebody else's broker or its login, so `--wait` must not wait.
+        if self._is_external:
+            self.is_ready = True
 
         self.failed_passes += 1
         self.reconciler.queues = []  # Old counts would hide a backlog.
