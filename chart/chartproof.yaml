@@ -86,7 +86,7 @@ cases:
 
   even-cluster:
     values: { broker: { replicas: 2 } }
-    expectFailure: use 1 or 3
+    expectFailure: must be one of 1, 3, 5
 
 waivers:
   - rule: policy-port-is-a-container-port

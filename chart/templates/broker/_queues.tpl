@@ -121,9 +121,10 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- toJson $bindings -}}
 {{- end -}}
 
-{{/* Prints where a queue's value comes from, such as queueDefaults.type, for messages. Usage: list $ NAME KEY */}}
+{{/* Prints where a queue's value comes from, such as queueDefaults.deadLetter.queue. Usage: list $ NAME DOTTED_KEY */}}
 {{- define "rabbitmq-workers.queue.path" -}}
 {{- $name := index . 1 -}}
 {{- $key := index . 2 -}}
-{{- if hasKey (get (first .).Values.queues $name | default dict) $key }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
+{{- $isOwn := hasKey (dig $name dict (first .).Values.queues) (splitList "." $key | first) -}}
+{{- if $isOwn }}queues.{{ $name }}{{ else }}queueDefaults{{ end }}.{{ $key }}
 {{- end -}}

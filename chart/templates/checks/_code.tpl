@@ -1,10 +1,7 @@
-{{/* Checks workerDefaults.code.files. The schema could check paths, but Helm's error would not say what is wrong with one. */}}
+{{/* Kubernetes accepts a path that is both a file and a folder, and then can't mount the volume. */}}
 {{- define "rabbitmq-workers.checks.codeFiles" -}}
 {{- $files := .facts.codeFiles }}
 {{- range $path, $_ := $files }}
-{{- if or (ne $path (clean $path)) (regexMatch "^(/|\\.\\.|\\.$)|[\\\\\\p{Cc}]" $path) }}
-- workerDefaults.code.files has the path {{ quote $path }}: use a relative path with forward slashes and without . or .., such as shop/models.py
-{{- end }}
 {{- $folder := "" }}
 {{- range splitList "/" $path | initial }}
 {{- $folder = print $folder . }}
@@ -42,9 +39,6 @@ a file that isn't Python counts once more. `workers values` counts in the same w
 {{- $index := .Values.workerDefaults.packageIndex }}
 {{- if and $index.url (not (regexMatch "^https?://[^/@\\s]+(/\\S*)?$" $index.url)) }}
 - workerDefaults.packageIndex.url is not an http:// or https:// URL without a login: use one such as https://packages.example.com/simple, and put the login in workerDefaults.packageIndex.existingSecret
-{{- end }}
-{{- if and $index.existingSecret (not $index.url) }}
-- workerDefaults.packageIndex.existingSecret is set, but workerDefaults.packageIndex.url is not, so PyPI would get the login: set the URL
 {{- end }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" . "path" "workerDefaults.packageIndex" "secret" $index.existingSecret "needed" (list "username" "password")) }}

@@ -15,21 +15,21 @@ heartbeatSeconds: 10
 connectTimeoutSeconds: 10
 {{- end -}}
 
-{{/* Reports values that don't go with a worker's framework. The caller replaces $worker. Usage: SCOPE */}}
+{{/* Reports values that don't go with a worker's framework. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
 {{- if .hasFramework }}
 {{- range $key, $words := pick .values "command" "args" }}
 {{- if $words }}
-- $worker.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set $worker.framework to none; see docs/chart/own-images.md
+- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/chart/own-images.md
 {{- end }}
 {{- end }}
 {{- else }}
 {{- if or (not .hasImage) (and (eq (base .values.image.repository) "rabbitmq-workers") (not (or .values.command .values.args))) }}
-- $worker.framework is none, but it has no image of yours: set $worker.image.repository and $worker.image.tag, or set $worker.enabled to false
+- {{ $.path }}.framework is none, but it has no image of yours: set {{ $.path }}.image.repository and {{ $.path }}.image.tag, or set {{ $.path }}.enabled to false
 {{- end }}
 {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
 {{- if and $probe (not (pick (get $.values $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
-- $worker.{{ $name }} has no check, and with framework none there is no default: add httpGet, exec, tcpSocket or grpc
+- {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add httpGet, exec, tcpSocket or grpc
 {{- end }}
 {{- end }}
 {{- include "rabbitmq-workers.checks.unreadOptions" . }}
@@ -42,7 +42,7 @@ connectTimeoutSeconds: 10
 {{- $paths := list }}
 {{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
 {{- if not (kindIs "invalid" (index $.own $key)) }}
-{{- $paths = append $paths (print "$worker." $key) }}
+{{- $paths = append $paths (print $.path "." $key) }}
 {{- else if and (not $.root.facts.frameworkWorkers) (ne (index $.root.Values.workerDefaults $key | toJson) (toJson $default)) }}
 {{- $paths = append $paths (print "workerDefaults." $key) }}
 {{- end }}
@@ -61,16 +61,16 @@ connectTimeoutSeconds: 10
 {{- define "rabbitmq-workers.checks.wholeUrl" -}}
 {{- $values := .root.Values }}
 {{- if and $values.broker.enabled (not .values.user) }}
-- $worker.framework is none, so it needs a login of its own: add `users: {app: {}}` and set $worker.user to app, or name a Secret with MQ_URL in $worker.existingSecret
+- {{ $.path }}.framework is none, so it needs a login of its own: add `users: {app: {}}` and set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
 {{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
-- $worker.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in $worker.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url
+- {{ $.path }}.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in {{ $.path }}.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url
 {{- end }}
 
 {{- with dig .user "existingSecret" "" $values.users }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $.root "path" (print "users." $.user) "secret" . "needed" (list "connection_string")) }}
 {{- range $.root.facts.workers }}
 {{- if and (not .hasFramework) (eq .user $.user) (lt .vhost $.vhost) }}
-- $worker.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but users.{{ .user }}.existingSecret has one connection_string: add a user for each virtual host
+- {{ $.path }}.vhost is {{ $.vhost }} and {{ .path }}.vhost is {{ .vhost }}, but users.{{ .user }}.existingSecret has one connection_string: add a user for each virtual host
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,12 +1,11 @@
 {{- define "rabbitmq-workers.checks.monitoring" -}}
 {{- $monitoring := .Values.monitoring -}}
-{{- range $kind := list "serviceMonitor" "podMonitor" }}
-{{- with get $monitoring $kind }}
+{{- range $kind, $monitor := pick $monitoring "serviceMonitor" "podMonitor" }}
 {{- if and .enabled (gt (include "rabbitmq-workers.seconds" .scrapeTimeout | int) (include "rabbitmq-workers.seconds" .interval | int)) }}
 - monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would ignore the monitor; lower the timeout
 {{- end }}
 {{- end }}
-{{- end }}
+
 {{- with $monitoring.prometheusRule.alerts }}
 {{- $known := dict }}
 {{- range list "broker" "workers" }}

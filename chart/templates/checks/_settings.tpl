@@ -2,7 +2,7 @@
 Reports RabbitMQ settings that would break the chart's probes, Services, workers or users. If only some values of a
 setting are harmful, its pattern includes them.
 */}}
-{{- define "rabbitmq-workers.checks.settings" -}}
+{{- define "rabbitmq-workers.checks.extraConfig" -}}
 {{- with .Values.broker.extraConfig }}
 {{- $ports := "ports are fixed; add more with broker.extraPorts and expose them with broker.service" }}
 {{- $hints := dict
@@ -32,6 +32,7 @@ setting are harmful, its pattern includes them.
 - broker.extraConfig has {{ trimAll "=# \t\r\n" . }}, which conflicts with the chart: {{ $hint }}
 {{- end }}
 {{- end }}
+
 {{- $backends := regexFindAll "(?m)^\\s*(auth_backends\\.|auth_cache\\.cached_backend).*" . -1 | join " " }}
 {{- if and (contains "auth_backends" $backends) (not (contains "internal" $backends)) }}
 - broker.extraConfig has auth_backends without internal, which the administrator and the workers need: add a line such as `auth_backends.2 = internal`
@@ -47,16 +48,20 @@ setting are harmful, its pattern includes them.
 {{- $writes := or $.Values.broker.extraVolumeMounts (not $.Values.broker.securityContext.readOnlyRootFilesystem) }}
 {{- if not (or $writes (regexMatch "(?m)^\\s*log\\.dir\\s*=" .)) }}
 {{- with regexFind "(?m)^\\s*log\\.file\\s*=\\s*([^f\\s]|f[^a])\\S*" . }}
-- broker.extraConfig has {{ trim . }}, but the broker's file system is read-only: remove it and use `kubectl logs`, or add a log volume with broker.extraVolumeMounts
+- broker.extraConfig has {{ trim . }}, but the broker's file system is read-only: remove it and read the pod's log, or add a log volume with broker.extraVolumeMounts
 {{- end }}
 {{- end }}
 {{- end }}
+
 {{- with .Values.broker.advancedConfig }}
 {{- with regexFind "\\b(path_prefix|tcp_listeners|ssl_listeners|load_definitions)\\b" . }}
 - broker.advancedConfig has {{ . }}, which conflicts with the chart: use {{ dict "path_prefix" "broker.managementPath" "load_definitions" "broker.definitions" | dig . "broker.tls and broker.extraPorts" }}
 {{- end }}
 {{- end }}
-{{- with $env := .Values.broker.env }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.brokerEnv" -}}
+{{- $env := .Values.broker.env }}
 {{- $node := get $env "RABBITMQ_NODENAME" | toString }}
 {{- if and $node (gt $.facts.replicas 1) (not (contains "$(POD_NAME)" $node)) }}
 - broker.env.RABBITMQ_NODENAME is set, but broker.replicas is {{ $.facts.replicas }}: each broker needs a unique name; remove it
@@ -86,7 +91,6 @@ setting are harmful, its pattern includes them.
 {{- range $name := list "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" "RABBITMQ_CTL_ERL_ARGS" }}
 {{- if contains "-proto_dist" (get $env $name | toString) }}
 - broker.env.{{ $name }} has -proto_dist: remove it; the chart derives it from the pod's IP family and broker.tls.interNode
-{{- end }}
 {{- end }}
 {{- end }}
 {{- end -}}

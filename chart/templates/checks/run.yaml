@@ -1,2 +1,47 @@
+{{- /*
+Refuses values that would lose messages, stop a broker or fail silently, and lists all of them at once. Other mistakes are
+left to values.schema.json and the API server. A check prints one line per error, starting with a dash.
+*/ -}}
 {{- include "rabbitmq-workers.facts" . -}}
-{{- include "rabbitmq-workers.checks" . -}}
+{{- with include "rabbitmq-workers.checks" . | trim -}}
+{{- /* Several workers may report the same shared value. */ -}}
+{{- $errors := splitList "\n" . | uniq -}}
+{{- with $.facts.keptReplicas }}{{ $errors = append $errors . }}{{ end -}}
+{{- fail (printf "invalid values:\n%s" (join "\n" $errors)) -}}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks" -}}
+{{- if .Values.broker.enabled }}
+{{- include "rabbitmq-workers.checks.broker" . }}
+{{- include "rabbitmq-workers.checks.extraConfig" . }}
+{{- include "rabbitmq-workers.checks.brokerEnv" . }}
+{{- include "rabbitmq-workers.checks.memory" . }}
+{{- include "rabbitmq-workers.checks.disk" . }}
+{{- include "rabbitmq-workers.checks.usernames" . }}
+{{- include "rabbitmq-workers.checks.secrets" . }}
+{{- include "rabbitmq-workers.checks.cookie" . }}
+{{- include "rabbitmq-workers.checks.tls" . }}
+{{- include "rabbitmq-workers.checks.ports" . }}
+{{- include "rabbitmq-workers.checks.volumes" . }}
+{{- include "rabbitmq-workers.checks.restore" . }}
+{{- include "rabbitmq-workers.checks.nodeNames" . }}
+{{- include "rabbitmq-workers.checks.otherBroker" . }}
+{{- include "rabbitmq-workers.checks.vhosts" . }}
+{{- else }}
+{{- include "rabbitmq-workers.checks.externalBroker" . }}
+{{- end }}
+{{- if .facts.hasReconciler }}
+{{- include "rabbitmq-workers.checks.topologyNames" . }}
+{{- include "rabbitmq-workers.checks.queues" . }}
+{{- include "rabbitmq-workers.checks.bindings" . }}
+{{- include "rabbitmq-workers.checks.targets" . }}
+{{- end }}
+{{- include "rabbitmq-workers.checks.workers" . }}
+{{- include "rabbitmq-workers.checks.schedules" . }}
+{{- include "rabbitmq-workers.checks.serviceAccounts" . }}
+{{- include "rabbitmq-workers.checks.codeFiles" . }}
+{{- include "rabbitmq-workers.checks.codeSize" . }}
+{{- include "rabbitmq-workers.checks.packageIndex" . }}
+{{- include "rabbitmq-workers.checks.monitoring" . }}
+{{- include "rabbitmq-workers.checks.networkPolicy" . }}
+{{- end -}}

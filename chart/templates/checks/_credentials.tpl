@@ -1,0 +1,144 @@
+{{/* Two logins of one name would overwrite each other's password and permissions. */}}
+{{- define "rabbitmq-workers.checks.usernames" -}}
+{{- $auth := .Values.broker.auth }}
+{{- $usernames := dict "broker.auth.username" $auth.username "broker.auth.workerUsername" $auth.workerUsername }}
+{{- if .facts.scaler }}{{ $_ := set $usernames "broker.auth.scalerUsername" $auth.scalerUsername }}{{ end }}
+{{- range $key, $user := .Values.users }}
+{{- $_ := set $usernames (print "users." $key) ($user.username | default $key) }}
+{{- if has $key (list "administrator" "worker" "scaler") }}
+- users.{{ $key }} is reserved for a user in broker.auth: choose another name
+{{- end }}
+{{- end }}
+
+{{- $taken := dict }}
+{{- range $path, $name := $usernames }}
+{{- if and (eq $name "guest") (not (contains "loopback_users" $.Values.broker.extraConfig)) }}
+- {{ $path }} is guest, which RabbitMQ only accepts from localhost: choose another name, or set broker.extraConfig to `loopback_users = none`
+{{- end }}
+{{- /* An existing Secret may hold another name. */}}
+{{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
+{{- if or $login.username (not $login.existingSecret) }}
+{{- with get $taken $name }}
+- {{ $path }} has the name {{ quote $name }}, which {{ . }} already uses: choose another name
+{{- end }}
+{{- $_ := set $taken $name $path }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.checks.secrets" -}}
+{{- $auth := .Values.broker.auth }}
+{{- with $auth.existingSecret }}
+{{- $needed := list "password" "workerPassword" "erlangCookie" }}
+{{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
+{{- end }}
+{{- range $name, $user := .Values.users }}
+{{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" $ "path" (print "users." $name) "secret" .existingSecret "values" (dict "secretKeys" $keys) "needed" (list "password")) }}
+{{- end }}
+{{- with .Values.broker.definitions }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" $ "path" "broker.definitions" "secret" .existingSecret "needed" (list .secretKey)) }}
+{{- end }}
+{{- end -}}
+
+{{/*
+Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to the cluster.
+Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
+With `values`, KEYS are those of its secretKeys.
+*/}}
+{{- define "rabbitmq-workers.checks.secretKeys" -}}
+{{- with and .secret (include "rabbitmq-workers.lookup.secret" (dict "root" .root "name" .secret) | fromJson) }}
+{{- $present := .data | default dict }}
+{{- $names := dig "values" "secretKeys" dict $ }}
+{{- /* Never offer a key that has another purpose, such as the password for the cookie. */}}
+{{- $unused := keys $present | sortAlpha }}
+{{- range $names }}{{ $unused = without $unused . }}{{ end }}
+
+{{- range $key := $.needed }}
+{{- $name := dig $key $key $names }}
+{{- if and $name (not (hasKey $present $name)) }}
+- {{ $.path }}.{{ $.field | default "existingSecret" }} is {{ $.secret }}, which has no key {{ $name }}: add it
+{{- if regexMatch "Password|Cookie" $key }}, with 32 random letters and digits{{ end }}
+{{- if and $names $unused }}, or set {{ $.path }}.secretKeys.{{ $key }} if it has another name there ({{ join ", " $unused }}){{ end }}
+{{- if has $name (list "connection_string" "MQ_URL") }}. It holds the whole URL, as in amqp://USER:PASSWORD@HOST:5672/VHOST, with the password percent-encoded{{ end }}
+{{- if eq $key "ca" }}. For a publicly trusted CA, set {{ $.path }}.secretKeys.ca to ""{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
+{{- define "rabbitmq-workers.checks.cookie" -}}
+{{- $auth := .Values.broker.auth }}
+{{- $live := dict }}
+{{- range dig "spec" "template" "spec" "volumes" list .facts.liveStatefulSet }}
+{{- if eq .name "secrets" }}{{ $live = dict "root" $ "name" .secret.secretName "key" (first .secret.items).key }}{{ end }}
+{{- end }}
+{{- $liveCookie := and $live (include "rabbitmq-workers.lookup.secretValue" $live) }}
+
+{{- $named := dict "root" . "name" $auth.existingSecret "key" $auth.secretKeys.erlangCookie }}
+{{- $secret := and $auth.existingSecret (include "rabbitmq-workers.lookup.secret" $named | fromJson) | default dict }}
+{{- $cookie := dig "data" $named.key "" $secret | b64dec }}
+{{- $annotations := dig "metadata" "annotations" dict $secret }}
+{{- $isOurs := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
+
+{{- if not $liveCookie }}
+{{- /* No brokers run, or this upgrade corrects the name of a missing Secret. */}}
+{{- else if and $auth.existingSecret (not $secret) }}
+{{- /* Whatever creates a Secret, such as an ExternalSecret, has its name in some field. */}}
+{{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret) }}
+{{- if not (include (print .Template.BasePath "/extra-objects.yaml") . | regexMatch $nameField) }}
+- broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
+{{- end }}
+{{- else if and $isOurs (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+- broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. To keep it, see docs/chart/runbooks.md#keep-the-generated-secret
+{{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
+{{- /* One broker can change its cookie. */}}
+{{- else if and $cookie (ne $cookie $liveCookie) }}
+- broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or see docs/chart/runbooks.md#stop-all-brokers
+{{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
+- broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
+{{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
+- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or see docs/chart/runbooks.md#stop-all-brokers
+{{- end }}
+{{- end -}}
+
+{{/* Checks a worker's own login. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.login" -}}
+{{- $users := .root.Values.users }}
+{{- with and .root.facts.hasReconciler .values.user }}
+{{- if and $.root.Values.broker.enabled $.values.existingSecret }}
+- {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the login: remove one of them; {{ $.path }}.envFrom takes a Secret with other variables
+{{- else if not (hasKey $users .) }}
+- {{ $.path }}.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
+{{- end }}
+{{- end }}
+{{- if not (or .values.env.MQ_URL .values.env.MQ_SECRETS_DIR .values.envFrom) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .values.existingSecret "needed" (list "MQ_URL")) }}
+{{- end }}
+{{- end -}}
+
+{{/* Reports an MQ_URL beside the chart's own. If Helm can't see it, `workers` refuses it when it starts. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.secondUrl" -}}
+{{- $env := .values.env }}
+{{- if or .values.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
+{{- /* The worker doesn't use the chart's URL. */}}
+{{- else if $env.MQ_URL }}
+- {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
+{{- else if and .values.envFrom (not (hasKey $env "MQ_URL")) }}
+{{- $ours := .connection.url }}
+{{- with and (not $ours) .connection.urlFrom }}
+{{- $ours = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
+{{- end }}
+
+{{- range .values.envFrom }}
+{{- $theirs := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
+{{- if and $ours $theirs (ne (splitList "@" $ours | last) (splitList "@" $theirs | last)) }}
+- {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's: to use it, name a Secret with that key in {{ $.path }}.existingSecret; to ignore it, set {{ $.path }}.env.MQ_URL to ""
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}

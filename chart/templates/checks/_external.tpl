@@ -1,0 +1,90 @@
+{{/* The schema could check the URL, but its error would print the password. */}}
+{{- define "rabbitmq-workers.checks.externalBroker" -}}
+{{- $external := .Values.externalBroker }}
+{{- if $external.url }}
+{{- $host := "([^:@/?#,\\s]+|\\[[0-9a-fA-F:]+\\])(:[0-9]+)?" }}
+{{- $isAddress := regexMatch (printf "^amqps?://([^:@/?#]+(:[^:@/?#]+)?@)?%s(,%s)*(/[^/?#]*)?$" $host $host) $external.url }}
+{{- $hasPassword := regexMatch "://[^@/]*:[^@/]*@" $external.url }}
+{{- if not $isAddress }}
+- externalBroker.url is not of the form amqp://user:password@host:5672/vhost: list several hosts as host:5672,other:5672, and encode : / @ ? # % in the user, password and vhost as %3A %2F %40 %3F %23 %25
+{{- else if not (or $hasPassword $external.existingSecret) }}
+- externalBroker.url has no password, and externalBroker.existingSecret is not set: provide the password in one of them
+{{- else if and $hasPassword $external.existingSecret }}
+- externalBroker.url has a password, and externalBroker.existingSecret is set: remove one of them
+{{- end }}
+{{- range .facts.externalPorts }}
+{{- if and $isAddress (or (lt (int .) 1) (gt (int .) 65535)) }}
+- externalBroker.url has the port {{ . }}: expected 1 to 65535
+{{- end }}
+{{- end }}
+{{- else if not $external.existingSecret }}
+{{- $unserved := list }}
+{{- range .facts.workers }}{{ if not .values.existingSecret }}{{ $unserved = append $unserved (printf "%s.existingSecret" .path) }}{{ end }}{{ end }}
+{{- if $unserved }}
+- broker.enabled is false, so the workers have no broker: set externalBroker.url, externalBroker.existingSecret or {{ join " and " $unserved }}
+{{- end }}
+{{- end }}
+
+{{- $key := empty $external.url | ternary "url" "password" }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" . "path" "externalBroker" "secret" $external.existingSecret "values" $external "needed" (list $key)) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" . "path" "externalBroker.tls" "secret" $external.tls.existingSecret "values" $external.tls "needed" (list "ca" "certificate" "key")) }}
+{{- if and (or $external.tls.existingSecret $external.tls.serverName) (hasPrefix "amqp://" $external.url) }}
+- externalBroker.tls is set, but externalBroker.url is not amqps://: change the scheme to use TLS
+{{- end }}
+
+{{- if .facts.isShared }}
+{{- include "rabbitmq-workers.checks.sharedBroker" . }}
+{{- else }}
+{{- include "rabbitmq-workers.checks.unmanagedBroker" . }}
+{{- end }}
+{{- end -}}
+
+{{/* An external broker without a management login. */}}
+{{- define "rabbitmq-workers.checks.unmanagedBroker" -}}
+{{- $found := list }}
+{{- range $key := list "vhosts" "exchanges" "policies" "users" }}
+{{- if get $.Values $key }}{{ $found = append $found $key }}{{ end }}
+{{- end }}
+{{- range $name, $queue := .Values.queues }}
+{{- range $key := include "rabbitmq-workers.queue.brokerKeys" $queue | fromJsonArray }}
+{{- $found = append $found (printf "queues.%s.%s" $name $key) }}
+{{- end }}
+{{- end }}
+{{- range .facts.workers }}{{ if .values.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
+{{- if .Values.externalBroker.management.url }}{{ $found = append $found "externalBroker.management.url" }}{{ end }}
+{{- with $found }}
+- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/chart/shared-broker.md
+{{- end }}
+{{- end -}}
+
+{{/* On an external broker, a release has one virtual host, and no say over users or other people's queues. */}}
+{{- define "rabbitmq-workers.checks.sharedBroker" -}}
+{{- $external := .Values.externalBroker }}
+{{- $needed := concat (list "username" "password") (empty $external.management.url | ternary (list "url") list) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict
+      "root" . "path" "externalBroker.management" "secret" $external.management.existingSecret "values" $external.management "needed" $needed) }}
+{{- if not (or $external.url $external.existingSecret) }}
+- externalBroker.management.existingSecret is set, but nothing names the virtual host: set externalBroker.url or externalBroker.existingSecret
+{{- end }}
+
+{{- $vhosts := empty .Values.vhosts | ternary list (list "vhosts") }}
+{{- range $section, $entries := pick .Values "queues" "exchanges" }}
+{{- range $name, $entry := $entries }}{{ if $entry.vhost }}{{ $vhosts = append $vhosts (printf "%s.%s.vhost" $section $name) }}{{ end }}{{ end }}
+{{- end }}
+{{- range .facts.workers }}{{ if .values.vhost }}{{ $vhosts = append $vhosts (printf "%s.vhost" .path) }}{{ end }}{{ end }}
+{{- range $vhosts }}
+- {{ . }} is set, but on an external broker a release has one virtual host, the one in the workers' URL: remove it
+{{- end }}
+
+{{- range $name, $_ := .Values.policies }}
+- policies.{{ $name }} is set, but on an external broker its pattern could match other releases' queues: set limits in queues or queueDefaults
+{{- end }}
+{{- /* `workers values` prints permissions, and that must work on either kind of broker. */}}
+{{- range $name, $user := .Values.users }}
+{{- if or $user.tags (omit $user "tags" "permissions") }}
+- users.{{ $name }} has more than permissions, but only the broker's owner can create users: ask for it there, and put a worker's login in its existingSecret
+{{- end }}
+{{- end }}
+{{- end -}}
