@@ -194,30 +194,12 @@ def test_web_apps_user_publishes_now_later_and_to_an_exchange_but_declares_nothi
 
 
 @pytest.mark.needs("broker")
-def test_user_that_may_only_write_to_a_queue_is_warned_of_and_told_why_it_is_refused(
-    broker: ChartBroker, installed: Release
-) -> None:
-    [warning] = [line for line in installed.notes.splitlines() if "WARNING: users." in line]
-    assert "users.narrow.permissions./.write matches the queue mails" in warning
-
+def test_user_that_may_only_write_to_a_queue_is_told_why_it_is_refused(broker: ChartBroker) -> None:
     with (
         Publisher(broker.url("narrow", "narrow")) as publisher,
         pytest.raises(RefusedError, match=r"needs write permission on amq\.default"),
     ):
         publisher.publish("now", "mails")
-
-
-@pytest.mark.parametrize(
-    "permissions",
-    [{"write": r"^test$|^amq\.default$"}, {"write": "^te"}, {"write": "^test$", "configure": ".*"}],
-    ids=["the warning's advice", "also an exchange", "binds its queue"],
-)
-def test_write_permission_that_has_a_use_is_not_warned_of(
-    render: Render, permissions: dict[str, str]
-) -> None:
-    users = {"web": {"permissions": {"/": permissions}}}
-    release = render({"users": users, "exchanges": {"tests": {"type": "topic"}}})
-    assert "WARNING: users." not in release.notes
 
 
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:

@@ -79,7 +79,6 @@ def test_keda_scales_each_deployment_by_its_queues(
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        ({"consumer": {"queues": ["a", "amq.b"]}}, "consumer.queues has amq.b: names that begin"),
         (
             {"consumer": {"queues": ["a", "b"]}, "queues": {"b": {"type": "stream"}}},
             "consumer.queues has b, but queues.b.type is stream",

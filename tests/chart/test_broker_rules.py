@@ -8,8 +8,7 @@ from typing import Any
 import pytest
 from pika.exceptions import AMQPError
 
-from chartproof import Release
-from tests.chart.refusals import faults
+from chartproof import Release, ValuesError
 from tests.support.broker import Broker
 
 Render = Callable[..., Release]
@@ -26,8 +25,8 @@ SILENTLY_ACCEPTED = [
 def test_argument_that_silently_drops_messages_is_refused(
     render: Render, key: str, value: str
 ) -> None:
-    (fault,) = faults(render, {"queues": {"a": {"arguments": {key: value}}}})
-    assert fault.startswith(f"queues.a.arguments.{key} is ")
+    with pytest.raises(ValuesError, match=f"queues.a.arguments.{key}"):
+        render({"queues": {"a": {"arguments": {key: value}}}})
 
 
 @pytest.mark.needs("broker")

@@ -371,7 +371,7 @@ def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render:
 
     options = upgrade_from_generated(render, "mine", annotations=annotations)
     (fault,) = faults(render, values, options=options)
-    assert f"{generated.name} helm.sh/resource-policy=keep" in fault
+    assert "runbooks.md#keep-the-generated-secret" in fault
 
     annotations["helm.sh/resource-policy"] = "keep"
     assert render(values, upgrade_from_generated(render, "mine", annotations=annotations)).manifests

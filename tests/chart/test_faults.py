@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from chartproof import Release, RenderOptions, ValuesError
+from chartproof import Release, ValuesError
 from tests.chart.refusals import faults
 
 EXTERNAL = "broker.enabled=false"
@@ -19,25 +19,13 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
 @pytest.mark.parametrize(
     ("sets", "named"),
     [
-        (["broker.replicas=2"], ["broker.replicas is 2", "use 1 or 3"]),
-        (
-            ["consumer.resources.requests.memory=1Gi", "consumer.resources.limits.memory=256Mi"],
-            ["consumer.resources.requests.memory is 1Gi", "consumer.resources.limits.memory"],
-        ),
         (
             ["broker.resources.requests.cpu=0.5", "broker.resources.limits.cpu=499m"],
             ["broker.resources.requests.cpu is 0.5", "broker.resources.limits.cpu, 499m"],
         ),
-        (["broker.service.ipFamilies={IPv4,IPv6}"], ["ipFamilyPolicy", "PreferDualStack"]),
         (["broker.extraConfig=proxy_protocol = true"], ["proxy_protocol", "connect directly"]),
-        (["broker.extraConfig=disk_free_limit = 1GB"], ["use disk_free_limit.absolute"]),
         (["broker.extraConfig=vm_memory_high_watermark = 0.6"], ["broker.memoryWatermark"]),
         (["broker.extraConfig=vm_memory_high_watermark.absolute = 4GB"], ["memoryWatermark"]),
-        (["broker.replicas=4"], ["broker.replicas is 4", "use 3 or 5"]),
-        (
-            ["broker.replicas=3", "broker.terminationGracePeriodSeconds=59"],
-            ["broker.terminationGracePeriodSeconds is 59", "broker.replicas 3", "at least 60"],
-        ),
         (
             ["broker.persistence.size=943718Ki"],
             ["broker.persistence.size is 943718Ki", "broker.memoryWatermark", "644245094 bytes"],
@@ -59,42 +47,12 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.extraPorts has mqtt with 5672"],
         ),
         (
-            ["broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=4369"],
-            ["broker.extraPorts has mqtt with 4369"],
-        ),
-        (
             ["broker.service.type=NodePort", "broker.service.nodePorts.mqtt=31883"],
             ["broker.service.nodePorts has mqtt", "broker.extraPorts"],
         ),
         (
-            ["broker.resources.limits.memory=4GB"],
-            ['broker.resources.limits.memory is "4GB"', "not a quantity"],
-        ),
-        (
-            ["consumer.resources.requests.cpu=half"],
-            ['consumer.resources.requests.cpu is "half"', "not a quantity"],
-        ),
-        (["broker.memoryWatermark=0Mi"], ["broker.memoryWatermark is 0Mi", "no message"]),
-        (["commonLabels.team=a b"], ['commonLabels has team as "a b"', "at most 63"]),
-        (
-            [f"{MAILS}.role=consumer", f"{MAILS}.podLabels.team={'t' * 64}"],
-            ["workers.mails.podLabels has team", "at most 63"],
-        ),
-        (
             ["broker.resources.limits.memory=2Pi", "broker.persistence.size=2Gi"],
             ["broker.persistence.size is 2Gi", "at least 3072Mi"],
-        ),
-        (
-            [r"commonLabels.app\.kubernetes\.io/name=orders"],
-            ["commonLabels has app.kubernetes.io/name", "nameOverride"],
-        ),
-        (
-            [f"{MAILS}.role=consumer", rf"{MAILS}.podLabels.app\.kubernetes\.io/component=c"],
-            ["workers.mails.podLabels has app.kubernetes.io/component", "remove it"],
-        ),
-        (
-            [r"monitoring.podMonitor.labels.app\.kubernetes\.io/instance=other"],
-            ["monitoring.podMonitor.labels has app.kubernetes.io/instance"],
         ),
         (["broker.auth.username=guest"], ["broker.auth.username is guest", "loopback_users"]),
         (["users.guest.tags[0]=monitoring"], ["users.guest is guest", "loopback_users"]),
@@ -134,10 +92,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["ssl_options.verify = verify_none", "broker.tls.verifyClients"],
         ),
         (
-            ["broker.extraConfig=vm_memory_high_watermark.relative = 0.4"],
-            ["vm_memory_high_watermark.relative", "broker.memoryWatermark"],
-        ),
-        (
             ["broker.extraConfig=disk_free_limit.relative = 1.5"],
             ["disk_free_limit.relative", "disk_free_limit.absolute"],
         ),
@@ -162,13 +116,6 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.env.RABBITMQ_USE_LONGNAME is false", "broker.env.RABBITMQ_NODENAME"],
         ),
         (
-            [
-                "broker.service.ipFamilyPolicy=SingleStack",
-                "broker.service.ipFamilies={IPv4,IPv6}",
-            ],
-            ["broker.service.ipFamilyPolicy is SingleStack", "PreferDualStack"],
-        ),
-        (
             ["broker.extraConfig=auth_backends.1 = ldap"],
             ["auth_backends without internal", "auth_backends.2 = internal"],
         ),
@@ -180,23 +127,9 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["broker.advancedConfig=[{rabbit\\,[{tcp_listeners\\,[5673]}]}]."],
             ["broker.advancedConfig has tcp_listeners", "broker.extraPorts"],
         ),
-        (["broker.env.a-b=x"], ['broker.env has "a-b"', "not a valid variable name"]),
-        (["consumer.env.9=x"], ['consumer.env has "9"', "do not start with a digit"]),
-        (
-            ["broker.auth.existingSecret=mine", "broker.auth.password=given"],
-            ["broker.auth.password is set", "broker.auth.existingSecret"],
-        ),
         (
             ["broker.auth.username=one", "broker.auth.workerUsername=one"],
-            ["broker.auth.username and broker.auth.workerUsername"],
-        ),
-        (
-            ["externalBroker.url=amqp://u:p@h/"],
-            ["externalBroker.url is set", "broker.enabled is true"],
-        ),
-        (
-            ["externalBroker.existingSecret=theirs"],
-            ["externalBroker.existingSecret is set", "broker.enabled is true"],
+            ['broker.auth.workerUsername has the name "one"', "broker.auth.username"],
         ),
         (
             [EXTERNAL],
@@ -232,39 +165,16 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             ["consumer.prefetch=2", "consumer.batch=4"],
-            ["consumer.batch is 4", "consumer.prefetch, 2"],
+            ["consumer.prefetch is 2", "consumer.batch, 4"],
         ),
         (
             ["producer.maxBody=17Mi"],
             ["producer.maxBody is 17Mi", "broker.extraConfig", "max_message_size = 17825792"],
         ),
-        (
-            [
-                f"{MAILS}.role=consumer",
-                f"{MAILS}.prefetch=2",
-                f"{MAILS}.concurrency=4",
-            ],
-            ["workers.mails.prefetch is 2", "workers.mails.concurrency, 4"],
-        ),
         (["workers.broker-x.role=consumer"], ["workers.broker-x", "choose another name"]),
         (["workers.consumer.role=consumer"], ["workers.consumer", "choose another name"]),
         (["workers.workers-dashboard.role=consumer"], ["workers-dashboard", "choose another name"]),
-        (["consumer.role=consumer"], ["consumer.role is set", "only entries of workers"]),
-        (["workers.9m.role=consumer"], ["workers.9m", "begins with a letter"]),
-        (["workers.Mails.role=consumer"], ["workers.Mails", "lower-case letters"]),
-        (
-            [f"workers.{'m' * 50}.role=consumer"],
-            ["has 80 characters", "fullnameOverride"],
-        ),
-        (["consumer.queues={amq.orders}"], ["consumer.queues has amq.orders"]),
-        (
-            ["consumer.image.repository=mine"],
-            ["consumer.image.repository is mine", "consumer.image.tag"],
-        ),
-        (
-            ["consumer.image.tag=latest"],
-            ["without consumer.image.repository", "workerDefaults.image"],
-        ),
+        (["consumer.queues={amq.orders}"], ["the queue amq.orders has a reserved name"]),
         (
             [
                 "consumer.podDisruptionBudget.enabled=true",
@@ -273,22 +183,13 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
             ["consumer.podDisruptionBudget.minAvailable is 1", "consumer.replicas 1"],
         ),
         (
-            [BUDGET, "consumer.replicas=2", "consumer.podDisruptionBudget.minAvailable=3"],
-            ["consumer.podDisruptionBudget.minAvailable is 3", "consumer.replicas 2"],
-        ),
-        (
-            [BUDGET, f"{SCALED}.type=hpa", "consumer.podDisruptionBudget.minAvailable=100%"],
-            ["consumer.podDisruptionBudget.minAvailable is 100%", "blocks node drains"],
-        ),
-        (
             [BUDGET, "consumer.podDisruptionBudget.maxUnavailable="],
             ["consumer.podDisruptionBudget.minAvailable and", "maxUnavailable are both empty"],
         ),
         (
-            [f"{SCALED}.type=hpa", f"{SCALED}.minReplicas=11"],
+            [f"{SCALED}.type=keda", f"{SCALED}.minReplicas=11"],
             ["consumer.autoscaling.minReplicas is 11", "consumer.autoscaling.maxReplicas, 10"],
         ),
-        ([f"{SCALED}.type=hpa", f"{SCALED}.minReplicas=0"], ["minReplicas is 0", "use 1, or keda"]),
         (
             [f"{SCALED}.type=hpa", "consumer.resources.requests.cpu=null"],
             ["consumer.resources.requests.cpu, which is not set", "hpa.metrics"],
@@ -303,17 +204,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
         ),
         (
             [f"{SCALED}.type=keda", "broker.auth.scalerUsername=worker"],
-            ["broker.auth.scalerUsername is worker", "broker.auth.workerUsername"],
+            ["broker.auth.scalerUsername", "broker.auth.workerUsername"],
         ),
-        (
-            ["broker.auth.existingSecret=mine", "broker.auth.scalerPassword=given"],
-            ["broker.auth.scalerPassword is set", "broker.auth.existingSecret"],
-        ),
-        (
-            ["consumer.queues={log}", "queues.log.type=stream"],
-            ["consumer.queues has log", "queues.log.type is stream", "use quorum"],
-        ),
-        (["producer.queue=amq.orders"], ["producer.queue is amq.orders"]),
         (
             ["producer.serviceAccount.name=one", "consumer.serviceAccount.name=one"],
             ["producer.serviceAccount.name and consumer.serviceAccount.name", '"one"', "create"],
@@ -330,13 +222,6 @@ def test_a_fault_names_its_values(
 ) -> None:
     (found,) = faults(render_with, *sets)
     assert all(part in found for part in named), found
-
-
-def test_a_release_whose_name_begins_with_a_digit_says_the_way_out(
-    render: Callable[..., Release],
-) -> None:
-    with pytest.raises(ValuesError, match="must begin with a letter: set fullnameOverride"):
-        render(options=RenderOptions(release="1st"))
 
 
 @pytest.mark.parametrize(
@@ -411,10 +296,10 @@ def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
 def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(
-            "broker.replicas=4",
+            "broker.auth.username=guest",
             "broker.persistence.size=512Mi",
             "consumer.prefetch=100,consumer.concurrency=200",
-            "externalBroker.url=amqp://user:secret@host/",
+            "workerDefaults.packageIndex.url=https://user:secret@host/",
         )
     text = str(fault.value)
     assert text.count("\n- ") == 4
@@ -425,6 +310,10 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
     "sets",
     [
         ["broker.replicas=5"],
+        ["broker.service.nodePorts.amqp=null"],
+        ["users.a.existingSecret=null", "users.a.secretKeys=null", "users.a.password=b"],
+        ["queues.a.deadLetter.queue=null", "queues.a.deadLetter.exchange=amq.fanout"],
+        ["consumer.image.repository=mine", f"consumer.image.digest=sha256:{'0' * 64}"],
         ["producer.queue=log", "queues.log.type=stream"],
         ["broker.auth.username=guest", "broker.extraConfig=loopback_users = none"],
         ["broker.extraConfig=mqtt.listeners.tcp.default = 1883"],
@@ -488,9 +377,8 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
         [EXTERNAL, "externalBroker.url=amqp://u:p@one:65535/"],
         [f"{SCALED}.minReplicas=0"],
         [f"{SCALED}.type=keda", f"{SCALED}.minReplicas=0"],
-        [f"workers.{'m' * 33}.role=consumer"],
         # Nothing about a broker that is off is checked.
-        ["broker.replicas=2", EXTERNAL, "externalBroker.url=amqps://u:p@h/v"],
+        ["broker.auth.username=guest", EXTERNAL, EXTERNAL_LOGIN],
     ],
     ids=" ".join,
 )

@@ -83,7 +83,10 @@ def test_size_is_kept_after_a_failed_upgrade_changed_only_the_configmap(render: 
 
 def test_error_about_a_kept_size_says_where_the_number_is_from(render: Render) -> None:
     with pytest.raises(ValuesError, match=f"(?s)with broker.replicas 3.*{KEPT}"):
-        render({"broker": {"terminationGracePeriodSeconds": 20}}, upgrade_of(*live_objects(render)))
+        render(
+            {"broker": {"terminationGracePeriodSeconds": 59}},
+            upgrade_of(*live_objects(render)),
+        )
 
 
 def test_forgotten_existing_secret_is_refused_while_several_brokers_run(render: Render) -> None:

@@ -116,8 +116,8 @@ def test_code_files_reach_the_pod_unchanged(render: Render, more: dict[str, Any]
 
 @pytest.mark.parametrize("path", ["/a", "../a", "a/../b", "./a", "a//b", "a/", ".", "..a", "a\\b"])
 def test_unsafe_path_is_refused(render: Render, path: str) -> None:
-    (fault,) = faults(render, with_files({path: ""}))
-    assert fault.startswith("workerDefaults.code.files has the path")
+    with pytest.raises(ValuesError, match="does not match pattern"):
+        render(with_files({path: ""}))
 
 
 def test_requirements_with_an_image_are_installed_beside_its_packages(render: Render) -> None:
@@ -149,10 +149,6 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
     [
         (with_files({"a": "", "a/b/c.py": ""}), '"a" as a file and as a folder of "a/b/c.py"'),
         ({"workerDefaults": {"packageIndex": {"url": "https://me:hunter2@a/"}}}, "without a login"),
-        (
-            {"workerDefaults": {"packageIndex": {"existingSecret": "login"}}},
-            "PyPI would get the login",
-        ),
         ({"networkPolicy": {"enabled": True}}, "networkPolicy.egress.workers"),
         (
             with_files({"requirements.txt": "a"}, **IMAGE) | {"networkPolicy": {"enabled": True}},

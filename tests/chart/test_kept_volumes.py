@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable
 from typing import Any
 
@@ -26,6 +25,7 @@ def left(*ordinals: int, is_upgrade: bool = False) -> RenderOptions:
                 "apiVersion": "v1",
                 "kind": "PersistentVolumeClaim",
                 "metadata": {"name": f"{CLAIM}-{ordinal}", "namespace": "default"},
+                "spec": {"resources": {"requests": {"storage": "8Gi"}}},
             }
         )
         for ordinal in ordinals
@@ -77,24 +77,18 @@ def installed(
     ],
     ids=str,
 )
-def test_corrected_persistence_prints_the_commands_that_replace_unbound_claims(
+def test_corrected_persistence_links_to_the_runbook_for_unbound_claims(
     render: Render, wrong: dict[str, Any], right: dict[str, Any], is_upgrade: bool
 ) -> None:
     cluster = installed(render, stored(1, **wrong), "Pending", is_upgrade=is_upgrade)
     (fault,) = faults(render, stored(1, **right), cluster)
-
-    orphan = [f"kubectl delete statefulset --namespace default {BROKER} --cascade=orphan"]
-    assert re.findall("`(.+?)`", fault) == [
-        *(orphan if is_upgrade else []),
-        f"kubectl delete pvc --namespace default {CLAIM}-0",
-        f"kubectl delete pods --namespace default {BROKER}-0 --ignore-not-found",
-    ]
+    assert fault.endswith("runbooks.md#pending-claim")
 
 
 def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
     cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
     (fault,) = faults(render, stored(storageClass="fast"), cluster)
-    assert f"`kubectl delete pvc --namespace default {CLAIM}-1`" in fault
+    assert f"the claim {CLAIM}-1, which never got a volume" in fault
 
 
 @pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)

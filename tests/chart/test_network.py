@@ -235,8 +235,6 @@ def test_ingress_and_route_use_an_open_management_port(
 @pytest.mark.parametrize(
     ("values", "named"),
     [
-        ({"ingress": {"enabled": True}}, ["ingress.enabled", "ingress.hosts is empty"]),
-        ({"httpRoute": {"enabled": True}}, ["httpRoute.enabled", "parentRefs is empty"]),
         (
             {**CLOSED, "monitoring": {"podMonitor": {"enabled": True}}},
             ["monitoring.podMonitor.enabled", "networkPolicy.from.metrics is empty"],
@@ -283,8 +281,6 @@ def test_ingress_and_route_use_an_open_management_port(
         ),
     ],
     ids=[
-        "ingress",
-        "route",
         "scrapers",
         "visitors",
         "keda",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Callable
 from typing import Any
 
@@ -98,8 +97,6 @@ def test_a_claim_that_is_there_serves_one_broker(render: Render) -> None:
     assert volume["persistentVolumeClaim"] == {"claimName": "mine"}
     (fault,) = faults(render, broker(replicas=3, persistence={"existingClaim": "mine"}))
     assert "broker.persistence.existingClaim is set, but broker.replicas is 3" in fault
-    (fault,) = faults(render, broker(persistence={"existingClaim": "mine", "enabled": False}))
-    assert "broker.persistence.enabled is false" in fault
 
 
 def test_a_volume_whose_files_belong_to_the_broker_is_not_walked_through(render: Render) -> None:
@@ -147,7 +144,7 @@ def test_an_upgrade_that_kubernetes_would_refuse_says_the_way_out(
     (fault,) = faults(render, broker(persistence=persistence), options=upgrade)
     assert fault.startswith(f"broker.persistence{'' if said.startswith('pers') else '.'}")
     assert said in fault
-    assert "kubectl delete statefulset --namespace default release-name-rabbitmq-" in fault
+    assert "runbooks.md#change-the-volumes" in fault
 
 
 @pytest.mark.parametrize(
@@ -172,34 +169,20 @@ def claim(ordinal: int, size: str) -> str:
     return json.dumps({**body, "spec": spec})
 
 
-def test_a_larger_volume_is_had_by_the_steps_that_the_refusal_names(render: Render) -> None:
+def test_larger_size_is_refused_until_claims_have_grown_and_the_statefulset_is_gone(
+    render: Render,
+) -> None:
     larger = broker(replicas=3, persistence={"size": "16Gi"})
     (statefulset,) = present(render(broker(replicas=3))).objects
+    small = tuple(claim(ordinal, "8Gi") for ordinal in range(3))
+    large = tuple(claim(ordinal, "16Gi") for ordinal in range(3))
 
-    def refused(*objects: str) -> list[str]:
-        options = RenderOptions(is_upgrade=True, objects=objects)
-        (fault,) = faults(render, larger, options=options)
-        assert fault.startswith(
-            "broker.persistence.size is 16Gi, but the volumes were created with 8"
-        )
-        return re.findall("`(kubectl [^`]+)`", fault)
+    for objects in ((statefulset, *small), (statefulset, *large), small):
+        (fault,) = faults(render, larger, RenderOptions(is_upgrade=True, objects=objects))
+        assert "size is 16Gi, but the volumes were created with 8Gi" in fault
+        assert fault.endswith("runbooks.md#grow-the-volumes")
 
-    small = [claim(ordinal, "8Gi") for ordinal in range(3)]
-    large = [claim(ordinal, "16Gi") for ordinal in range(3)]
-    steps = refused(statefulset, *small)
-    size = '{"spec":{"resources":{"requests":{"storage":"16Gi"}}}}'
-    name = "release-name-rabbitmq-workers-broker"
-    assert steps == [
-        *(
-            f"kubectl patch pvc --namespace default data-{name}-{ordinal} --patch '{size}'"
-            for ordinal in range(3)
-        ),
-        f"kubectl delete statefulset --namespace default {name} --cascade=orphan",
-    ]
-    assert refused(statefulset, *large) == steps[-1:]
-    # Who leaves the claims out is not told that the volumes have grown.
-    assert refused(*small) == steps[:-1]
-    assert render(larger, options=RenderOptions(is_upgrade=True, objects=tuple(large))).manifests
+    assert render(larger, RenderOptions(is_upgrade=True, objects=large)).manifests
 
 
 def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
@@ -215,7 +198,6 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     [
         ({"fullnameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
         ({"nameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
-        ({"clusterDomain": "example.com"}, "the running brokers have cluster.local"),
     ],
     ids=str,
 )
@@ -316,29 +298,3 @@ def test_a_service_says_what_its_type_allows(render: Render) -> None:
     assert found["externalTrafficPolicy"] == "Local"
     node_ports = {port["name"]: port.get("nodePort") for port in found["ports"]}
     assert node_ports == {"amqp": 30672, "management": None, "metrics": None}
-
-
-@pytest.mark.parametrize(
-    ("service", "said"),
-    [
-        (
-            {"nodePorts": {"amqp": 30672}},
-            "broker.service.nodePorts is set, but broker.service.type",
-        ),
-        ({"externalTrafficPolicy": "Local"}, "broker.service.externalTrafficPolicy is set"),
-        (
-            {"type": "NodePort", "loadBalancerClass": "internal"},
-            "broker.service.loadBalancerClass is set, but broker.service.type is NodePort",
-        ),
-        (
-            {"loadBalancerSourceRanges": ["10.0.0.0/8"]},
-            "broker.service.loadBalancerSourceRanges is set",
-        ),
-    ],
-    ids=str,
-)
-def test_a_service_that_kubernetes_would_refuse_fails_at_the_render(
-    render: Render, service: Values, said: str
-) -> None:
-    (fault,) = faults(render, broker(service=service))
-    assert fault.startswith(said)

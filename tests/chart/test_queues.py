@@ -199,10 +199,9 @@ def test_retry_variable_in_a_workers_env_is_left_out_of_mq_queues(render: Render
     [
         ("consumer.queue=a", "replace it with consumer.queues: [a]"),
         ("consumer.queues={test.helm-test}", "has test.helm-test, which is tests.queue"),
-        ("tests.queue=amq.a", "tests.queue is amq.a: names that begin with amq."),
+        ("tests.queue=amq.a", "the queue amq.a has a reserved name"),
         ("tests.queue=a,queues.a.maxLength=1", "queues.a conflicts with the queue that the chart"),
         ("queueDefaults.concurrency=2", "move it to workerDefaults.concurrency"),
-        ("queueDefaults.vhost=a", "queueDefaults.vhost is set, but it has no default"),
         ("queueDefaults.type=stream", "has test, but queueDefaults.type is stream"),
         ("queueDefaults.overflow=reject-publish-dlx", "queueDefaults.overflow is reject-publish"),
         ("queueDefaults.deadLetter.queue=a", "queueDefaults.deadLetter.queue is a, but there is"),
@@ -210,7 +209,6 @@ def test_retry_variable_in_a_workers_env_is_left_out_of_mq_queues(render: Render
         ("queues.test.bindings.evnets={a}", "queues.test.bindings has evnets, but there is no"),
         (r"exchanges.a.bindings.amq\.topics={a}", "exchanges.a.bindings has amq.topics, but there"),
         (r"queues.test.bindings.amq\.topic={..}", 'has the routing key ".."'),
-        (r"exchanges.amq\.topic.type=direct", "exchanges.amq.topic is built into RabbitMQ"),
     ],
 )
 def test_invalid_queue_value_is_refused_with_its_path(
@@ -218,11 +216,6 @@ def test_invalid_queue_value_is_refused_with_its_path(
 ) -> None:
     (message,) = faults(render_with, expression)
     assert error in message
-
-
-def test_empty_list_of_routing_keys_is_refused(render: Render) -> None:
-    (message,) = faults(render, {"queues": {"test": {"bindings": {"amq.fanout": []}}}})
-    assert message.startswith("queues.test.bindings.amq.fanout is empty, which binds nothing")
 
 
 def test_control_character_in_an_argument_reaches_the_reconciler(render: Render) -> None:

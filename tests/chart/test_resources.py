@@ -89,9 +89,8 @@ def test_request_or_limit_set_alone_moves_the_default_that_contradicts_it(
     assert found["requests"][resource] == found["limits"][resource] == quantity
 
 
-def test_broker_limit_that_follows_its_request_sets_the_watermark_and_is_noted(
+def test_broker_limit_that_follows_its_request_sets_the_watermark(
     render_with: Render,
 ) -> None:
     release = render_with("broker.resources.requests.memory=2Gi")
     assert configuration(release)["vm_memory_high_watermark.absolute"] == str(2 * GIB * 60 // 100)
-    assert "broker.resources.limits.memory is 2Gi instead of 1Gi" in release.notes

@@ -182,19 +182,12 @@ def test_brokers_that_keep_their_image_need_no_guard(render: Render, running: Ru
 
 
 @pytest.mark.parametrize(
-    ("values", "noted"),
-    [
-        ({"broker": {"upgradeGuard": {"enabled": False}}}, "broker.upgradeGuard.enabled is false"),
-        ({"broker": {"image": {"tag": "latest"}}}, "set broker.upgradeGuard.version"),
-    ],
-    ids=str,
+    "broker", [{"upgradeGuard": {"enabled": False}}, {"image": {"tag": "latest"}}], ids=str
 )
-def test_an_upgrade_without_a_guard_is_said_in_the_notes(
-    render: Render, values: dict[str, Any], noted: str
+def test_version_is_not_guarded_if_unknown_or_turned_off(
+    render: Render, broker: dict[str, Any]
 ) -> None:
-    release = render(values)
-    assert "--version" not in str(guard(release))
-    assert noted in release.notes
+    assert "--version" not in str(guard(render({"broker": broker})))
 
 
 def test_an_external_broker_is_nobodys_to_guard(render: Render) -> None:

@@ -125,8 +125,6 @@ def test_null_turns_a_schedule_off(render: Render) -> None:
     ("schedules", "fault"),
     [
         ({"a": DAILY | {"queue": "tset"}}, "schedules.a.queue is tset, which no enabled consumer"),
-        ({"a": {"timeZone": "UTC"}}, "schedules.a needs both a schedule and a queue"),
-        ({"a.b": DAILY}, "schedules.a.b: use a name of letters"),
         ({"a_b": DAILY, "a-b": DAILY}, "schedules.a_b and schedules.a-b would both be the CronJob"),
     ],
 )

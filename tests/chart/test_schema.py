@@ -126,7 +126,18 @@ def test_a_typo_anywhere_fails_with_its_path(
     "expression",
     [
         "broker.replicas=0",
+        "broker.replicas=2",
         "broker.replicas=three",
+        "broker.auth.username=ops:admin",
+        "broker.auth.scalerUsername=ops:admin",
+        "broker.resources.limits.memory=4GB",
+        "consumer.resources.requests.cpu=half",
+        "consumer.podDisruptionBudget.minAvailable=100%",
+        "consumer.role=consumer",
+        "commonLabels.team=a b",
+        f"broker.podLabels.team={'t' * 64}",
+        "queueDefaults.adopt=true",
+        "queueDefaults.vhost=a",
         "broker.memoryWatermark=1.5Gi",
         "broker.memoryWatermark=0%",
         "broker.podDisruptionBudget.maxUnavailable=0",
@@ -159,6 +170,92 @@ def test_a_wrong_value_fails_with_its_path(
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition("=")[0] in str(fault.value)
+
+
+@pytest.mark.parametrize(
+    ("sets", "error"),
+    [
+        (
+            "broker.auth.existingSecret=a,broker.auth.password=hunter2",
+            "broker.auth.password: value must be ''",
+        ),
+        (
+            "broker.tls.enabled=true,broker.tls.source=existingSecret",
+            "broker.tls.existingSecret: minLength",
+        ),
+        ("broker.tls.enabled=true,broker.tls.source=certManager", "issuerRef.name: minLength"),
+        (
+            "broker.tls.enabled=true,broker.tls.existingSecret=a",
+            "source: value must be 'existingSecret'",
+        ),
+        (
+            "broker.persistence.existingClaim=a,broker.persistence.enabled=false",
+            "persistence.enabled: value must be true",
+        ),
+        ("broker.service.ports={amqp}", "type: value must be one of 'NodePort'"),
+        ("broker.service.nodePorts.amqp=30672", "type: value must be one of 'NodePort'"),
+        ("broker.service.externalTrafficPolicy=Local", "type: value must be one of 'NodePort'"),
+        ("broker.service.loadBalancerClass=a", "type: value must be 'LoadBalancer'"),
+        ("broker.service.loadBalancerSourceRanges={::/0}", "type: value must be 'LoadBalancer'"),
+        ("externalBroker.url=amqp://u:hunter2@h/", "broker.enabled: value must be false"),
+        ("externalBroker.existingSecret=a", "broker.enabled: value must be false"),
+        ("externalBroker.management.existingSecret=a", "broker.enabled: value must be false"),
+        ("externalBroker.tls.secretKeys.key=a", "secretKeys.certificate: minLength"),
+        ("externalBroker.tls.secretKeys.certificate=a", "tls.existingSecret: minLength"),
+        ("ingress.enabled=true", "ingress.hosts: minItems"),
+        ("httpRoute.enabled=true", "httpRoute.parentRefs: minItems"),
+        ("consumer.image.tag=1", "consumer.image.repository: required"),
+        ("workers.a.role=consumer,workers.a.image.repository=b", "missing property 'tag'"),
+        ("workerDefaults.packageIndex.existingSecret=a", "packageIndex.url: minLength"),
+        ("schedules.a.timeZone=UTC", "schedules.a.queue: required"),
+        ("users.a.existingSecret=a,users.a.password=hunter2", "users.a.password: value must be"),
+        ("users.a.secretKeys.username=a", "users.a.existingSecret: required"),
+        ("users.a.tags={monitoring},users.a.username=a:b", "'a:b' does not match"),
+        (
+            "queues.a.deadLetter.queue=b,queues.a.deadLetter.exchange=c",
+            "exchange: got string, want null",
+        ),
+        (
+            "queues.a.deadLetter.queue=b,queues.a.deadLetter.routingKey=c",
+            "routingKey: value must be",
+        ),
+        (r"exchanges.amq\.topic.type=direct", "type: unknown key"),
+        (r"broker.podLabels.app\.kubernetes\.io/name=a", "got string, want null"),
+        ("broker.env.a-b=c", "'a-b' does not match"),
+        ("workers.Mails.role=consumer", "'Mails' does not match"),
+        ("users.Shop.username=a", "'Shop' does not match"),
+        (r"schedules.a\.b.queue=test", "'a.b' does not match"),
+    ],
+)
+def test_conflicting_values_and_invalid_names_fail_with_what_is_expected(
+    render_with: Callable[..., Release], sets: str, error: str
+) -> None:
+    with pytest.raises(ValuesError) as fault:
+        render_with(sets)
+    assert error in str(fault.value)
+    assert "hunter2" not in str(fault.value)
+
+
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [
+        ("queues: {'': {}}", "minLength"),
+        ("queues: {a: {bindings: {b: []}}}", "queues.a.bindings.b: minItems"),
+        (
+            "broker: {persistence: {restoreFrom: [{kind: VolumeSnapshot, name: a}]}}",
+            "apiGroup: required",
+        ),
+        (
+            "broker: {persistence: {restoreFrom: [{kind: a, name: a}], enabled: false}}",
+            "enabled: value must be true",
+        ),
+    ],
+)
+def test_entry_that_could_have_no_effect_is_refused(
+    render: Callable[..., Release], values: str, error: str
+) -> None:
+    with pytest.raises(ValuesError, match=error):
+        render(yaml.safe_load(values))
 
 
 @pytest.mark.parametrize(

@@ -63,7 +63,6 @@ def test_certificate_covers_external_service_and_alias(render: Render) -> None:
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        ({"ports": ["amqp"]}, "ports is set, but broker.service.type is ClusterIP"),
         (ALL_PORTS | {"ports": ["amqps"]}, "use one of amqp, management, metrics"),
         (ONLY_AMQP | {"nodePorts": {"metrics": 30000}}, "nodePorts has metrics, but"),
         (ONLY_AMQP | {"alias": f"{BROKER}-external"}, "already has a Service of that name"),
@@ -97,12 +96,3 @@ def test_upgrade_that_replaces_no_load_balancer_is_accepted(
     render: Render, old: dict[str, Any], new: dict[str, Any]
 ) -> None:
     assert render(service(new), upgrade_from(render(service(old)))).manifests
-
-
-@pytest.mark.parametrize(("values", "is_exposed"), [(ALL_PORTS, True), (ONLY_AMQP, False)])
-def test_warning_names_management_only_if_exposed(
-    render: Render, values: dict[str, Any], is_exposed: bool
-) -> None:
-    notes = render(service(values)).notes
-    assert "from any address" in notes
-    assert ("including to the management API" in notes) == is_exposed

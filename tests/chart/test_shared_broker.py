@@ -70,14 +70,12 @@ def test_reconciler_and_keda_use_the_virtual_host_of_the_workers(
             "policies.a is set, but on an external broker its pattern could match",
         ),
         ({"users": {"a": {"password": "b"}}}, "users.a has more than permissions"),
-        ({"broker": {"enabled": True}}, "externalBroker.existingSecret is set, but broker.enabled"),
         (KEDA, "consumer.autoscaling.type is keda, which needs the virtual host"),
         (
             POLICIES | {"externalBroker": {"management": {"url": "http://a"}}},
             "networkPolicy.externalBroker.managementPorts lacks 80",
         ),
-        ({"queueDefaults": {"adopt": True}}, "queueDefaults.adopt is set, but it has no default"),
-        ({"exchanges": {"owner:a": {}}}, "exchanges.owner:a: names that begin with owner:"),
+        ({"exchanges": {"owner:a": {}}}, "the exchange owner:a has a reserved name"),
         (
             {"queues": {"a": {"bindings": {"amq.topic": ["a~b"]}}}},
             'queues.a.bindings.amq.topic has the routing key "a~b"',

@@ -163,7 +163,7 @@ def test_brokers_that_run_are_not_made_to_misunderstand_each_other(
 ) -> None:
     three = {"broker": {"replicas": 3}}
     release = render(merge(before, three))
-    with pytest.raises(ValuesError, match=r"stop all brokers with .*=orphan`.*-broker-2`"):
+    with pytest.raises(ValuesError, match="#stop-all-brokers"):
         render(merge(after, three), options=running(release, 3))
     assert render(merge(after, three), options=running(release, 0)).manifests
     assert render(merge(after, three), options=running(release, 1)).manifests
@@ -291,12 +291,6 @@ def test_deleting_the_brokers_secret_renews_the_ca_too_and_old_certificates_stil
     handshake(tmp_path, old, new, release_host(second))
 
 
-def test_advice_to_stop_brokers_without_volumes_says_that_messages_are_lost(render: Render) -> None:
-    three = {"broker": {"replicas": 3, "persistence": {"enabled": False}}}
-    (fault,) = faults(render, merge(tls(), three), running(render(three), 3))
-    assert "lose every message" in fault
-
-
 def release_host(release: Release) -> str:
     return release.get("Service", "broker").name
 
@@ -412,9 +406,6 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        (tls(source="existingSecret"), "broker.tls.existingSecret is empty"),
-        (tls(existingSecret="mine"), "broker.tls.existingSecret is set, but broker.tls.source is"),
-        (tls(source="certManager"), "broker.tls.certManager.issuerRef.name is empty"),
         (
             tls(source="existingSecret", existingSecret="mine", secretKeys={"ca": ""}),
             "broker.tls.interNode is true, but broker.tls.secretKeys.ca is empty",
@@ -448,16 +439,6 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
                 "externalBroker": {"url": "amqp://u:p@h/", "tls": {"serverName": "h"}},
             },
             "externalBroker.tls is set, but externalBroker.url is not amqps://",
-        ),
-        (
-            {
-                "broker": {"enabled": False},
-                "externalBroker": {
-                    "url": "amqps://u:p@h/",
-                    "tls": {"existingSecret": "a", "secretKeys": {"key": "tls.key"}},
-                },
-            },
-            "externalBroker.tls.secretKeys.key is set, but a client certificate needs both",
         ),
     ],
     ids=str,

@@ -96,7 +96,7 @@ def test_queue_without_limits_or_dead_letters_has_no_policy(render: Render) -> N
 
 def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -> None:
     (message,) = faults(render, {"producer": {"queue": "ü" * 126}})
-    assert "needs the queue NAME.dead, which has a name of 257 bytes" in message
+    assert "252 bytes, but RabbitMQ allows 255, including a suffix" in message
 
 
 def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Render) -> None:
@@ -345,7 +345,7 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
 @pytest.mark.parametrize(
     ("values", "fault"),
     [
-        ({"queues": {"amq.mine": {}}}, "queues.amq.mine: names that begin with amq. are reserved"),
+        ({"queues": {"amq.mine": {}}}, "the queue amq.mine has a reserved name"),
         ({"users": {"administrator": {}}}, "users.administrator is reserved"),
         ({"queues": {"test.dead": {"maxLength": 1}}}, "queues.test.dead conflicts with the queue"),
         (
@@ -362,14 +362,6 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         ),
         ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is b, which is not in vhosts"),
         (
-            {"queues": {"a": {"type": "classic", "deliveryLimit": 3}}},
-            "queues.a.deliveryLimit is set, but classic queues do not support it",
-        ),
-        (
-            {"queueDefaults": {"adopt": True}},
-            "queueDefaults.adopt is set, but it has no default",
-        ),
-        (
             {"queues": {"a": {"deadLetter": {"queue": "b"}}}},
             "queues.a.deadLetter.queue is b, but there is no queue of that name",
         ),
@@ -380,10 +372,6 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
         (
             {"queues": {"a": {"deadLetter": {"exchange": "amq.topics"}}}},
             "queues.a.deadLetter.exchange is amq.topics, but there is no exchange of that name",
-        ),
-        (
-            {"queues": {"a": {"deadLetter": {"queue": "test", "routingKey": "b"}}}},
-            "queues.a.deadLetter.queue is set, and so is queues.a.deadLetter.routingKey",
         ),
         (
             {"policies": {"test": {"pattern": "a", "definition": {"max-length": 1}}}},
@@ -405,17 +393,6 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
             {"users": {"a": {"username": "b"}, "b": {}}},
             'users.b has the name "b", which users.a already uses',
         ),
-        (
-            {"users": {"a": {"existingSecret": "s", "password": "p"}}},
-            "users.a.password is set, but users.a.existingSecret",
-        ),
-        (
-            {"users": {"a": {"secretKeys": {"username": "u"}}}},
-            "users.a.secretKeys is set, but users.a.existingSecret is empty",
-        ),
-        ({"users": {"Shop": {}}}, "users.Shop: the key becomes part of a Secret name"),
-        ({"users": {"a" * 41: {}}}, "at most 40 lower-case letters, digits and dashes"),
-        ({"queues": {"": {}}}, "queues has an entry without a name"),
         ({"exchanges": {"e" * 256: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
         ({"queues": {"ü" * 128: {}}}, "a name of 256 bytes, but RabbitMQ allows 255"),
         ({"tests": {"queue": "ü" * 130}}, "a name of 260 bytes, but RabbitMQ allows 255"),

@@ -18,7 +18,6 @@ from tests.chart.refusals import faults
 Render = Callable[..., Release]
 
 BROKER = "release-name-rabbitmq-workers-broker"
-FIRST_CLAIM = f"data-{BROKER}-0"
 PINNED = {
     "broker": {
         "replicas": 3,
@@ -98,7 +97,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
         ({"consumer": {"concurrency": 2}}, {"consumer"}),
         ({"consumer": {"handler": "a:b"}}, {"consumer"}),
         ({"consumer": {"podDisruptionBudget": {"enabled": True}}}, set()),
-        ({"audit": True}, {"producer", "consumer", "reconciler"}),  # It is one of the warnings.
+        ({"audit": True}, {"producer", "consumer"}),
         ({"consumer": {"replicas": 5}}, set()),
     ],
     ids=lambda given: str(sorted(given) if isinstance(given, set) else given),
@@ -155,16 +154,13 @@ def node_name(name: str) -> dict[str, Any]:
     return {"broker": {"env": {"RABBITMQ_NODENAME": name}}}
 
 
-@pytest.mark.parametrize(
-    ("before", "after", "left"),
-    [("mine", "", "mine"), ("", "mine", FIRST_CLAIM), ("", FIRST_CLAIM, ""), (FIRST_CLAIM, "", "")],
-)
-def test_an_upgrade_names_the_claim_that_it_would_leave_behind(
-    render: Render, before: str, after: str, left: str
+@pytest.mark.parametrize(("before", "after"), [("mine", ""), ("", "mine")])
+def test_switch_to_or_from_an_existing_claim_is_refused_with_its_risk(
+    render: Render, before: str, after: str
 ) -> None:
     upgrade = upgrade_of(render(persistence(existingClaim=before)))
     (fault,) = faults(render, persistence(existingClaim=after), upgrade)
-    assert (f"without the messages in the claim {left}" in fault) is bool(left)
+    assert "starts without its messages" in fault
 
 
 def test_a_size_that_kubernetes_rewrites_in_thousandths_is_unchanged(render: Render) -> None:
@@ -179,12 +175,15 @@ def test_a_storage_class_cannot_be_unset(render: Render) -> None:
     assert 'the volumes were created with "fast"' in fault
 
 
-@pytest.mark.parametrize(("before", "after"), [({}, node_name("a@b.c")), (node_name("a@b.c"), {})])
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [({}, node_name("a@b.c")), (node_name("a@b.c"), {}), ({}, {"clusterDomain": "example.com"})],
+)
 def test_only_a_broker_that_is_down_may_get_another_node_name(
     render: Render, before: dict[str, Any], after: dict[str, Any]
 ) -> None:
     (fault,) = faults(render, after, upgrade_of(render(before)))
-    assert fault.startswith("broker.env.RABBITMQ_NODENAME would rename the node")
+    assert fault.startswith("clusterDomain or broker.env.RABBITMQ_NODENAME would rename the node")
     assert render(after, upgrade_of(render(before), ready=0)).manifests
 
 

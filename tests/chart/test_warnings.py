@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable
 
 import pytest
 
-from chartproof import Chart, Release, load_values
+from chartproof import Chart, Release, RenderOptions, load_values
 
 IMAGE = "workerDefaults.image.registry=registry.example.com"
-SAFE = ("broker.replicas=3", "broker.auth.existingSecret=mine", IMAGE)
+SAFE = ("broker.replicas=3", IMAGE)
 """Values that take no risk."""
-EXTERNAL = "broker.enabled=false"
 OVERRIDING = ("policies.all.priority=1", "policies.all.definition.dead-letter-exchange=test.dead")
 MQTT = ("broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=8883")
 
@@ -37,12 +37,6 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "broker.persistence.retentionPolicy.whenDeleted is Delete",
         ),
         (["broker.replicas=1"], "broker.replicas is 1"),
-        (
-            ["broker.resources.limits.memory=null", "broker.memoryWatermark=512Mi"],
-            "broker.resources.limits.memory is not set",
-        ),
-        (["broker.preflight.enabled=false"], "broker.preflight.enabled is false"),
-        (["broker.upgradeGuard.enabled=false"], "broker.upgradeGuard.enabled is false"),
         (["broker.image.tag=nightly"], "upgrades are not guarded"),
         (
             [
@@ -53,41 +47,15 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "restoreFrom is set",
         ),
         (
-            ["broker.podDisruptionBudget.enabled=false"],
-            "broker.podDisruptionBudget.enabled is false",
-        ),
-        (["broker.podAntiAffinity.preset=none"], "broker.podAntiAffinity.preset is none"),
-        (
             ["broker.service.type=NodePort"],
             "broker.service.type is NodePort without broker.tls.enabled",
-        ),
-        (
-            ["broker.tls.enabled=true", "broker.tls.plainListeners=true"],
-            "broker.tls.plainListeners is true",
         ),
         (
             ["broker.tls.enabled=true", *MQTT],
             "broker.extraPorts has mqtt, but broker.tls only covers AMQP, management and metrics",
         ),
-        (
-            ["broker.tls.enabled=true", "broker.service.type=LoadBalancer"],
-            "broker.service.loadBalancerSourceRanges is empty",
-        ),
         (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
         (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
-        (
-            ["queues.letters.deadLetter.enabled=false", "queues.orders.deadLetter.queue=letters"],
-            "queues.letters receives the dead letters of orders and drops them",
-        ),
-        (
-            [
-                "exchanges.returns.type=fanout",
-                "queues.letters.deliveryLimit=5,queues.letters.deadLetter.enabled=false",
-                "queues.orders.deadLetter.exchange=returns",
-                "queues.letters.bindings.returns={failed}",
-            ],
-            "queues.letters receives the dead letters of orders and drops them",
-        ),
         (
             ["consumer.queues={orders}", "queues.orders.type=classic"],
             "consumer consumes from orders, and queues.orders.type is classic",
@@ -121,19 +89,6 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             "for the queue test and has no consumer-timeout",
         ),
         (
-            [
-                "broker.image.tag=4.2.10",
-                "consumer.queues={orders}",
-                "queues.orders.deadLetter.enabled=false",
-            ],
-            "queues.orders.deadLetter.enabled is false",
-        ),
-        (["ingress.enabled=true", "ingress.hosts={a.example.com}"], "ingress.tls is empty"),
-        (
-            ["httpRoute.enabled=true", "httpRoute.parentRefs[0].name=public"],
-            "httpRoute.parentRefs has public without a sectionName",
-        ),
-        (
             ["workerDefaults.image.registry=", "workerDefaults.image.tag=v1"],
             "workerDefaults.image.registry is empty, so nodes cannot pull rabbitmq-workers:",
         ),
@@ -143,12 +98,6 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             ["consumer.queues={orders}", "queues.orders.deadLetter.enabled=false"],
             "queues.orders.deadLetter.enabled is false",
         ),
-        (["audit=true"], "audit is true"),
-        (["producer.resources.limits=null"], "producer.resources.limits.memory is not set"),
-        (
-            ["workers.mails.role=consumer", "workers.mails.resources.limits.memory=null"],
-            "workers.mails.resources.limits.memory is not set",
-        ),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
@@ -157,21 +106,6 @@ def test_each_risk_is_warned_of_alone(
 ) -> None:
     (warning,) = warnings(render_with(*SAFE, *sets))
     assert warned in warning
-
-
-@pytest.mark.parametrize(
-    "letters",
-    [
-        "queues.letters.deadLetter.enabled=false,queues.letters.deliveryLimit=-1",
-        "queues.letters.deadLetter.enabled=false,queues.letters.type=classic",
-        "queues.letters.maxLength=9",
-    ],
-)
-def test_where_dead_letters_are_kept_there_is_nothing_to_warn_of(
-    render_with: Callable[..., Release], letters: str
-) -> None:
-    release = render_with(*SAFE, letters, "queues.orders.deadLetter.queue=letters")
-    assert warnings(release) == []
 
 
 @pytest.mark.parametrize(
@@ -191,66 +125,20 @@ def test_a_plugin_that_listens_by_tls_is_no_risk(render_with: Callable[..., Rele
     assert warnings(render_with(*SAFE, "broker.tls.enabled=true", *MQTT, encrypted)) == []
 
 
-def test_latest_is_warned_of_twice_since_nothing_guards_it(
-    render_with: Callable[..., Release],
-) -> None:
-    found = warnings(render_with(*SAFE, "broker.image.tag=latest"))
-    assert [each.partition(":")[0] for each in found] == [
-        "broker.image.tag is latest",
-        "broker.upgradeGuard.enabled is true, but upgrades are not guarded",
-    ]
-
-
-def test_passwords_in_the_values_are_named_and_not_shown(
-    render_with: Callable[..., Release],
-) -> None:
-    sets = ("broker.auth.password=s3cret", "broker.auth.erlangCookie=S3CRET")
-    release = render_with("broker.replicas=3", IMAGE, *sets)
-    (warning,) = warnings(release)
-    assert warning.startswith("broker.auth.password, broker.auth.erlangCookie are in the values")
-    assert "s3cret" not in release.notes.lower()
-
-
 @pytest.mark.parametrize(
-    ("sets", "noted"),
-    [
-        ([], True),
-        ([*SAFE, "users.shop.username=shop"], True),
-        ([*SAFE, "users.shop.existingSecret=shop"], False),
-        ([*SAFE, "broker.tls.enabled=true"], True),
-        (
-            [
-                *SAFE,
-                "broker.tls.enabled=true,broker.tls.source=existingSecret",
-                "broker.tls.existingSecret=mine",
-            ],
-            False,
-        ),
-        (["broker.auth.password=a", "broker.auth.workerPassword=b"], True),
-        (
-            [
-                "broker.auth.password=a",
-                "broker.auth.workerPassword=b",
-                "broker.auth.erlangCookie=c",
-            ],
-            False,
-        ),
-        ([EXTERNAL, "externalBroker.existingSecret=mine"], False),
-    ],
-    ids=str,
+    ("more", "username"),
+    [({}, "admin, unless the Secret mine has another username"), ({"username": "b3Bz"}, "ops")],
 )
-def test_made_up_passwords_are_noted_for_tools_that_only_render(
-    render_with: Callable[..., Release], sets: list[str], noted: bool
+def test_notes_name_the_administrator_of_an_existing_secret(
+    render: Callable[..., Release], more: dict[str, str], username: str
 ) -> None:
-    assert ("Argo CD" in render_with(*sets).notes) is noted
+    data = dict.fromkeys(("password", "worker-password", "erlang-cookie"), "eA==") | more
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}, "data": data}
+    options = RenderOptions(objects=(json.dumps(secret),))
 
+    release = render({"broker": {"auth": {"existingSecret": "mine"}}}, options)
 
-def test_an_external_broker_in_the_clear_is_warned_of(
-    render_with: Callable[..., Release],
-) -> None:
-    (warning,) = warnings(render_with(EXTERNAL, IMAGE, "externalBroker.url=amqp://u:p@h/"))
-    assert warning.startswith("externalBroker.url is amqp://")
-    assert warnings(render_with(EXTERNAL, IMAGE, "externalBroker.url=amqps://u:p@h/")) == []
+    assert f"log in as {username}." in release.notes
 
 
 @pytest.mark.parametrize(

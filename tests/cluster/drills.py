@@ -100,9 +100,16 @@ class OnCall:
         for command in dict.fromkeys(commands):
             self.reader.runs(command)
 
+    def follows_link(self, error: str) -> None:
+        """Type the runbook that an error links to."""
+        (anchor,) = set(re.findall(r"runbooks\.md#([-\w]+)", error))
+        headings = re.findall(r"(?m)^## (.+)", (REPOSITORY / "docs/chart/runbooks.md").read_text())
+        (heading,) = (it for it in headings if it.lower().replace(" ", "-") == anchor)
+        self.types_runbook(heading)
+
     def upgrades_as_advised(self, sets: str) -> None:
         """Have an upgrade refused, follow the advice, and upgrade again."""
-        self.follows(self.upgrade(sets, code=1))
+        self.follows_link(self.upgrade(sets, code=1))
         self.upgrade(sets, *WAIT_OPTIONS)
 
     def diagnosis(self) -> str:

@@ -63,17 +63,21 @@ def test_forgotten_values_file_keeps_the_brokers_and_lists_what_it_deletes(
     assert maintainer.broker_pods() == before
 
 
-def test_wrong_class_in_a_first_install_is_repaired_by_the_printed_commands(
-    empty: Target, size: str
+def test_wrong_class_in_a_first_install_is_repaired_by_the_runbook(
+    cluster: NodeCluster, tmp_path: Path, size: str
 ) -> None:
-    maintainer = Maintainer(empty)
+    on_call = OnCall(cluster, f"mistakes-{uuid.uuid4().hex[:4]}", tmp_path)
+    maintainer = Maintainer(on_call.target)
     wrong = f"{size},{MISTAKES['wrong class'].sets},{GIVE_UP_SOON}"
-    assert NOT_READY in maintainer.apply(wrong, code=1)
+    try:
+        assert NOT_READY in maintainer.apply(wrong, code=1)
 
-    maintainer.follows(maintainer.apply(size, code=1), "delete")
-    maintainer.apply(size, *WAIT_OPTIONS)
-    with loses_nothing(empty):
-        maintainer.doctor()
+        on_call.follows_link(maintainer.apply(size, code=1))
+        maintainer.apply(size, *WAIT_OPTIONS)
+        with loses_nothing(on_call.target):
+            maintainer.doctor()
+    finally:
+        end(on_call.target)
 
 
 @pytest.mark.parametrize("advice", ["printed", "runbook"])

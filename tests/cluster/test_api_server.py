@@ -1,4 +1,4 @@
-"""`lint --server` on a real API server, which also confirms the table of offline verdicts."""
+"""What a real API server refuses: for `lint --server`, its offline verdicts, and our chart."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ from chartproof.chart.render import render
 from chartproof.lint.dry_run import dry_run
 from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint
+from devcluster import CHART
 from devcluster.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
-from tests.cluster.releases import helm
+from tests.cluster.operators import Operator
+from tests.cluster.releases import BROKERS, create_target, end, helm
 from tests.support.inline import write_chart
-from tests.support.tools import HELM4, KUBECTL
+from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -153,3 +155,57 @@ def test_release_size_estimate_is_at_most_four_percent_below_helms(
     secret = ["secret", "sh.helm.release.v1.sized.v1", f"--namespace={NAMESPACE}"]
     stored = base64.b64decode(kubectl("get", *secret, "--output=jsonpath={.data.release}"))
     assert 0.96 < secret_size(render(chart)) / len(stored) < 1.01
+
+
+# No pod needs to run, so none finds a node.
+WITHOUT_PODS = (
+    "--no-hooks",
+    "--set=broker.nodeSelector.no=node,reconciler.nodeSelector.no=node",
+    "--set=workerDefaults.nodeSelector.no=node",
+)
+HPA = "consumer.autoscaling.type=hpa,consumer.autoscaling"
+JOB = f"workers.{'j' * 40}"
+LEFT_TO_THE_SERVER = [
+    ("consumer.resources.requests.cpu=2,consumer.resources.limits.cpu=1", "cpu limit"),
+    ("reconciler.resources.requests.cpu=2,reconciler.resources.limits.cpu=1", "cpu limit"),
+    (f"{HPA}.minReplicas=11", "must be greater than or equal to `minReplicas`"),
+    (f"{HPA}.minReplicas=0", "spec.minReplicas: Invalid value: 0"),
+    ("broker.service.ipFamilies={IPv4,IPv6}", "'RequireDualStack' or 'PreferDualStack'"),
+    (f"workers.{'w' * 64}.role=consumer", "must be no more than 63"),
+    (f"{JOB}.role=producer,{JOB}.kind=Job,{JOB}.source=a:b", "must be no more than 63"),
+]
+
+
+@pytest.fixture(scope="module", params=["helm3", "helm4"])
+def operator(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[Operator]:
+    """Provide a release of our chart."""
+    target = create_target(cluster, f"refused-{request.param}")
+    operator = Operator(target, HELM3 if request.param == "helm3" else HELM4)
+    operator.helm("install", CHART, *WITHOUT_PODS)
+    yield operator
+    end(target)
+
+
+@pytest.mark.needs("helm3")
+@pytest.mark.parametrize(("sets", "error"), LEFT_TO_THE_SERVER)
+def test_mistake_without_a_check_is_refused_and_leaves_the_brokers_alone(
+    operator: Operator, sets: str, error: str
+) -> None:
+    def broker_objects() -> str:
+        fields = "--output=jsonpath={range .items[*]}{.metadata.uid}{.spec}{.data}{end}"
+        return operator.kubectl(
+            "get", "statefulsets,services,configmaps,secrets", f"--selector={BROKERS}", fields
+        )
+
+    before = broker_objects()
+
+    assert error in operator.helm("upgrade", CHART, *WITHOUT_PODS, f"--set={sets}", code=1)
+    assert broker_objects() == before
+    operator.helm("upgrade", CHART, *WITHOUT_PODS)
+
+
+def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) -> None:
+    target = create_target(cluster, "1st")
+    output = Operator(target).helm("install", CHART, *WITHOUT_PODS, code=1)
+    end(target)
+    assert "start with an alphabetic character" in output

@@ -18,6 +18,7 @@ from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
 from devcluster.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
+from tests.cluster.reader import reader
 from tests.cluster.releases import (
     BROKERS,
     GENTLE_RATE,
@@ -31,6 +32,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
+from tests.docs.guide import section
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.words import Words
 
@@ -232,16 +234,21 @@ def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) 
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(upgraded)
 
 
-def test_claim_grows_by_the_steps_in_the_refusal_without_a_restart(upgraded: Target) -> None:
+def test_claim_grows_by_the_runbook_without_a_restart(
+    cluster: NodeCluster, upgraded: Target, tmp_path: Path
+) -> None:
     # Volumes are folders here, so only the claim's size can change.
     storage = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
     run_kubectl(upgraded, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
     brokers = f"get pods --selector {BROKERS} -o jsonpath={{.items[*].metadata.uid}}"
     before = run_kubectl(upgraded, brokers)
-    larger = "broker.persistence.size=16Gi"
-    for step in re.findall(r"`kubectl ([^`]+)`", refused(upgraded, larger)):
-        run_kubectl(upgraded, step)
+    larger = "broker.persistence.size=40Gi"
+    assert "runbooks.md#grow-the-volumes" in refused(upgraded, larger)
+
+    runbook = section((REPOSITORY / "docs/chart/runbooks.md").read_text(), "Grow the volumes")
+    statefulset = f"{upgraded.release}-rabbitmq-workers-broker"
+    reader(cluster, upgraded.namespace, tmp_path).types(runbook, B=statefulset, BROKERS=BROKERS)
     upgrade(upgraded, "--set", larger)
     size = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.resources.requests.storage}")
-    assert size == "16Gi"
+    assert size == "40Gi"
     assert run_kubectl(upgraded, brokers) == before

@@ -82,6 +82,17 @@ def test_worker_variables_exist(path: Path) -> None:
     assert not unknown
 
 
+def test_runbooks_that_templates_link_to_exist(chart: Chart) -> None:
+    templates = "".join(path.read_text("utf-8") for path in chart.path.glob("templates/**/*.*"))
+    linked = set(re.findall(r"runbooks\.md#([-\w]+)", templates))
+    headings = re.findall(
+        r"(?m)^## (.+)", (REPOSITORY / "docs/chart/runbooks.md").read_text("utf-8")
+    )
+
+    assert linked
+    assert linked <= {heading.lower().replace(" ", "-") for heading in headings}
+
+
 def guide_examples() -> list[str]:
     """Return the values that the guides to the chart show."""
     pages = ("README", "queues", "workers", "broker", "alerts")

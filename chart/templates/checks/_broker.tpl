@@ -10,6 +10,9 @@
 {{- if and $budget.enabled (gt $spare 0) (gt (int64 $budget.maxUnavailable) $spare) }}
 - broker.podDisruptionBudget.maxUnavailable is {{ $budget.maxUnavailable }}, but with broker.replicas {{ .facts.replicas }} queues lose their quorum if more than {{ $spare }} can be down: use at most {{ $spare }}
 {{- end }}
+{{- if and (gt .facts.replicas 1) (lt (int $broker.terminationGracePeriodSeconds) 60) }}
+- broker.terminationGracePeriodSeconds is {{ $broker.terminationGracePeriodSeconds }}, with broker.replicas {{ .facts.replicas }}: a clustered broker needs at least 60 seconds to hand over its queues and stop
+{{- end }}
 {{- if and $broker.persistence.existingClaim (gt .facts.replicas 1) }}
 - broker.persistence.existingClaim is set, but broker.replicas is {{ .facts.replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
 {{- end }}

@@ -33,6 +33,12 @@
 {{- if $.facts.scaler }}{{ $needed = concat $needed (list "scalerUsername" "scalerPassword") }}{{ end }}
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" $ "path" "broker.auth" "secret" . "values" $auth "needed" $needed) }}
+{{- range $key := pick $auth.secretKeys "username" "scalerUsername" }}
+{{- $username := include "rabbitmq-workers.lookup.secretValue" (dict "root" $ "name" $auth.existingSecret "key" $key) }}
+{{- if contains ":" $username }}
+- the {{ $key }} in broker.auth.existingSecret is {{ quote $username }}, but the management API ends a username at the first colon: choose a name without one
+{{- end }}
+{{- end }}
 {{- end }}
 {{- range $name, $user := .Values.users }}
 {{- $keys := merge (dict) (.secretKeys | default dict) (dict "username" "username" "password" "password" "url" "connection_string") }}
