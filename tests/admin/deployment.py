@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import json
 import subprocess
-from contextlib import closing
 from typing import Any
 
 from admin.common.findings import Finding
-from admin.common.management import Management, path
-from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER, Login
+from admin.common.management import path
+from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER
 from admin.reconciler.status import Status
-from admin.topology.notes import IMPORTED, PAUSED_SINCE, Notes
 from admin.topology.objects import delay_queue_names
 from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
@@ -28,7 +26,7 @@ AUTH = {
 OPERATOR = "operator"
 """An administrator that the chart doesn't know. The name is also the password."""
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
-ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", PRIVATE_VHOST, "owner:chart"}
+ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", "owner:chart"}
 ALWAYS_THERE |= {"test", "test.dead", "test.helm-test", *delay_queue_names("test")}
 ALWAYS_THERE |= {"chart:test", "chart:test.dead"}
 
@@ -77,15 +75,8 @@ class Deployment:
         return answer if status == 200 else None
 
     def definitions(self) -> Any:
-        """Return the broker's definitions, without the reconciler's notes."""
-        found = self.get("definitions")
-        bindings = [each for each in found["bindings"] if each["vhost"] != PRIVATE_VHOST]
-        return found | {"bindings": bindings}
-
-    def write_note(self, name: str, value: object) -> None:
-        """Replace one of the reconciler's notes, or delete it."""
-        with closing(Management(self.pod.settings, Login(OPERATOR, OPERATOR))) as api:
-            Notes(api, self.pod.settings.release()).write(name, value)
+        """Return the broker's definitions."""
+        return self.get("definitions")
 
     def send(self, method: str, *names: str, **body: object) -> Any:
         """Change something as the operator."""
@@ -156,6 +147,6 @@ class Deployment:
                 if each["name"] not in ALWAYS_THERE:
                     self.send("DELETE", section.replace("_", "-"), each["name"])
 
-        for note in (IMPORTED, PAUSED_SINCE):
-            self.write_note(note, None)
+        if self.get("vhosts", PRIVATE_VHOST):
+            self.send("DELETE", "vhosts", PRIVATE_VHOST)
         assert self.attempt({}) == []

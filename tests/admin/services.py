@@ -101,11 +101,6 @@ class Service:
 
 
 def topology(definitions: Any) -> Values:
-    """Return an export's topology, without the reconcilers' notes."""
-    bindings = [each for each in definitions["bindings"] if each["source"] != each["destination"]]
-    bindings += [each for each in definitions["bindings"] if each["source"].endswith(".dead")]
-    sections = {name: definitions[name] for name in ("queues", "exchanges", "policies")}
-    return {
-        name: sorted(entries, key=str)
-        for name, entries in {**sections, "bindings": bindings}.items()
-    }
+    """Return an export's topology, in a fixed order."""
+    sections = ("queues", "exchanges", "policies", "bindings")
+    return {name: sorted(definitions[name], key=str) for name in sections}

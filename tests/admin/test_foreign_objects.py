@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 
 from admin.common.findings import LEFTOVER, WAITING
-from admin.topology.notes import IMPORTED
 from tests.admin.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")
@@ -50,13 +49,6 @@ def test_pattern_that_python_cannot_read_or_finish_stops_no_pass(
     deployment.upgrade(BEFORE)
     policy = {"pattern": pattern, "priority": -1.5, "definition": {"max-length": 1000}}
     deployment.send("PUT", "policies", "/", "odd", **policy)
-    assert_upgrade_revokes_the_user(deployment)
-
-
-@pytest.mark.parametrize("value", [5, ["a"], {"a": 1}])
-def test_odd_notes_stop_no_pass(deployment: Deployment, value: object) -> None:
-    deployment.upgrade(BEFORE)
-    deployment.write_note(IMPORTED, value)
     assert_upgrade_revokes_the_user(deployment)
 
 

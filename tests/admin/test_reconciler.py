@@ -10,7 +10,7 @@ from pika.exceptions import AMQPError
 
 from admin.common.errors import InputError, LoginError
 from admin.common.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
-from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER
+from admin.common.settings import RECONCILER_USER
 from admin.reconciler import reconciler
 from tests.admin.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.pod import mounted
@@ -473,12 +473,11 @@ def test_refusal_is_not_final_while_a_broker_lacks_a_new_plugin(deployment: Depl
     assert "does not run rabbitmq_random_exchange" in finding.next_step
 
 
-def test_deleted_login_and_notes_are_restored_through_the_administrator(
+def test_deleted_login_is_restored_through_the_administrator(
     deployment: Deployment,
 ) -> None:
     deployment.upgrade(app() | {"queues": {"audit": ONLY_LIMITS | {"messageTtlSeconds": 600}}})
     deployment.publish("audit")
-    deployment.send("DELETE", "vhosts", PRIVATE_VHOST)
     deployment.send("DELETE", "users", RECONCILER_USER)
     assert deployment.upgrade({"queues": {"audit": ONLY_LIMITS | {"maxLength": 9}}}) == []
     assert deployment.policy("audit") == {"max-length": 9}

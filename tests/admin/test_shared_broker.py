@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterator
 from contextlib import closing
@@ -21,7 +20,7 @@ from admin.common.findings import EDITED, FOREIGN, LEFTOVER, REFUSED
 from admin.common.management import Management
 from admin.reconciler import changes
 from admin.reconciler.pause import pause, resume
-from admin.topology.notes import Notes
+from admin.topology import notes
 from admin.topology.plan import Change
 from admin.topology.policies import group_by_name
 from chartproof import Chart
@@ -308,10 +307,10 @@ def test_loser_of_a_race_for_a_new_queue_stops_before_its_policy_and_bindings(
 ) -> None:
     apply = changes.apply
 
-    def apply_after_shop(api: Management, notes: Notes, change: Change, node: str) -> None:
+    def apply_after_shop(api: Management, change: Change, node: str) -> None:
         monkeypatch.undo()
         shop.upgrade(consuming("orders"))
-        apply(api, notes, change, node)
+        apply(api, change, node)
 
     monkeypatch.setattr(changes, "apply", apply_after_shop)
     findings = billing.attempt(consuming("orders", orders=bound("a")))
@@ -434,24 +433,45 @@ def test_broker_out_of_reach_blocks_no_upgrade_and_the_reconciler_says_why(
     assert "s3cret" not in output + repr(finding)
 
 
-def test_limit_raised_by_hand_and_a_pause_hold_for_one_service_only(
-    deployment: Deployment, shop: Service, billing: Service
+def test_limit_raised_by_hand_stays_until_its_value_changes(
+    deployment: Deployment, shop: Service
 ) -> None:
     shop.upgrade(consuming(a={"maxLength": 3}))
     policy = deployment.stored_policy(f"{shop.owner}:a", VHOST)
     policy["definition"]["max-length"] = 100
     deployment.send("PUT", "policies", VHOST, policy["name"], **policy)
     assert [finding.code for finding in shop.upgrade(consuming(a={"maxLength": 3}))] == [EDITED]
-
-    assert pause(shop.pod.settings)
-    shop.attempt(consuming(a={"maxLength": 5}))
     assert policies(deployment, "a")[f"{shop.owner}:a"]["max-length"] == 100
-    assert billing.upgrade(consuming("b")) == []
-    assert deployment.pod.reconcile() == []
 
-    assert resume(shop.pod.settings)
-    assert shop.pod.reconcile() == []
+    assert shop.upgrade(consuming(a={"maxLength": 5})) == []
     assert policies(deployment, "a")[f"{shop.owner}:a"]["max-length"] == 5
+
+
+def test_untagged_login_cannot_pause_a_service(deployment: Deployment, shop: Service) -> None:
+    shop.upgrade(consuming("a"))
+    deployment.send("PUT", "users", "app", password="pw", tags=[])
+    deployment.send("PUT", "permissions", VHOST, "app", **EVERYTHING)
+    url = deployment.broker.url("app", "pw", VHOST)
+    with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+        for exchange in (f"owner:{shop.owner}", "amq.direct"):
+            connection.channel().exchange_bind(exchange, exchange, "paused", {"value": "1"})
+
+    assert shop.upgrade(consuming("a", "b")) == []
+    assert deployment.get("queues", VHOST, "b")
+
+
+def test_pause_of_a_service_says_to_scale_its_reconciler(shop: Service) -> None:
+    shop.upgrade(consuming())
+    reconciler = shop.render(consuming()).get("Deployment", "reconciler").name
+
+    code, output = shop.pod.run("pause")
+    assert code == 2
+    assert output.endswith(f"kubectl scale --namespace shop deploy/{reconciler} --replicas=0\n")
+
+
+def test_pause_of_the_platform_stops_no_service(deployment: Deployment, shop: Service) -> None:
+    assert pause(deployment.pod.settings)
+    assert shop.upgrade(consuming("a")) == []
 
 
 def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
@@ -493,11 +513,13 @@ def test_policymaker_cannot_steer_the_release_with_the_broker(
 
     add_service("shop", "/")
     deployment.upgrade({"users": {"app": {"password": "leaked"}}})
-    before = topology(deployment.get("definitions"))
+    assert pause(deployment.pod.settings)  # That creates the virtual host of the notes.
+    assert resume(deployment.pod.settings)
 
-    note = {"routing_key": "paused", "arguments": {"value": json.dumps("now")}}
+    note = {"routing_key": "paused", "arguments": {"value": "now"}}
     assert forge("bindings/%2F/e/owner:chart/e/owner:chart", note, "POST") == 201
-    assert forge("bindings/chart-reconciler/e/owner:chart/e/owner:chart", note, "POST") == 404
+    assert forge(notes.BINDINGS, note, "POST") == 404
+    before = topology(deployment.get("definitions"))
 
     assert deployment.upgrade({}) == []
     assert deployment.get("users", OPERATOR)

@@ -9,7 +9,7 @@ from admin.common.errors import ApiError
 from admin.common.management import Management, path
 from admin.topology.imports import split_import, without_values
 from admin.topology.marks import HOLDER, is_claim
-from admin.topology.notes import IMPORTED, Notes
+from admin.topology.notes import delete_note, write_note
 from admin.topology.plan import Change, changed_fields
 from admin.topology.policies import stored_names
 
@@ -23,14 +23,14 @@ COLLECTIONS = {
 OMITTED_FIELDS = ("name", "vhost", "role")
 
 
-def apply(api: Management, notes: Notes, change: Change, first_node: str) -> None:
+def apply(api: Management, change: Change, first_node: str) -> None:
     """Make the change. Raises ApiError with the broker's reason, or UnreachableError.
 
     A classic queue can't move, so it is declared on `first_node`, which no scale-down removes.
     That is empty for an external broker.
     """
     if change.key.kind == "import":
-        _import(api, notes, change)
+        _import(api, change)
     elif change.action == "release":
         _release(api, change)
     elif change.action == "delete":
@@ -98,16 +98,14 @@ def _store_policy(api: Management, change: Change) -> None:
             api.delete(path("policies", vhost, old_name))
 
 
-def _import(api: Management, notes: Notes, change: Change) -> None:
-    checksums = notes.read().get(IMPORTED) or {}
+def _import(api: Management, change: Change) -> None:
     if change.action == "delete":
-        checksums.pop(change.key.name, None)
-    else:
-        for secret_part, document in split_import(change.key, change.new["definitions"]):
-            _post_definitions(api, document, secret_part)
-        checksums[change.key.name] = change.new["checksum"]
+        delete_note(api, change.key.name)
+        return
 
-    notes.write(IMPORTED, checksums)
+    for secret_part, document in split_import(change.key, change.new["definitions"]):
+        _post_definitions(api, document, secret_part)
+    write_note(api, change.key.name, change.new["checksum"])
 
 
 def _release(api: Management, change: Change) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from time import gmtime, strftime, time
 
-from admin.common.definitions import Body, Key, escape, key_of, of_kind
+from admin.common.definitions import Body, Key, key_of, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
@@ -45,7 +45,7 @@ def _may_be_missed(key: Key, actual: Actual) -> bool:
         return False
 
     queue = _generated_for(key, body)
-    return not queue or Key("queue", key.vhost, queue) in actual.owned
+    return queue is None or queue in actual.owned
 
 
 def _has_twin(binding: Key, actual: Actual) -> bool:
@@ -59,14 +59,13 @@ def _route(binding: Body) -> Key:
     return key_of("binding", marks.mark("binding", binding, "anybody"))
 
 
-def _generated_for(key: Key, body: Body) -> str:
-    """Return the queue whose own policy or dead-letter binding this is, or else ""."""
-    if key.kind == "policy":
-        queue = key.name.partition(":")[2]
-        if body["pattern"] == f"^{escape(queue)}$":
-            return queue
+def _generated_for(key: Key, body: Body) -> Key | None:
+    """Return the queue whose own policy or dead-letter binding this is, if any."""
+    for _, queue, _ in marks.find_queue_policies({key: body}):
+        return queue
+
     if key.kind == "binding":
-        queue = body["source"].removesuffix(".dead")
-        if body["source"] == body["destination"] == f"{queue}.dead":
-            return queue
-    return ""
+        name = body["source"].removesuffix(".dead")
+        if body["source"] == body["destination"] == f"{name}.dead":
+            return Key("queue", key.vhost, name)
+    return None

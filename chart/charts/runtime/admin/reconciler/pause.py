@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import closing, suppress
 from time import gmtime, strftime
 
-from admin.common.errors import AdminError, UnreachableError
+from admin.common.errors import AdminError, InputError, UnreachableError
 from admin.common.findings import PAUSED, Finding, show, show_findings
 from admin.common.login import connect
 from admin.common.settings import Release, Settings
 from admin.reconciler.status import fetch_status
-from admin.topology.notes import PAUSED_SINCE, Notes
+from admin.topology.notes import PAUSED_SINCE, delete_note, read_notes, write_note
 from admin.topology.plan import Plan
 
 MAX_LISTED_CHANGES = 10
@@ -19,8 +19,11 @@ MAX_LISTED_CHANGES = 10
 def pause(settings: Settings) -> bool:
     """Stop the reconciler, and return whether it has stopped."""
     release = settings.release()
+    _require_own_broker(release, replicas_instead=0)
     try:
-        _write(settings, release, strftime("%Y-%m-%d %H:%M UTC", gmtime()))
+        with closing(connect(settings, release)) as api:
+            if PAUSED_SINCE not in read_notes(api):
+                write_note(api, PAUSED_SINCE, strftime("%Y-%m-%d %H:%M UTC", gmtime()))
     except AdminError as error:
         show(f"error: the reconciler is not paused: {error}")
         return False
@@ -40,8 +43,10 @@ def pause(settings: Settings) -> bool:
 def resume(settings: Settings) -> bool:
     """Let the reconciler go on, and print the findings of its first pass."""
     release = settings.release()
+    _require_own_broker(release, replicas_instead=1)
     try:
-        _write(settings, release, None)
+        with closing(connect(settings, release)) as api:
+            delete_note(api, PAUSED_SINCE)
     except AdminError as error:
         show(f"error: the reconciler has not resumed: {error}")
         return False
@@ -52,7 +57,7 @@ def resume(settings: Settings) -> bool:
     return True
 
 
-def paused_finding(since: object, plan: Plan, release: Release) -> Finding:
+def paused_finding(since: str, plan: Plan, release: Release) -> Finding:
     """Say that the reconciler is paused, and what it would do otherwise."""
     message = f"paused since {since}, so it applies no values"
 
@@ -66,11 +71,18 @@ def paused_finding(since: object, plan: Plan, release: Release) -> Finding:
     return Finding("error", PAUSED, "reconciler", message, step)
 
 
-def _write(settings: Settings, release: Release, since: str | None) -> None:
-    with closing(connect(settings, release)) as api:
-        Notes(api, release).write(PAUSED_SINCE, since)
+def _require_own_broker(release: Release, replicas_instead: int) -> None:
+    if release.is_external:
+        scale = release.kubectl("scale", _deployment(release), f"--replicas={replicas_instead}")
+        raise InputError(
+            "only a release with its own broker has a pause. "
+            f"Scale the reconciler instead, which lasts until the next upgrade: {scale}"
+        )
 
 
 def _resume_command(release: Release) -> str:
-    reconciler = f"deploy/{release.broker.removesuffix('-broker')}-reconciler"
-    return release.kubectl("exec", reconciler, "--", "python3", "-m", "admin", "resume")
+    return release.kubectl("exec", _deployment(release), "--", "python3", "-m", "admin", "resume")
+
+
+def _deployment(release: Release) -> str:
+    return f"deploy/{release.broker.removesuffix('-broker')}-reconciler"

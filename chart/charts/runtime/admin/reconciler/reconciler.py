@@ -25,7 +25,6 @@ from admin.topology import imports, marks
 from admin.topology.actual import Actual, read_actual
 from admin.topology.dependencies import admits_clients, find_blocker
 from admin.topology.desired import Desired, read_desired
-from admin.topology.notes import PAUSED_SINCE, Notes
 from admin.topology.plan import Change, Plan, make_plan
 
 HANDOVER_SECONDS = 60.0
@@ -80,8 +79,8 @@ class Reconciler:
         plan, actual = this_pass.converge()
         if release.is_external:
             self.queues = [actual.objects[key] for key in plan.queues if key in actual.objects]
-        if PAUSED_SINCE in actual.notes:
-            return [*desired.findings, paused_finding(actual.notes[PAUSED_SINCE], plan, release)]
+        if actual.paused_since:
+            return [*desired.findings, paused_finding(actual.paused_since, plan, release)]
 
         for key in self.obsolete_since.keys() - {change.key for change in plan.changes}:
             del self.obsolete_since[key]
@@ -153,7 +152,6 @@ class Pass:
         self._release = release
         self._nodes = nodes
         self._first_node = min((node.name for node in nodes), key=ordinal, default="")
-        self._notes = Notes(api, release)
         self._conflicts: Mapping[Key, Finding] = {}
         self._tried: set[tuple[str, Key]] = set()
         self._unapplied: dict[Key, Change] = {}
@@ -169,7 +167,7 @@ class Pass:
         while True:
             actual = read_actual(self._api, self._release)
             plan = make_plan(self._desired, actual)
-            if PAUSED_SINCE in actual.notes:
+            if actual.paused_since:
                 return plan, actual
 
             self._conflicts = plan.conflicts
@@ -203,7 +201,7 @@ class Pass:
 
     def _apply(self, change: Change) -> Finding | None:
         try:
-            changes.apply(self._api, self._notes, change, self._first_node)
+            changes.apply(self._api, change, self._first_node)
         except ApiError as error:
             return self._explain_refusal(change, error)
 

@@ -11,7 +11,7 @@ from admin.common.findings import DIFFERS, EDITED, LEFTOVER, Finding
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
-from admin.topology.objects import delayed_queue
+from admin.topology.objects import application_queue
 from admin.topology.plan import Difference, Edit, Plan
 
 QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
@@ -44,8 +44,7 @@ def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -
     """Report a queue together with its dead-letter and delay queues."""
     families: dict[Key, list[Key]] = {}
     for queue in (key for key in leftovers if key.kind == "queue"):
-        name = (delayed_queue(queue.name) or queue.name).removesuffix(".dead")
-        families.setdefault(queue._replace(name=name), []).append(queue)
+        families.setdefault(application_queue(queue), []).append(queue)
 
     for queues in families.values():
         contents = {queue: counts.get(queue) for queue in queues}

@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import Any
 
 from admin.common.definitions import ACCESS_KINDS, IMPORT_ROLE, Body, Definitions, Key, index
 from admin.common.errors import ApiError, UnreachableError
 from admin.common.management import Management, path
 from admin.common.settings import PRIVATE_VHOST, Release
 from admin.topology.marks import find_owned
-from admin.topology.notes import IMPORTED, Notes
+from admin.topology.notes import IMPORTS, PAUSED_SINCE, read_notes
 from admin.topology.policies import group_by_name
 
 QUEUE_COLUMNS = (
@@ -30,7 +29,7 @@ class Actual:
 
     objects: Definitions = field(default_factory=dict)
     owned: Owned = field(default_factory=dict)
-    notes: Mapping[str, Any] = field(default_factory=dict)
+    paused_since: str = ""
     topology_error: str = ""
     """Why only users and permissions could be read, if so."""
 
@@ -41,7 +40,7 @@ class Actual:
 
 def read_actual(api: Management, release: Release) -> Actual:
     """Fetch the whole broker if it is the release's, and else its virtual host."""
-    notes = Notes(api, release).read()
+    notes = {} if release.is_external else read_notes(api)
     if release.is_external:
         document, topology_error = _read_vhost(api, release.vhost), ""
     else:
@@ -51,11 +50,11 @@ def read_actual(api: Management, release: Release) -> Actual:
     objects = {key: body for key, body in index(document).items() if not is_private(key)}
     owned = find_owned(objects, release.owner)
 
-    for name, checksum in _imported(notes).items():
-        objects[Key("import", "", name)] = {"checksum": checksum}
+    for name in notes.keys() & IMPORTS:
+        objects[Key("import", "", name)] = {"checksum": notes[name]}
         owned[Key("import", "", name)] = IMPORT_ROLE
 
-    return Actual(objects, owned, notes, topology_error)
+    return Actual(objects, owned, notes.get(PAUSED_SINCE, ""), topology_error)
 
 
 def is_private(key: Key) -> bool:
@@ -97,8 +96,3 @@ def _list(api: Management, collection: str, vhost: str, query: str = "") -> list
                 f" The broker's owner finds it with rabbitmqctl list_{collection}"
             )
         raise ApiError(error.status, reason) from None
-
-
-def _imported(notes: Body) -> Body:
-    found = notes.get(IMPORTED)
-    return found if isinstance(found, dict) else {}
