@@ -14,7 +14,7 @@ from signal import SIGKILL
 from typing import Any
 
 import pytest
-from hypothesis import HealthCheck, settings
+from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
     RuleBasedStateMachine,
@@ -27,7 +27,9 @@ from hypothesis.stateful import (
 
 from admin.common.findings import EDITED, LEFTOVER, REFUSED
 from admin.reconciler.pause import pause, resume
-from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, Deployment, Values
+from admin.topology.policies import name_without_limits
+from devcluster.broker import install_newest
+from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, OPERATOR, Deployment, Values
 
 PASSWORDS = ("one", "two", "three")
 QUEUES = st.sampled_from(["q1", "q2", "q3"])
@@ -57,9 +59,25 @@ POLICY_KEYS = {
 POLICIES = st.dictionaries(
     st.sampled_from(["expires", "max-length"]), st.integers(1, 2), min_size=1
 )
-RAISED_LIMIT = 5000
+EDITS = st.fixed_dictionaries(
+    {},
+    optional={
+        "max-length": st.sampled_from([None, 1001, 5000]),
+        "message-ttl": st.sampled_from([None, 99_000_000]),
+        "delivery-limit": st.sampled_from([None, 50]),
+        "overflow": st.just("drop-head"),
+        "dead-letter-exchange": st.none(),
+    },
+)
+"""Changes to a policy. None removes a setting."""
 ROUTING_KEYS = st.sampled_from(["", "a.#", "b/%"])
-EMPTY: Values = {"vhosts": ["v"], "users": {}, "queues": {}, "policies": {}}
+EMPTY: Values = {
+    "vhosts": ["v"],
+    "users": {},
+    "queues": {},
+    "policies": {},
+    "consumer": {"queues": ["test"]},
+}
 
 
 class Upgrades(RuleBasedStateMachine):
@@ -73,16 +91,17 @@ class Upgrades(RuleBasedStateMachine):
         self.values = deepcopy(EMPTY)
         self.history: list[Values] = []
         self.declared: dict[str, Values] = {}
-        """Every queue that was ever in the values, with its last limits."""
+        """Every queue that was ever in the values, with the limits that it should have."""
+        self.ever_consumed: set[str] = set()
         self.foreign: dict[str, set[str]] = {"users": set(), "policies": set(), "bindings": set()}
         self.messages: Counter[str] = Counter()
         self.has_restarted = False
-        self.edited: dict[str, int | None] = {}
-        """The queues whose limit was raised by hand, each with the limit in its values then."""
+        self.edited: dict[tuple[str, str], int | None] = {}
+        """What was set by hand, by queue and limit."""
 
     @initialize(limits=LIMITS)
     def install(self, limits: Values) -> None:
-        self.values["queues"]["q1"] = limits
+        self.values["queues"]["q1"] = limits | {"bindings": {"amq.topic": ["a.#"]}}
         self._upgrade()
         self.deployment.pod.start()
 
@@ -108,9 +127,20 @@ class Upgrades(RuleBasedStateMachine):
     @rule(data=st.data(), key=ROUTING_KEYS)
     def toggle_binding(self, data: st.DataObject, key: str) -> None:
         queue = data.draw(st.sampled_from(sorted(self.values["queues"])))
-        entry = self.values["queues"][queue]
-        keys = sorted(_routing_keys(entry) ^ {key})
-        self.values["queues"][queue] = entry | {"bindings": {"amq.topic": keys or None}}
+        self._bind(queue, self._routing_keys(queue) ^ {key})
+        self._upgrade()
+
+    @precondition(lambda self: self._bindings())
+    @rule(data=st.data(), target_queue=QUEUES)
+    def move_binding(self, data: st.DataObject, target_queue: str) -> None:
+        queue, key = data.draw(st.sampled_from(self._bindings()))
+        self._bind(queue, self._routing_keys(queue) - {key})
+        self._bind(target_queue, self._routing_keys(target_queue) | {key})
+        self._upgrade()
+
+    @rule(queue=QUEUES)
+    def move_worker(self, queue: str) -> None:
+        self.values["consumer"]["queues"] = ["test", queue]
         self._upgrade()
 
     @precondition(lambda self: self._entries())
@@ -125,10 +155,18 @@ class Upgrades(RuleBasedStateMachine):
         self.values = deepcopy(data.draw(st.sampled_from(self.history)))
         self._upgrade()
 
+    @precondition(lambda self: len(self.history) > 1)
+    @rule()
+    def revert_last_change(self) -> None:
+        self.values = deepcopy(self.history[-2])
+        self._upgrade()
+
     @rule(seconds=st.floats(0, 0.1), is_refused=st.booleans())
     def abandon_upgrade(self, seconds: float, is_refused: bool) -> None:
-        """Add a user and a policy, and go back after a refusal or in the middle of a pass."""
+        """Add a user, a policy and limits, and go back after a refusal or in mid-pass."""
         values = deepcopy(self.values)
+        for queue in values["queues"].values():
+            queue["maxLengthBytes"] = "1Gi"
         values["users"]["brief"] = {"password": "x", "permissions": {"/": EVERYTHING}}
         definition = {"bogus" if is_refused else "expires": 1}
         values["policies"]["brief"] = {"pattern": "^brief$", "definition": definition}
@@ -159,6 +197,16 @@ class Upgrades(RuleBasedStateMachine):
         self.deployment.publish(queue, count)
         self.messages[queue] += count
 
+    @precondition(lambda self: self._bindings())
+    @rule(data=st.data())
+    def publish_event(self, data: st.DataObject) -> None:
+        _, key = data.draw(st.sampled_from(self._bindings()))
+        with self.deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.basic_publish("amq.topic", key.replace("#", "x"), b"", mandatory=True)
+        self.messages.update(queue for queue, bound in self._bindings() if bound == key)
+
     @rule(data=st.data(), name=st.sampled_from(["theirs1", "theirs2"]))
     def create_foreign_objects(self, data: st.DataObject, name: str) -> None:
         send, queue = self.deployment.send, data.draw(st.sampled_from(sorted(self.declared)))
@@ -170,12 +218,21 @@ class Upgrades(RuleBasedStateMachine):
         self.foreign["policies"].add(name)
         self.foreign["bindings"].add(queue)
 
-    @precondition(lambda self: self.values["queues"])
+    @precondition(lambda self: self._listed())
+    @rule(data=st.data(), edits=EDITS)
+    def edit_policy_by_hand(self, data: st.DataObject, edits: Values) -> None:
+        name = data.draw(st.sampled_from(sorted(self._listed())))
+        self.deployment.edit_policy(name, edits)
+        for limit in edits.keys() & POLICY_KEYS.values():
+            self.edited[name, limit] = edits[limit]
+
+    @precondition(lambda self: self._listed())
     @rule(data=st.data())
-    def raise_limit_by_hand(self, data: st.DataObject) -> None:
-        name = data.draw(st.sampled_from(sorted(self.values["queues"])))
-        self.deployment.edit_policy(name, {"max-length": RAISED_LIMIT})
-        self.edited[name] = self.values["queues"][name].get("maxLength")
+    def delete_policy_by_hand(self, data: st.DataObject) -> None:
+        name = data.draw(st.sampled_from(sorted(self._listed())))
+        self.deployment.delete_policy(name)
+        for limit in POLICY_KEYS.values():
+            self.edited.pop((name, limit), None)
 
     @rule(name=QUEUES, limits=LIMITS)
     def set_queue_while_paused(self, name: str, limits: Values) -> None:
@@ -194,13 +251,14 @@ class Upgrades(RuleBasedStateMachine):
         status = self.deployment.pod.status()
         assert status.drift == []
         leftovers = {finding.subject for finding in status.findings if finding.code == LEFTOVER}
-        assert leftovers == {
-            f"queue {name}{suffix}"
-            for name in self.declared.keys() - self.values["queues"]
-            for suffix in ("", ".dead")
-        }
+        assert leftovers == self._expected_leftovers()
         edited = {finding.subject for finding in status.findings if finding.code == EDITED}
-        assert edited == {f"policy chart:{name}" for name in self.edited}
+        assert edited == {
+            f"policy chart:{name}"
+            for name, limits in self.declared.items()
+            if self._limits_with_edits(name) != limits
+        }
+
         definitions = self.deployment.get("definitions")
         assert _users(definitions) == self._expected_users()
         assert _policies(definitions) == self._expected_policies()
@@ -211,13 +269,51 @@ class Upgrades(RuleBasedStateMachine):
 
     def _upgrade(self) -> None:
         self.history.append(deepcopy(self.values))
-        self.declared |= self.values["queues"]
-        self.edited = {
-            name: limit
-            for name, limit in self.edited.items()
-            if self.values["queues"].get(name, {}).get("maxLength") == limit
-        }
+        self.ever_consumed |= self._consumed()
+        for name in self.declared.keys() | self._listed():
+            before = self.declared.get(name, {})
+            after = self.declared[name] = self._limits_in_values(name)
+            for limit in POLICY_KEYS.values():
+                if after.get(limit) != before.get(limit):
+                    self.edited.pop((name, limit), None)
+
         self.deployment.pod.deploy(self.deployment.render(self.values))
+
+    def _limits_in_values(self, name: str) -> Values:
+        if name not in self._listed():
+            last = self._limits_with_edits(name)
+            return {limit: last[limit] for limit in last.keys() & {"delivery-limit"}}
+
+        entry = self.values["queues"].get(name, {})
+        limits = {limit: entry[key] for key, limit in POLICY_KEYS.items() if key in entry}
+        if "message-ttl" in limits:
+            limits["message-ttl"] *= 1000
+        if name in self._consumed():
+            is_before_4_3 = install_newest().version.startswith("4.2")
+            limits.setdefault("delivery-limit", 10 if is_before_4_3 else 5)
+        return limits
+
+    def _limits_with_edits(self, name: str) -> Values:
+        edits = {limit: value for (queue, limit), value in self.edited.items() if queue == name}
+        limits = self.declared[name] | edits
+        return {limit: value for limit, value in limits.items() if value is not None}
+
+    def _consumed(self) -> set[str]:
+        return set(self.values["consumer"]["queues"]) - {"test"}
+
+    def _listed(self) -> set[str]:
+        return set(self.values["queues"]) | self._consumed()
+
+    def _bindings(self) -> list[tuple[str, str]]:
+        return sorted((name, key) for name in self._listed() for key in self._routing_keys(name))
+
+    def _routing_keys(self, queue: str) -> set[str]:
+        entry = self.values["queues"].get(queue, {})
+        return set(entry.get("bindings", {}).get("amq.topic") or [])
+
+    def _bind(self, queue: str, keys: set[str]) -> None:
+        entry = self.values["queues"].get(queue, {})
+        self.values["queues"][queue] = entry | {"bindings": {"amq.topic": sorted(keys) or None}}
 
     def _entries(self) -> list[tuple[str, str]]:
         sections = ("users", "queues", "policies")
@@ -235,6 +331,12 @@ class Upgrades(RuleBasedStateMachine):
             if status == 200 or "Not management" in text
         ]
 
+    def _expected_leftovers(self) -> set[str]:
+        removed = self.declared.keys() - self._listed()
+        without_worker = self.ever_consumed - self._consumed() - removed
+        delay_queues = {f"{name}.delay.10m" for name in without_worker}
+        return {f"queue {name}" for name in removed | delay_queues}
+
     def _expected_users(self) -> Values:
         nothing = {"configure": "^$", "write": "^$", "read": "^$"}
         foreign = {name: (set[str](), {"/": EVERYTHING}) for name in self.foreign["users"]}
@@ -249,29 +351,17 @@ class Upgrades(RuleBasedStateMachine):
     def _expected_policies(self) -> Values:
         policies: Values = {name: {"expires": 5} for name in self.foreign["policies"]}
         policies |= {name: policy["definition"] for name, policy in self.values["policies"].items()}
-        for name, limits in self.declared.items():
-            is_leftover = name not in self.values["queues"]
-            kept = limits.keys() & ({"deliveryLimit"} if is_leftover else POLICY_KEYS.keys())
+        for name in self.declared:
             policies[f"{name}.dead"] = {"delivery-limit": -1}
-            policies[name] = {POLICY_KEYS[key]: limits[key] for key in kept} | {
+            policies[name] = self._limits_with_edits(name) | {
                 "dead-letter-exchange": f"{name}.dead",
                 "dead-letter-strategy": "at-least-once",
                 "overflow": "reject-publish",
             }
-            if "messageTtlSeconds" in kept:
-                policies[name]["message-ttl"] *= 1000
-            if name in self.edited:
-                policies[name]["max-length"] = RAISED_LIMIT
         return policies
 
     def _expected_bindings(self) -> set[tuple[str, str]]:
-        queues = self.values["queues"]
-        own = {(name, key) for name, entry in queues.items() for key in _routing_keys(entry)}
-        return own | {(queue, "theirs") for queue in self.foreign["bindings"]}
-
-
-def _routing_keys(entry: Values) -> set[str]:
-    return set(entry.get("bindings", {}).get("amq.topic") or [])
+        return set(self._bindings()) | {(queue, "theirs") for queue in self.foreign["bindings"]}
 
 
 def _users(definitions: Values) -> Values:
@@ -284,8 +374,13 @@ def _users(definitions: Values) -> Values:
 
 
 def _policies(definitions: Values) -> Values:
-    policies = (each for each in definitions["policies"] if each["name"] not in ALWAYS_THERE)
-    return {policy["name"].removeprefix("chart:"): policy["definition"] for policy in policies}
+    policies = {name_without_limits(each["name"]): each for each in definitions["policies"]}
+    assert len(policies) == len(definitions["policies"]), "a policy has kept its old name too"
+    return {
+        name.removeprefix("chart:"): policy["definition"]
+        for name, policy in policies.items()
+        if name not in ALWAYS_THERE
+    }
 
 
 @pytest.mark.needs("broker")
@@ -299,6 +394,7 @@ def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> Non
             max_examples=int(os.environ.get("SEQUENCES", "2")),
             stateful_step_count=int(os.environ.get("STEPS", "12")),
             suppress_health_check=list(HealthCheck),
+            phases=[Phase.generate],  # Shrinking would repeat minutes of steps many times.
         ),
     )
     print(f"{Upgrades.steps} steps")
