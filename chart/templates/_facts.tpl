@@ -142,17 +142,14 @@ including this, and only the first one does the work, which halves the time of a
 {{- end -}}
 
 {{- /* resources: the requests and limits of the `broker` and the `reconciler`.
-       movedDefaults: a sentence for each default request or limit that gave way.
        memory: the brokers' thresholds, see broker/_broker.tpl. */ -}}
 {{- $_ := set .facts "resources" (dict "broker" $broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
-{{- $moved := "" -}}
 {{- range $path, $resources := .facts.resources -}}
-{{- $moved = print $moved (include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources)) -}}
+{{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
 {{- end -}}
 {{- range .facts.workers -}}
-{{- $moved = print $moved (include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .values.resources "own" .own.resources)) -}}
+{{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .values.resources "own" .own.resources) -}}
 {{- end -}}
-{{- $_ := set .facts "movedDefaults" (splitList "\n" $moved | compact) -}}
 {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
 
 {{- /* auth: the brokers' `secret` and its `keys`. Pods read a generated Secret like an existing one.

@@ -53,7 +53,7 @@
 
 {{/*
 Lets a request or a limit be set alone: if the request is above the limit, the one that still has its default follows the
-other. Changes `resources`, and prints a line for each change. Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
+other. Changes `resources`. Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
 */}}
 {{- define "rabbitmq-workers.fitResources" -}}
 {{- /* As in values.yaml, which a template can't read. */ -}}
@@ -72,8 +72,7 @@ other. Changes `resources`, and prints a line for each change. Usage: dict "path
 
 {{- if and $isDefault $most (gt (include "rabbitmq-workers.amount" $request | float64) $most) -}}
 {{- $other := eq $kind "limits" | ternary $request $limit -}}
-{{- $_ := set (get $.resources $kind) $name $other }}
-{{ $.path }}.resources.{{ $key }} is {{ include "rabbitmq-workers.text" $other }} instead of {{ $default }}
+{{- $_ := set (get $.resources $kind) $name $other -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -23,6 +23,7 @@ from chartproof.lint.run import lint
 from devcluster import CHART
 from devcluster.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
+from tests.cluster.drills import BROKER, OnCall
 from tests.cluster.operators import Operator
 from tests.cluster.releases import BROKERS, create_target, end, helm
 from tests.support.inline import write_chart
@@ -209,3 +210,24 @@ def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) 
     output = Operator(target).helm("install", CHART, *WITHOUT_PODS, code=1)
     end(target)
     assert "start with an alphabetic character" in output
+
+
+def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    on_call = OnCall(cluster, "refused-runbooks", tmp_path)
+    start = "broker.replicas=3,broker.persistence.storageClass=typo,broker.service.type=NodePort"
+    on_call.operator.helm("install", CHART, *WITHOUT_PODS, f"--set={start}")
+
+    for change in (
+        "broker.persistence.storageClass=",
+        "broker.persistence.labels.backup=nightly",
+        "broker.service.ports={amqp}",
+        "broker.tls.enabled=true",
+        f"broker.auth.existingSecret={BROKER}",
+    ):
+        wait_until(lambda: len(on_call.operator.broker_pods()) == 3)
+        on_call.follows_link(on_call.upgrade(change, "--no-hooks", code=1))
+        on_call.upgrade(change, "--no-hooks")
+
+    end(on_call.target)
