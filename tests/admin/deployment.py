@@ -74,10 +74,6 @@ class Deployment:
         assert status in (200, 404), answer
         return answer if status == 200 else None
 
-    def definitions(self) -> Any:
-        """Return the broker's definitions."""
-        return self.get("definitions")
-
     def send(self, method: str, *names: str, **body: object) -> Any:
         """Change something as the operator."""
         status, answer = self.broker.answer_to(OPERATOR, OPERATOR, path(*names), method, body)

@@ -83,7 +83,7 @@ def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
 def test_removed_user_policy_and_binding_leave_but_no_exchange(
     deployment: Deployment,
 ) -> None:
-    before = deployment.definitions()
+    before = deployment.get("definitions")
     headers = {"x-match": "any", "colour": "red"}
     bindings = {"events": [{"arguments": headers}], "amq.topic": ["a/b %.#"]}
     deployment.upgrade(
@@ -97,7 +97,7 @@ def test_removed_user_policy_and_binding_leave_but_no_exchange(
     assert deployment.upgrade({}) == []
     assert not deployment.broker.accepts("app", "one")
     deployment.send("DELETE", "exchanges", "/", "events")
-    assert deployment.definitions() == before
+    assert deployment.get("definitions") == before
 
 
 def test_foreign_objects_survive_every_upgrade(deployment: Deployment) -> None:
@@ -142,7 +142,7 @@ def test_leftover_queue_keeps_messages_and_route_but_loses_limits(deployment: De
 
 @pytest.mark.slow
 def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Deployment) -> None:
-    before = deployment.definitions()
+    before = deployment.get("definitions")
     deployment.upgrade({"vhosts": ["v"], "queues": {"-o ld": {"deadLetter": {"enabled": True}}}})
     deployment.publish("-o ld", 5)
     deployment.upgrade({})
@@ -153,7 +153,7 @@ def test_leftover_is_counted_and_its_command_removes_every_trace(deployment: Dep
     (listed,) = deployment.pod.reconciler.deletions.findings()
     assert listed.subject == "permissions of admin in vhost v", "nobody misses its policies"
     deployment.send("DELETE", "exchanges", "/", "-o ld.dead")
-    assert deployment.definitions() == before
+    assert deployment.get("definitions") == before
 
 
 @pytest.mark.slow

@@ -48,7 +48,7 @@ LIMITS = st.fixed_dictionaries(
     optional={
         "maxLength": st.integers(1000, 1002),
         "messageTtlSeconds": st.just(86_400),
-        "deliveryLimit": st.sampled_from([-1, 3]),
+        "deliveryLimit": st.sampled_from([-1, 12]),
     },
 )
 POLICY_KEYS = {
@@ -394,7 +394,7 @@ def test_broker_equals_the_model_after_every_step(deployment: Deployment) -> Non
             max_examples=int(os.environ.get("SEQUENCES", "2")),
             stateful_step_count=int(os.environ.get("STEPS", "12")),
             suppress_health_check=list(HealthCheck),
-            phases=[Phase.generate],  # Shrinking would repeat minutes of steps many times.
+            phases=[Phase.reuse, Phase.generate],  # Shrinking would take hours.
         ),
     )
     print(f"{Upgrades.steps} steps")

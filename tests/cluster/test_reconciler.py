@@ -114,7 +114,9 @@ def test_upgrades_and_rollback_under_traffic_arrive_without_restart_or_loss(
 
         others = "users.crm.existingSecret=crm,users.app=null,broker.auth.workerUsername=courier"
         output = operator.upgrade(f"{others},queues.audit=null")
-        assert "queue audit: no longer in the values" in output
+        assert "user app: deleted at" in output
+        report = operator.in_reconciler("-m", "admin", "doctor")[1]
+        assert "queue audit: no longer in the values" in report
         users = operator.broker()["users"]
         assert (users["crm"], {"worker", "courier", "app"} & users.keys()) == (
             ["three"],
@@ -151,7 +153,7 @@ def test_upgrade_and_rollback_by_helm_3_change_the_brokers_users_and_policies(
 ) -> None:
     operator = Operator(without_workers.target, HELM3)
     output = operator.upgrade("users.app.password=two,queues.audit=null")
-    assert "queue audit: no longer in the values" in output
+    assert "policy chart:audit: deleted at" in output
     assert operator.broker()["users"]["app"] == ["two"]
     operator.helm("rollback", "--wait", "--timeout=10m")
     broker = operator.broker()
