@@ -126,7 +126,7 @@ def test_user_secret_without_a_connection_string_is_refused(render: Render) -> N
     values = load_values(sets=[*OWN_IMAGES, "users.app.existingSecret=mine"])
     (fault,) = faults(render, values, cluster_with({"password": "a"}))
     assert fault.startswith("users.app.existingSecret is mine, which has no key connection_string")
-    assert "amqp://USER:PASSWORD@HOST:5672/VHOST" in fault
+    assert "amqp://***@HOST:5672/VHOST" in fault  # chartproof masks USER:PASSWORD.
 
 
 @pytest.mark.parametrize(
