@@ -1,28 +1,10 @@
 {{/*
-Everything that the chart reads from the cluster. `helm template` and Argo CD have no cluster and find nothing, so every
-caller must work with an empty result. Unless noted, a helper prints an object as JSON, or {}:
-  include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" NAME) | fromJson
+`helm template` and Argo CD have no cluster, so every caller of these helpers, or of `lookup`, must work with an empty result.
 */}}
-
-{{- define "rabbitmq-workers.lookup.secret" -}}
-{{- lookup "v1" "Secret" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
-
-{{- define "rabbitmq-workers.lookup.configMap" -}}
-{{- lookup "v1" "ConfigMap" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
-
-{{- define "rabbitmq-workers.lookup.service" -}}
-{{- lookup "v1" "Service" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
-
-{{- define "rabbitmq-workers.lookup.claim" -}}
-{{- lookup "v1" "PersistentVolumeClaim" .root.Release.Namespace .name | toJson -}}
-{{- end -}}
 
 {{/* Prints one decoded value of a Secret, or nothing. Usage: dict "root" $ "name" NAME "key" KEY */}}
 {{- define "rabbitmq-workers.lookup.secretValue" -}}
-{{- include "rabbitmq-workers.lookup.secret" . | fromJson | dig "data" .key "" | b64dec -}}
+{{- lookup "v1" "Secret" .root.Release.Namespace .name | dig "data" .key "" | b64dec -}}
 {{- end -}}
 
 {{/* Prints a variable that an entry of envFrom provides, or nothing. Usage: dict "root" $ "source" ENTRY "name" VARIABLE */}}
@@ -34,7 +16,7 @@ caller must work with an empty result. Unless noted, a helper prints an object a
 {{- include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" (toString .) "key" $key) -}}
 {{- end -}}
 {{- with (.source.configMapRef).name -}}
-{{- include "rabbitmq-workers.lookup.configMap" (dict "root" $.root "name" (toString .)) | fromJson | dig "data" $key "" -}}
+{{- lookup "v1" "ConfigMap" $.root.Release.Namespace (toString .) | dig "data" $key "" -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -47,7 +47,7 @@ rabbit@$(POD_NAME).{{ .facts.broker }}-nodes.$(POD_NAMESPACE).svc.{{ .Values.clu
 {{- include "rabbitmq-workers.image" (dict "root" . "image" .Values.broker.image "tag" $tag) -}}
 {{- end -}}
 
-{{/* Claim templates are immutable, so this leaves out commonLabels and version labels. */}}
+{{/* The StatefulSet's claim template. It is immutable, so it leaves out commonLabels and version labels. Usage: root */}}
 {{- define "rabbitmq-workers.broker.volumeClaim" -}}
 {{- with .Values.broker.persistence -}}
 apiVersion: v1
@@ -74,5 +74,16 @@ spec:
   resources:
     requests:
       storage: {{ .size }}
+{{- end }}
+{{- end -}}
+
+{{/* The IP families of a Service of the brokers, indented for its spec. Usage: .Values.broker.service */}}
+{{- define "rabbitmq-workers.broker.ipFamilies" -}}
+{{- with .ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+{{- end }}
+{{- with .ipFamilies }}
+  ipFamilies:
+    {{- toYaml . | nindent 4 }}
 {{- end }}
 {{- end -}}

@@ -80,16 +80,7 @@ spec:
 {{- end }}
 {{- end }}
 
-{{- define "rabbitmq-workers.broker.ipFamilies" -}}
-{{- with .ipFamilyPolicy }}
-  ipFamilyPolicy: {{ . }}
-{{- end }}
-{{- with .ipFamilies }}
-  ipFamilies:
-    {{- toYaml . | nindent 4 }}
-{{- end }}
-{{- end -}}
-
+{{/* Usage: dict "ports" (entries of `.facts.ports`) "nodePorts" NUMBERS_BY_NAME */}}
 {{- define "rabbitmq-workers.broker.servicePorts" -}}
     {{- range .ports }}
     - name: {{ quote .name }}

@@ -12,7 +12,7 @@ stringData:
 {{- /* Reuse a certificate while its names are unchanged. */}}
 {{- range include "rabbitmq-workers.broker.certificates" $ | fromYamlArray }}
 {{- $checksum := concat .dnsNames .addresses | toJson | sha256sum | trunc 16 }}
-{{- $secret := include "rabbitmq-workers.lookup.secret" (dict "root" $ "name" (printf "%s-%s" $.facts.broker .suffix)) | fromJson }}
+{{- $secret := lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $.facts.broker .suffix) }}
 {{- $present := $secret.data | default dict }}
 {{- $isSame := eq $checksum (dig "metadata" "annotations" "checksum/names" "" $secret) }}
 {{- $made := dict "Cert" (get $present "tls.crt" | b64dec) "Key" (get $present "tls.key" | b64dec) }}

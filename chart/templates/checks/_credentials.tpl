@@ -56,7 +56,7 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" V
 With `values`, KEYS are those of its secretKeys.
 */}}
 {{- define "rabbitmq-workers.checks.secretKeys" -}}
-{{- with and .secret (include "rabbitmq-workers.lookup.secret" (dict "root" .root "name" .secret) | fromJson) }}
+{{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
 {{- $present := .data | default dict }}
 {{- $names := dig "values" "secretKeys" dict $ }}
 {{- /* Never offer a key that has another purpose, such as the password for the cookie. */}}
@@ -85,9 +85,8 @@ With `values`, KEYS are those of its secretKeys.
 {{- end }}
 {{- $liveCookie := and $live (include "rabbitmq-workers.lookup.secretValue" $live) }}
 
-{{- $named := dict "root" . "name" $auth.existingSecret "key" $auth.secretKeys.erlangCookie }}
-{{- $secret := and $auth.existingSecret (include "rabbitmq-workers.lookup.secret" $named | fromJson) | default dict }}
-{{- $cookie := dig "data" $named.key "" $secret | b64dec }}
+{{- $secret := and $auth.existingSecret (lookup "v1" "Secret" .Release.Namespace $auth.existingSecret) | default dict }}
+{{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
 {{- $annotations := dig "metadata" "annotations" dict $secret }}
 {{- $isOurs := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
 

@@ -17,7 +17,7 @@
 
 {{- /* Brokers restart one at a time. One that switches protocol never becomes ready, so the upgrade would hang. */}}
 {{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
-{{- $liveConfig := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson }}
+{{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and $tls.enabled $tls.interNode }}
 {{- if and $isWanted (not $isEncrypted) }}
@@ -62,7 +62,7 @@
 {{- if ne $service.type "ClusterIP" }}
 {{- $new := .facts.clientService.name }}
 {{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}
-{{- $liveType := include "rabbitmq-workers.lookup.service" (dict "root" . "name" $old) | fromJson | dig "spec" "type" "ClusterIP" }}
+{{- $liveType := lookup "v1" "Service" .Release.Namespace $old | dig "spec" "type" "ClusterIP" }}
 {{- if ne $liveType "ClusterIP" }}
 - broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }} would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address. Undo this change, or see docs/chart/runbooks.md#replace-the-external-service
 {{- end }}

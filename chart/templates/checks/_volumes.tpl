@@ -39,7 +39,7 @@ have run. The checks in this file need access to the cluster.
 {{- define "rabbitmq-workers.checks.claims" -}}
 {{- $wanted := include "rabbitmq-workers.claimSettings" .wanted | fromYaml }}
 {{- range $ordinal := until .root.facts.replicas }}
-{{- with include "rabbitmq-workers.lookup.claim" (dict "root" $.root "name" (printf "data-%s-%d" $.root.facts.broker $ordinal)) | fromJson }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace (printf "data-%s-%d" $.root.facts.broker $ordinal) }}
 {{- $found := include "rabbitmq-workers.claimSettings" . | fromYaml }}
 {{- /* Kubernetes fills in the default class. */}}
 {{- if and $.live (not $.live.spec.storageClassName) (not $wanted.storageClass) }}{{ $_ := set $found "storageClass" "" }}{{ end }}
@@ -80,7 +80,7 @@ wait forever for their former peers.
 {{- $needed := 0 -}}
 {{- range $ordinal := untilStep $replicas 9 1 -}}
 {{- $name := printf "data-%s-%d" $.facts.broker $ordinal -}}
-{{- $claim := include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $name) | fromJson -}}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name -}}
 {{- if and $claim (not (include "rabbitmq-workers.isUnbound" $claim)) -}}
 {{- $left = append $left $name -}}
 {{- /* The smallest odd number of brokers that includes this one. */ -}}
@@ -102,7 +102,7 @@ wait forever for their former peers.
 {{- end }}
 {{- range $ordinal, $source := . }}
 {{- $name := printf "data-%s-%d" $.facts.broker $ordinal }}
-{{- $claim := include "rabbitmq-workers.lookup.claim" (dict "root" $ "name" $name) | fromJson }}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name }}
 {{- if and (eq $source.kind "PersistentVolumeClaim") (eq $source.name $name) }}
 - broker.persistence.restoreFrom[{{ $ordinal }}] is the broker's own claim, which it uses without a restore: remove restoreFrom
 {{- else if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}

@@ -67,7 +67,7 @@ without `lookup`, so it would replace generated credentials.
 
 {{/* Prints "true" if an upgrade may remove brokers, or must stop an earlier scale-down. Usage: root */}}
 {{- define "rabbitmq-workers.guard.mayShrink" -}}
-{{- $settings := include "rabbitmq-workers.lookup.configMap" (dict "root" . "name" .facts.broker) | fromJson -}}
+{{- $settings := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker -}}
 {{- /* Somebody may have scaled the StatefulSet by hand, in either direction. */ -}}
 {{- $liveSize := max (dig "spec" "replicas" 0 .facts.liveStatefulSet) (dig "data" "replicas" 0 $settings) -}}
 {{- if not .facts.liveStatefulSet -}}
