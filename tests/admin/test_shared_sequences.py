@@ -1,7 +1,7 @@
 """Random sequences of changes to three releases and to hand-made objects, in one virtual host.
 
 One release runs the broker. After each step, the broker must equal a model.
-SEQUENCES=15 STEPS=100 gives a long run.
+SEQUENCES=40 STEPS=40 gives a long run.
 """
 
 from __future__ import annotations
@@ -124,8 +124,6 @@ class Releases(RuleBasedStateMachine):
         self.history: dict[str, list[Values]] = {name: [{}] for name in (PLATFORM, *SERVICES)}
         """The `queues` of each revision."""
         self.running = {PLATFORM}
-        self.last_move: list[tuple[str, Values]] = []
-        """The two releases, each with its revision from before."""
         self.model = Model()
 
     def teardown(self) -> None:
@@ -146,24 +144,22 @@ class Releases(RuleBasedStateMachine):
 
     @precondition(lambda self: any(queue.is_claimed for queue in self.model.queues.values()))
     @rule(data=st.data())
-    def move_queue(self, data: st.DataObject) -> None:
+    def move_queue_and_maybe_revert(self, data: st.DataObject) -> None:
         claimed = sorted(name for name, queue in self.model.queues.items() if queue.is_claimed)
         name = data.draw(st.sampled_from(claimed))
         old = self.model.queues[name].owner
         new = data.draw(st.sampled_from(sorted(self.history.keys() - {old})))
 
         Releases.counts["moves"] += 1
-        self.last_move = [(release, self.history[release][-1]) for release in (new, old)]
-        self.set_queue(new, name, self.history[old][-1][name] | {"adopt": True})
+        before = {release: self.history[release][-1] for release in (old, new)}
+        self.set_queue(new, name, before[old][name] | {"adopt": True})
         self.remove_queue(old, name)
 
-    @precondition(lambda self: self.last_move)
-    @rule(data=st.data())
-    def revert_move(self, data: st.DataObject) -> None:
-        Releases.counts["reverts"] += 1
-        for release, entries in data.draw(st.permutations(self.last_move)):
-            self._deploy(release, entries)
-        self.last_move = []
+        # Not a rule of its own, which Hypothesis would leave out of most sequences.
+        for release in data.draw(st.sampled_from([(old, new), (new, old), ()])):
+            Releases.counts["reverts"] += 1
+            self._reconcile_all()
+            self._deploy(release, before[release])
 
     @rule(release=RELEASES, data=st.data())
     def roll_back(self, release: str, data: st.DataObject) -> None:
@@ -194,6 +190,9 @@ class Releases(RuleBasedStateMachine):
     @invariant()
     def broker_equals_model(self) -> None:
         Releases.counts["steps"] += 1
+        self._reconcile_all()
+
+    def _reconcile_all(self) -> None:
         for release in sorted(self.running):
             findings = self.services.get(release, self.deployment).pod.reconcile()
             assert _refused(findings) == self.model.reconcile(release, self.history[release][-1])

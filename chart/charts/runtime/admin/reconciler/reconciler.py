@@ -257,7 +257,9 @@ class Pass:
         blocker = find_blocker(change, self._unapplied, actual.objects)
         if blocker:
             reason = self._reasons[blocker.key]
-            if reason == self._topology_delay or marks.is_claim(change.new):
+            # Claims are not in the values, so they get no finding of their own.
+            involves_claim = marks.is_claim(change.new) or marks.is_claim(blocker.new)
+            if reason == self._topology_delay or involves_claim:
                 return reason
             return _postponed(change, f"it waits for the {blocker.key}")
 
