@@ -32,7 +32,7 @@
 {{- toJson $found -}}
 {{- end -}}
 
-{{/* Prints "true" while the Job of one of this release's guards runs. Usage: root */}}
+{{/* Prints "true" while the Job of this release's guard runs. Usage: root */}}
 {{- define "rabbitmq-workers.lookup.hasRunningGuard" -}}
 {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
 {{- $labels := .metadata.labels | default dict -}}
