@@ -220,7 +220,7 @@ def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
     on_call.operator.helm("install", CHART, *WITHOUT_PODS, f"--set={start}")
 
     for change in (
-        "broker.persistence.storageClass=",
+        "broker.persistence.storageClass=fast",
         "broker.persistence.labels.backup=nightly",
         "broker.service.ports={amqp}",
         "broker.tls.enabled=true",
