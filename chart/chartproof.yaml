@@ -8,6 +8,10 @@ masks:
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
   - {object: ConfigMap/*-dashboard, paths: [/data/*]}
   - {object: Job/check-*, paths: [/spec/template/spec/containers/0/command/3]}
+  - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/0/configMap/items]}
+  - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/0/configMap/items]}
+  - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/0/configMap/items]}
+  - {object: Pod/doctor-*, paths: [/spec/volumes/0/configMap/items]}
 
   # Checksums. tests/chart checks which changes restart which pods.
   - object: "*"
@@ -25,9 +29,10 @@ masks:
   # Names that end with a checksum.
   - {object: ConfigMap/check-*, paths: [/metadata/name]}
   - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/0/configMap/name]}
-  - {object: "Job/*await-*", paths: [/metadata/name]}
+  - {object: Job/await-*, paths: [/metadata/name]}
+  - {object: Job/rollback-await-*, paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}
-  - {object: Job/preflight-*, paths: [/metadata/name]}
+  - {object: "Job/*preflight-*", paths: [/metadata/name]}
   - {object: Job/rollback-guard-*, paths: [/metadata/name]}
   - {object: Job/guard-*, paths: [/metadata/name]}
   - {object: Pod/doctor-*, paths: [/metadata/name]}
