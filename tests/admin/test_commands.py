@@ -163,6 +163,22 @@ def test_broker_restarts_without_the_reconciler_and_is_refilled_when_emptied(
     assert kinds.count("queue") == 7
 
 
+def test_doctor_names_a_queue_that_is_full(
+    running: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    running.pod.status()
+    running.send("PUT", "policies", "/", "cap", pattern="^capped", definition={"max-length": 2})
+    for name, count in (("capped-half", 1), ("capped-full", 2)):
+        running.send("PUT", "queues", "/", name, durable=True)
+        running.publish(name, count)
+
+    def full_queues() -> list[str]:
+        report = doctor(running, monkeypatch, consumed_queues=[])
+        return [finding.subject for finding in report.findings if finding.code == "full"]
+
+    assert wait_until(full_queues, every_s=0.5) == ["queue capped-full"]
+
+
 def test_doctor_counts_delay_queues_as_delayed_and_reports_a_policy_that_deletes_them(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

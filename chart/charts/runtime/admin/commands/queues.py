@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from admin.brokers.replicas import DEFAULT_REPLICAS
 from admin.common.definitions import Body, Key
-from admin.common.findings import RETIRE, Finding
+from admin.common.findings import FULL_QUEUE, RETIRE, Finding
 from admin.common.management import Management, scoped
 from admin.common.settings import Release
 from admin.topology.marks import PREFIX
@@ -52,6 +52,8 @@ class Queue:
     """For a delay queue, the queue that counts its messages as `delayed`."""
     expires: bool = False
     """Whether a policy deletes it once it has had no consumer for some time."""
+    max_length: int | None = None
+    """The limit of its policy, in messages."""
     exchanges: tuple[str, ...] = ()
     """Those that route to it, unless it is there for dead letters."""
 
@@ -109,6 +111,7 @@ def _parse_queue(
         dead: rows.get((vhost, dead), {}).get("messages", 0)
         for dead in sorted(_dead_letter_queues(row, bound))
     }
+    policy = row.get("effective_policy_definition") or {}
     rates = row.get("message_stats") or {}
     replicas = len(row.get("members") or [name])
 
@@ -128,7 +131,8 @@ def _parse_queue(
         replicas_online=len(row["online"]) if "online" in row else replicas,
         dead_letter_queues=tuple(dead for dead, count in dead_letters.items() if count),
         delays_for=target if (vhost, target) in rows else "",
-        expires="expires" in (row.get("effective_policy_definition") or {}),
+        expires="expires" in policy,
+        max_length=policy.get("max-length"),
         exchanges=tuple(sorted(sources)),
     )
 
@@ -173,6 +177,11 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         policies = release.on_broker("rabbitmqctl", "list_policies", f"--vhost={queue.vhost}")
         step = f"Narrow the pattern of that policy or operator policy: {policies}"
         yield Finding("error", "expires", subject, message, step)
+
+    if queue.max_length and (queue.ready or 0) >= queue.max_length:
+        message = f"it is at its limit of {queue.max_length}, so it refuses or drops messages"
+        step = "Add consumers, or raise its maxLength."
+        yield Finding("warning", "full", subject, message, step, FULL_QUEUE)
 
     is_consumed = [queue.vhost, queue.name] in release.consumed_queues
     if is_consumed and queue.ready is not None and not queue.consumers:

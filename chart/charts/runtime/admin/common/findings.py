@@ -25,6 +25,7 @@ PAUSED = "paused"
 
 SILENT_BROKER = "docs/chart/runbooks.md#silent-broker"
 FULL_DISK = "docs/chart/runbooks.md#full-disk"
+FULL_QUEUE = "docs/chart/runbooks.md#full-queue"
 PENDING_ROLLBACK = "docs/chart/runbooks.md#pending-rollback"
 CREDENTIALS = "docs/chart/gitops.md#credentials"
 OLD_REVISION = "docs/chart/runbooks.md#brokers-stuck-on-an-old-revision"
