@@ -184,10 +184,11 @@ def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
 
 
 def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deployment) -> None:
-    safe = {"pattern": "^jo", "priority": 3, "definition": {"delivery-limit": -1, "max-length": 9}}
+    protection = {"delivery-limit": -1, "overflow": "reject-publish"}
+    safe = {"pattern": "^jo", "priority": 3, "definition": protection | {"max-length": 9}}
     deployment.upgrade({"queues": {"jobs": {"deliveryLimit": 5}}, "policies": {"safe": safe}})
     deployment.upgrade({})
-    assert (deployment.policy("safe"), deployment.policy("jobs")) == (None, {"delivery-limit": -1})
+    assert (deployment.policy("safe"), deployment.policy("jobs")) == (None, protection)
     applied = deployment.pod.reconciler.applied
     deployment.pod.reconcile()
     assert deployment.pod.reconciler.applied == applied

@@ -386,3 +386,21 @@ def test_values_just_on_the_good_side_render(
     render_with: Callable[..., Release], sets: list[str]
 ) -> None:
     assert render_with(*sets).manifests
+
+
+@pytest.mark.parametrize(
+    ("mistake", "error", "correction"),
+    [
+        ("expires=60000", "matches test.delay.6h", "pattern=^tmp"),
+        ("expires=60000", "matches test.delay.6h", "applyTo=classic_queues"),
+        ("max-length=5", "drop its oldest messages", "definition.overflow=reject-publish"),
+        ("max-length-bytes=5", "drop its oldest messages", "definition.overflow=drop-head"),
+    ],
+)
+def test_policy_that_would_delete_messages_is_refused_until_corrected(
+    render_with: Callable[..., Release], mistake: str, error: str, correction: str
+) -> None:
+    policy = f"policies.p.pattern=.*,policies.p.priority=1,policies.p.definition.{mistake}"
+    with pytest.raises(ValuesError, match=error):
+        render_with(policy)
+    assert render_with(policy, f"policies.p.{correction}").manifests

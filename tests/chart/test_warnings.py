@@ -64,7 +64,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             [
                 "policies.all.pattern=.*",
                 "policies.all.priority=1",
-                "policies.all.definition.max-length=9",
+                "policies.all.definition.message-ttl=9",
             ],
             "policies.all overrides the chart's policy for the queue test",
         ),
@@ -80,7 +80,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             [
                 "queues.rest.type=classic,queues.rest.deadLetter.queue=test",
                 "policies.all.pattern=.*,policies.all.applyTo=classic_queues",
-                "policies.all.priority=1,policies.all.definition.max-length=9",
+                "policies.all.priority=1,policies.all.definition.message-ttl=9",
             ],
             "policies.all overrides the chart's policy for the queue rest",
         ),

@@ -88,3 +88,11 @@
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{- define "rabbitmq-workers.checks.unusedExternalBroker" -}}
+{{- with .Values.externalBroker }}
+{{- if or .url .existingSecret .management.existingSecret }}
+- externalBroker is set, but broker.enabled is true: set it to false to use the external broker
+{{- end }}
+{{- end }}
+{{- end -}}

@@ -70,6 +70,30 @@
 {{- end }}
 {{- end -}}
 
+{{/* Reports policies that would delete messages from the chart's queues, before a warning could be read. */}}
+{{- define "rabbitmq-workers.checks.policies" -}}
+{{- range $key, $policy := .Values.policies }}
+{{- $definition := $policy.definition | default dict }}
+{{- $dropsOldest := and (pick $definition "max-length" "max-length-bytes") (not $definition.overflow) }}
+{{- range $name, $queue := $.facts.queues }}
+{{- if include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
+{{- if and $dropsOldest (gt (int $policy.priority) 0) (ne $queue.type "stream") (regexMatch $policy.pattern $name) }}
+- policies.{{ $key }} limits the queue {{ $name }} without `overflow`, so RabbitMQ would drop its oldest messages: set queues.{{ $name }}.maxLength instead, or add overflow to the definition
+{{- end }}
+{{- if and $definition.expires (hasKey $.facts.consumers $name) (regexMatch $policy.pattern (print $name ".delay.6h")) }}
+- policies.{{ $key }} has `expires` and matches {{ $name }}.delay.6h, so RabbitMQ would delete that queue with its waiting messages: narrow the pattern
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Prints "true" if a policy is for a queue's virtual host and type. Usage: dict "policy" POLICY "queue" QUEUE */}}
+{{- define "rabbitmq-workers.policy.isFor" -}}
+{{- $types := list "all" "queues" (printf "%s_queues" .queue.type) -}}
+{{- if and (eq (.policy.vhost | default "/") .queue.vhost) (has (.policy.applyTo | default "all") $types) }}true{{ end -}}
+{{- end -}}
+
 {{- define "rabbitmq-workers.checks.bindings" -}}
 {{- range .facts.bindings }}
 {{- /* RabbitMQ 4.3.6 can't list any binding of a virtual host once one has arguments, such as our mark, and a tilde in its key. */}}

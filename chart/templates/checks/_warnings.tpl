@@ -60,8 +60,7 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 {{- range $name, $queue := .facts.queues }}
 {{- $deadLetter := $queue.deadLetter | default dict }}
 {{- range $key, $policy := $.Values.policies }}
-{{- $types := list "all" "queues" (printf "%s_queues" $queue.type) }}
-{{- $isFor := and (eq (.vhost | default "/") $queue.vhost) (has (.applyTo | default "all") $types) }}
+{{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
 {{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
 {{- $fits := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
 {{- $wins := and $isFor (gt (int .priority) 0) $fits }}

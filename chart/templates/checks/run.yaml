@@ -27,6 +27,8 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.nodeNames" . }}
 {{- include "rabbitmq-workers.checks.otherBroker" . }}
 {{- include "rabbitmq-workers.checks.vhosts" . }}
+{{- include "rabbitmq-workers.checks.policies" . }}
+{{- include "rabbitmq-workers.checks.unusedExternalBroker" . }}
 {{- else }}
 {{- include "rabbitmq-workers.checks.externalBroker" . }}
 {{- end }}
