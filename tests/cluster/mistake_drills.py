@@ -57,7 +57,7 @@ def test_forgotten_values_file_keeps_the_brokers_and_lists_what_it_deletes(
         output = maintainer.apply("audit=true")
         print(output)
         assert "user billing" in output
-        assert "exchange shop" in output
+        assert "exchange shop" in str(maintainer.doctor()["findings"]), "it stays, as a leftover"
         maintainer.helm("rollback", *WAIT_OPTIONS)
 
     assert maintainer.broker_pods() == before
