@@ -11,7 +11,7 @@ argocd.argoproj.io/hook-delete-policy: HookFailed
 
 {{/* What every hook's pod is made of, for the hash in its name. The hook adds its own inputs. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.hookInputs" -}}
-{{ .root.Chart.Version }}
+{{ splitList "+" .root.Chart.Version | first }}
 {{ include "rabbitmq-workers.podMetadata" . }}
 {{ include "rabbitmq-workers.podSpec" . }}
 {{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
