@@ -134,6 +134,7 @@ def test_a_typo_anywhere_fails_with_its_path(
         "consumer.resources.requests.cpu=half",
         "consumer.podDisruptionBudget.minAvailable=100%",
         "consumer.role=consumer",
+        "workerDefaults.role=consumer",
         "commonLabels.team=a b",
         f"broker.podLabels.team={'t' * 64}",
         "queueDefaults.adopt=true",

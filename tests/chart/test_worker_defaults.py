@@ -187,7 +187,6 @@ def test_default_for_one_role_leaves_the_other_alone(render_with: Render) -> Non
         ("producer.prefetch=5", "producer.prefetch is set, but only a consumer"),
         ("workers.mails.kind=Job", "workers.mails.kind is set, but only a producer"),
         ("consumer.code.files.a=b", "move it to workerDefaults.code"),
-        ("workerDefaults.role=consumer", "only entries of workers have a role"),
         ("workerDefaults.autoscaling.type=keda", "set producer.autoscaling.type to hpa or none"),
     ],
 )
