@@ -100,6 +100,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:
@@ -118,4 +119,12 @@ spec:
                       path: users/administrator/username
                     - key: password
                       path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true

@@ -204,7 +204,7 @@ spec:
             team: orders
         - alert: RabbitMQPolicyEdited
           annotations:
-            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            description: '{{ $value }} policies differ from the values. Run doctor.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqpolicyedited'
             summary: A policy was edited by hand
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="orders-reconciler",reason="edited"}) > 0'

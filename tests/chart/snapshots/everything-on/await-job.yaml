@@ -5,7 +5,7 @@ metadata:
   annotations:
     argocd.argoproj.io/hook: Skip
     example.com/owner: orders
-    helm.sh/hook: post-install,post-upgrade,post-rollback
+    helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
   labels:
@@ -41,9 +41,7 @@ spec:
             - -m
             - admin
             - wait
-            - --timeout
-            - '240'
-            - --service
+            - --timeout=240
             - '<masked>'
             - --hosts
             - orders-broker-0.orders-broker-nodes.default.svc.cluster.example.
@@ -106,4 +104,5 @@ spec:
         - name: code
           configMap:
             name: orders-reconciler
+            items: '<masked>'
   ttlSecondsAfterFinished: 3600

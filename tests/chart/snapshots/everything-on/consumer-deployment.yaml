@@ -159,6 +159,17 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: worker-username
+                      path: MQ_USERNAME
+                  optional: true
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: worker-password
+                      path: MQ_PASSWORD
         - name: code-files
           configMap:
             name: orders-worker-code

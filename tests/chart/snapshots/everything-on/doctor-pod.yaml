@@ -90,6 +90,7 @@ spec:
     - name: code
       configMap:
         name: orders-reconciler
+        items: '<masked>'
     - name: secrets
       projected:
         sources:

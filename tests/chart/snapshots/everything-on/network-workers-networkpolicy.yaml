@@ -17,8 +17,16 @@ metadata:
 spec:
   egress:
     - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+      to:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels:
+              k8s-app: node-local-dns
+    - ports:
         - port: 5672
-          protocol: TCP
       to:
         - podSelector:
             matchExpressions:
@@ -32,14 +40,29 @@ spec:
     - ports:
         - port: 5432
           protocol: TCP
+  ingress:
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+      ports:
+        - port: 8080
   podSelector:
     matchExpressions:
       - key: app.kubernetes.io/component
         operator: NotIn
         values:
           - broker
+          - await
+          - doctor
+          - guard
+          - reconciler
     matchLabels:
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: messaging
   policyTypes:
+    - Ingress
     - Egress

@@ -15,5 +15,5 @@ metadata:
     team: orders
   namespace: default
 stringData:
-  MQ_URL: amqp://worker%40orders:quote%20%27%20dollar%20%24HOME%20tick%20%60%20colon%20%3A%20star%20%2A%20and%20space@orders-broker:5672/
+  MQ_URL: amqp://worker%40orders@orders-broker:5672/
 type: Opaque

@@ -96,7 +96,7 @@ spec:
         - name: tools
           command:
             - bash
-            - /code/admin/tools.sh
+            - /code/admin/brokers/tools.sh
           env:
             - name: ERL_MAX_PORTS
               value: '1024'
@@ -165,6 +165,7 @@ spec:
         - name: code
           configMap:
             name: orders-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:
@@ -183,6 +184,14 @@ spec:
                       path: users/administrator/username
                     - key: password
                       path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: orders-broker
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true
               - secret:
                   name: orders-definitions

@@ -36,8 +36,8 @@ stringData:
         {"queues":["orders.urgent"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
-        {"password":"quote \" backslash \\ hash # at @ slash / percent % plus + ümlaut","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"root@orders"},
-        {"password":"quote ' dollar $HOME tick ` colon : star * and space","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker@orders"}
+        {"checksum":"40db8d87dc753d51006ff26d6c4e97c7156e5c71dab929473468ff70f7470919","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"orders-broker","tags":["administrator"],"username":"root@orders","usernameKey":"username"},
+        {"checksum":"18cf6a55af1de99eaf42eedf58ab04d049c05343be78e12738e6b79a0486f11d","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"orders-broker","tags":[],"username":"worker@orders","usernameKey":"worker-username"}
       ],
       "importSecret": "orders-definitions"
     }
@@ -69,9 +69,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.",
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.scalerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret.",
-        "broker.service.type is LoadBalancer without broker.tls.enabled: passwords and messages leave the cluster unencrypted.",
-        "audit is true: the workers log the id of every message. Turn it off in production."
+        "broker.service.type is LoadBalancer without broker.tls.enabled: passwords and messages leave the cluster unencrypted."
       ]
     }
 type: Opaque

@@ -6,9 +6,10 @@ metadata:
     example.com/owner: orders
     helm.sh/hook: pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+    helm.sh/hook-weight: '1'
   labels:
-    app.kubernetes.io/component: upgrade-guard
+    app.kubernetes.io/component: guard
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: messaging
@@ -27,25 +28,22 @@ spec:
         example.com/owner: orders
         sidecar.istio.io/nativeSidecar: 'true'
       labels:
-        app.kubernetes.io/component: upgrade-guard
+        app.kubernetes.io/component: guard
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: messaging
         team: orders
     spec:
       automountServiceAccountToken: false
       containers:
-        - name: upgrade-guard
+        - name: guard
           command:
             - python3
             - -m
-            - admin.guards
-            - prepare-rollback
-            - --replicas
-            - '5'
-            - --first-leaving-host
-            - orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
-            - --version
-            - '4.3.6'
+            - admin.guard
+            - rollback
+            - --version=4.3.6
+            - --replicas=5
+            - --first-leaving-host=orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
           env:
             - name: DEFAULT_ADMINISTRATOR
               value: root@orders
@@ -86,7 +84,7 @@ spec:
         - name: tools
           command:
             - bash
-            - /code/admin/tools.sh
+            - /code/admin/brokers/tools.sh
           env:
             - name: ERL_MAX_PORTS
               value: '1024'
@@ -148,7 +146,8 @@ spec:
       volumes:
         - name: code
           configMap:
-            name: orders-upgrade-guard
+            name: orders-guard
+            items: '<masked>'
         - name: secrets
           projected:
             sources:

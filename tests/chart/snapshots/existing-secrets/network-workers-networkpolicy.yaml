@@ -14,10 +14,16 @@ metadata:
 spec:
   egress:
     - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+      to:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: kube-system
+    - ports:
         - port: 5672
-          protocol: TCP
         - port: 5671
-          protocol: TCP
       to:
         - podSelector:
             matchExpressions:
@@ -36,8 +42,13 @@ spec:
         operator: NotIn
         values:
           - broker
+          - await
+          - doctor
+          - guard
+          - reconciler
     matchLabels:
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
   policyTypes:
+    - Ingress
     - Egress

@@ -57,10 +57,7 @@ stringData:
       "plugins": [],
       "version": "4.3.6",
       "warnings": [
-        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "ingress.tls is empty: management UI passwords are sent unencrypted, unless a proxy in front of the Ingress terminates TLS.",
-        "broker.tls.plainListeners is true: clients can still send passwords unencrypted.",
-        "broker.service.loadBalancerSourceRanges is empty: the load balancer accepts connections from any address, including to the management API. Choose its ports with broker.service.ports."
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]
     }
 type: Opaque

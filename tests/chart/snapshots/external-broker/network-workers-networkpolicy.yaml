@@ -14,18 +14,29 @@ metadata:
 spec:
   egress:
     - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+      to:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: kube-system
+    - ports:
         - port: 5671
-          protocol: TCP
         - port: 5672
-          protocol: TCP
   podSelector:
     matchExpressions:
       - key: app.kubernetes.io/component
         operator: NotIn
         values:
           - broker
+          - await
+          - doctor
+          - guard
+          - reconciler
     matchLabels:
       app.kubernetes.io/instance: release-name
       app.kubernetes.io/name: rabbitmq-workers
   policyTypes:
+    - Ingress
     - Egress

@@ -5,9 +5,10 @@ metadata:
   annotations:
     helm.sh/hook: pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-failed
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+    helm.sh/hook-weight: '1'
   labels:
-    app.kubernetes.io/component: upgrade-guard
+    app.kubernetes.io/component: guard
     app.kubernetes.io/instance: release-name
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: rabbitmq-workers
@@ -24,24 +25,21 @@ spec:
         config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         sidecar.istio.io/nativeSidecar: 'true'
       labels:
-        app.kubernetes.io/component: upgrade-guard
+        app.kubernetes.io/component: guard
         app.kubernetes.io/instance: release-name
         app.kubernetes.io/name: rabbitmq-workers
     spec:
       automountServiceAccountToken: false
       containers:
-        - name: upgrade-guard
+        - name: guard
           command:
             - python3
             - -m
-            - admin.guards
-            - prepare-rollback
-            - --replicas
-            - '1'
-            - --first-leaving-host
-            - release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
-            - --version
-            - '3.13.7'
+            - admin.guard
+            - rollback
+            - --version=3.13.7
+            - --replicas=1
+            - --first-leaving-host=release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
             - name: DEFAULT_ADMINISTRATOR
               value: admin
@@ -77,7 +75,7 @@ spec:
         - name: tools
           command:
             - bash
-            - /code/admin/tools.sh
+            - /code/admin/brokers/tools.sh
           env:
             - name: ERL_MAX_PORTS
               value: '1024'
@@ -133,7 +131,8 @@ spec:
       volumes:
         - name: code
           configMap:
-            name: release-name-rabbitmq-workers-upgrade-guard
+            name: release-name-rabbitmq-workers-guard
+            items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -100,6 +100,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:
@@ -120,10 +121,26 @@ spec:
                       path: users/administrator/password
                   optional: true
               - secret:
+                  name: release-name-rabbitmq-workers-broker-user-app
+                  items:
+                    - key: username
+                      path: users/app/username
+                    - key: password
+                      path: users/app/password
+                  optional: true
+              - secret:
                   name: feed-login
                   items:
                     - key: username
                       path: users/feed/username
                     - key: password
                       path: users/feed/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true

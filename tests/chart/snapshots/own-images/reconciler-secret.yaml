@@ -31,10 +31,10 @@ stringData:
         {"queues":["test"],"role":"own-image","user":"app","vhost":"/"}
       ],
       "users": [
-        {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"a/b#c@d","path":"users.app","permissions":{},"role":"app","tags":[],"username":"app"},
+        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"checksum":"9c1e9fe04ffceeee125d1e33bb973d664ae50704a4e49f262555f00df5a88eff","passwordKey":"password","path":"users.app","permissions":{},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
         {"passwordKey":"password","path":"users.feed","permissions":{},"role":"feed","secret":"feed-login","tags":[],"username":"feed","usernameKey":"username"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
+        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }
@@ -57,8 +57,7 @@ stringData:
       "plugins": [],
       "version": "4.3.6",
       "warnings": [
-        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]
     }
 type: Opaque

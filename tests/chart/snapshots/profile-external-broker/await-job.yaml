@@ -4,7 +4,7 @@ metadata:
   name: '<masked>'
   annotations:
     argocd.argoproj.io/hook: Skip
-    helm.sh/hook: post-install,post-upgrade,post-rollback
+    helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
   labels:
@@ -37,8 +37,7 @@ spec:
             - -m
             - admin
             - wait
-            - --timeout
-            - '240'
+            - --timeout=240
           env:
             - name: CHECKSUM
               value: '<masked>'
@@ -79,4 +78,5 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
   ttlSecondsAfterFinished: 3600

@@ -4,7 +4,7 @@ metadata:
   name: '<masked>'
   annotations:
     argocd.argoproj.io/hook: Skip
-    helm.sh/hook: post-install,post-upgrade,post-rollback
+    helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
   labels:
@@ -37,9 +37,7 @@ spec:
             - -m
             - admin
             - wait
-            - --timeout
-            - '240'
-            - --service
+            - --timeout=240
             - '<masked>'
             - --hosts
             - release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
@@ -85,4 +83,5 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
   ttlSecondsAfterFinished: 3600

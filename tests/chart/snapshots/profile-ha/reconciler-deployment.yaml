@@ -93,7 +93,7 @@ spec:
         - name: tools
           command:
             - bash
-            - /code/admin/tools.sh
+            - /code/admin/brokers/tools.sh
           env:
             - name: ERL_MAX_PORTS
               value: '1024'
@@ -149,6 +149,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -96,6 +96,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -192,7 +192,7 @@ spec:
             severity: warning
         - alert: RabbitMQPolicyEdited
           annotations:
-            description: '{{ $value }} policies differ from the values, and may have lost their dead-letter route. Run doctor.'
+            description: '{{ $value }} policies differ from the values. Run doctor.'
             runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
             summary: A policy was edited by hand
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'

@@ -146,6 +146,17 @@ spec:
                   items:
                     - key: MQ_URL
                       path: MQ_URL
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-username
+                      path: MQ_USERNAME
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-password
+                      path: MQ_PASSWORD
         - name: broker-tls
           projected:
             sources:

@@ -93,7 +93,7 @@ spec:
         - name: tools
           command:
             - bash
-            - /code/admin/tools.sh
+            - /code/admin/brokers/tools.sh
           env:
             - name: ERL_MAX_PORTS
               value: '1024'
@@ -149,6 +149,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:
@@ -173,6 +174,14 @@ spec:
                       path: users/administrator/username
                     - key: password
                       path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true
         - name: tools
           emptyDir:

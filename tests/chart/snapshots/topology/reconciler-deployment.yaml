@@ -100,6 +100,7 @@ spec:
         - name: code
           configMap:
             name: release-name-rabbitmq-workers-reconciler
+            items: '<masked>'
         - name: secrets
           projected:
             sources:
@@ -126,4 +127,28 @@ spec:
                       path: users/billing/username
                     - key: password
                       path: users/billing/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-user-prometheus
+                  items:
+                    - key: username
+                      path: users/prometheus/username
+                    - key: password
+                      path: users/prometheus/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-user-shop
+                  items:
+                    - key: username
+                      path: users/shop/username
+                    - key: password
+                      path: users/shop/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
                   optional: true

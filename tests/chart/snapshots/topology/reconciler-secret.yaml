@@ -47,11 +47,11 @@ stringData:
         {"queues":["thumbnails"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
-        {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"},"reports":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
+        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"},"reports":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
         {"passwordKey":"password","path":"users.billing","permissions":{"/":{"read":"^orders$"},"reports":{"configure":"^weekly","read":".*","write":".*"}},"role":"billing","secret":"billing-rabbitmq","tags":[],"username":"billing","usernameKey":"login"},
-        {"password":"prometheus-password","path":"users.prometheus","permissions":{},"role":"prometheus","tags":["monitoring"],"username":"prometheus@example.com"},
-        {"password":"shop-password","path":"users.shop","permissions":{"/":{"write":"^events$"}},"role":"shop","tags":[],"username":"shop"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
+        {"checksum":"dbbbe2caca8455ad132c76d30be9f6f38a7276e50da962b1f4bd98637ce90584","passwordKey":"password","path":"users.prometheus","permissions":{},"role":"prometheus","secret":"release-name-rabbitmq-workers-broker-user-prometheus","tags":["monitoring"],"username":"prometheus@example.com","usernameKey":"username"},
+        {"checksum":"30f4b1d8304a91f8ace4f30d2b1101b3aa3139fc11a1f7d217bfbffb3edd8178","passwordKey":"password","path":"users.shop","permissions":{"/":{"write":"^events$"}},"role":"shop","secret":"release-name-rabbitmq-workers-broker-user-shop","tags":[],"username":"shop","usernameKey":"username"},
+        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }
@@ -79,8 +79,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "workers.thumbnails consumes from thumbnails, and queues.thumbnails.type is classic: a message that crashes the worker is redelivered forever. Use quorum.",
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
+        "workers.thumbnails consumes from thumbnails, and queues.thumbnails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."
       ]
     }
 type: Opaque

@@ -38,10 +38,10 @@ stringData:
         {"deadLetterTargets":[{"exchange":"amq.topic","routingKey":"orders.failed"}],"queues":["orders","ledger","invoices.dead"],"role":"consumer","user":"worker","vhost":"/"}
       ],
       "users": [
-        {"password":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","tags":["administrator"],"username":"admin"},
-        {"password":"mailer-password","path":"users.mailer","permissions":{},"role":"mailer","tags":[],"username":"mailer"},
-        {"password":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{}},"role":"scaler","tags":["monitoring"],"username":"scaler"},
-        {"password":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","tags":[],"username":"worker"}
+        {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"checksum":"29f8912454408bd5204ca178f47dc31472bdf785378c7eada6cf04aeadde26ae","passwordKey":"password","path":"users.mailer","permissions":{},"role":"mailer","secret":"release-name-rabbitmq-workers-broker-user-mailer","tags":[],"username":"mailer","usernameKey":"username"},
+        {"checksum":"9bf7c834cc6e20c25607b1ec12cf1073e5d2479fcbb07df8be3e838309274390","passwordKey":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{}},"role":"scaler","secret":"release-name-rabbitmq-workers-broker","tags":["monitoring"],"username":"scaler","usernameKey":"scaler-username"},
+        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }
@@ -77,8 +77,7 @@ stringData:
       "version": "4.3.6",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
-        "workers.mails consumes from mails, and queues.mails.type is classic: a message that crashes the worker is redelivered forever. Use quorum.",
-        "broker.auth.password, broker.auth.workerPassword, broker.auth.scalerPassword, broker.auth.erlangCookie are in the values, which Helm stores with the release. Use broker.auth.existingSecret."
+        "workers.mails consumes from mails, and queues.mails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."
       ]
     }
 type: Opaque

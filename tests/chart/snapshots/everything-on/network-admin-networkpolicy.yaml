@@ -1,0 +1,96 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: orders-network-admin
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: network
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+  namespace: default
+spec:
+  egress:
+    - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+      to:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels:
+              k8s-app: node-local-dns
+    - ports:
+        - port: 8080
+      to:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - await
+                  - doctor
+                  - guard
+                  - reconciler
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+    - ports:
+        - port: 15672
+        - port: 4369
+        - port: 25672
+      to:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - broker
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+    - ports:
+        - port: 5432
+          protocol: TCP
+  ingress:
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - await
+                  - doctor
+                  - guard
+                  - reconciler
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+      ports:
+        - port: 8080
+  podSelector:
+    matchExpressions:
+      - key: app.kubernetes.io/component
+        operator: In
+        values:
+          - await
+          - doctor
+          - guard
+          - reconciler
+    matchLabels:
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: messaging
+  policyTypes:
+    - Ingress
+    - Egress

@@ -1,0 +1,135 @@
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: orders-network-broker
+  annotations:
+    example.com/owner: orders
+  labels:
+    app.kubernetes.io/component: network
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: messaging
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+    team: orders
+  namespace: default
+spec:
+  egress:
+    - ports:
+        - port: 53
+          protocol: UDP
+        - port: 53
+      to:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels:
+              k8s-app: node-local-dns
+    - ports:
+        - port: 4369
+        - port: 25672
+        - endPort: 6500
+          port: 6000
+        - endPort: 35682
+          port: 35672
+      to:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - broker
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+    - ports:
+        - port: 636
+          protocol: TCP
+  ingress:
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - broker
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+      ports:
+        - port: 4369
+        - port: 25672
+        - endPort: 6500
+          port: 6000
+        - endPort: 35682
+          port: 35672
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: NotIn
+                values:
+                  - broker
+                  - await
+                  - doctor
+                  - guard
+                  - reconciler
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+      ports:
+        - port: 5672
+    - from:
+        - podSelector:
+            matchExpressions:
+              - key: app.kubernetes.io/component
+                operator: In
+                values:
+                  - await
+                  - doctor
+                  - guard
+                  - reconciler
+            matchLabels:
+              app.kubernetes.io/instance: release-name
+              app.kubernetes.io/name: messaging
+      ports:
+        - port: 15672
+        - port: 4369
+        - port: 25672
+    - from:
+        - ipBlock:
+            cidr: 10.1.0.0/16
+      ports:
+        - port: 5672
+    - from:
+        - ipBlock:
+            cidr: 10.3.0.0/16
+      ports:
+        - port: 1883
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: gateway
+      ports:
+        - port: 15672
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+      ports:
+        - port: 15692
+  podSelector:
+    matchExpressions:
+      - key: app.kubernetes.io/component
+        operator: In
+        values:
+          - broker
+    matchLabels:
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: messaging
+  policyTypes:
+    - Ingress
+    - Egress

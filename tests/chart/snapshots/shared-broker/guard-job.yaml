@@ -1,0 +1,102 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+    helm.sh/hook-weight: '1'
+  labels:
+    app.kubernetes.io/component: guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  activeDeadlineSeconds: 300
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: guard
+          command:
+            - python3
+            - -m
+            - admin
+            - admit
+          env:
+            - name: CHECKSUM
+              value: '<masked>'
+            - name: PYTHONPATH
+              value: /code
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: release-name-rabbitmq-workers-guard
+            items: '<masked>'
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-guard
+              - secret:
+                  name: rabbitmq-management
+                  items:
+                    - key: password
+                      path: management/password
+                    - key: management_url
+                      path: management/url
+                    - key: username
+                      path: management/username
+                  optional: true
+              - secret:
+                  name: rabbitmq
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+                  optional: true
+  ttlSecondsAfterFinished: 3600

@@ -1,0 +1,189 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+    helm.sh/hook-weight: '1'
+  labels:
+    app.kubernetes.io/component: guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  activeDeadlineSeconds: 3600
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: guard
+          command:
+            - python3
+            - -m
+            - admin.guard
+            - upgrade
+            - --version=4.3.6
+            - --replicas=3
+            - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
+          env:
+            - name: DEFAULT_ADMINISTRATOR
+              value: '<masked>'
+            - name: MANAGEMENT_SERVER_NAME
+              value: rabbitmq.example.com
+            - name: MANAGEMENT_URL
+              value: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
+            - name: PYTHONPATH
+              value: /code
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 65536Ki
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+      enableServiceLinks: false
+      initContainers:
+        - name: tools
+          command:
+            - bash
+            - /code/admin/brokers/tools.sh
+          env:
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
+            - name: POD_IPS
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIPs
+            - name: RABBITMQ_CONF_ENV_FILE
+              value: /etc/rabbitmq/conf.d/environment.sh
+            - name: RABBITMQ_NODENAME
+              value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
+            - name: RABBITMQ_USE_LONGNAME
+              value: 'true'
+          image: docker.io/library/rabbitmq:4.3.6-management
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 196608Ki
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          restartPolicy: Always
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+            - name: tools
+              mountPath: /run/tools
+            - name: config
+              mountPath: /etc/rabbitmq/conf.d
+            - name: tls
+              mountPath: /run/secrets/rabbitmq-tls
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          configMap:
+            name: release-name-rabbitmq-workers-guard
+            items: '<masked>'
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-tls
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+                  optional: true
+              - configMap:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: management-url
+                      path: management-url
+                    - key: replicas
+                      path: replicas
+                    - key: version
+                      path: version
+                  optional: true
+        - name: tools
+          emptyDir:
+            medium: Memory
+            sizeLimit: 16Mi
+        - name: config
+          configMap:
+            name: release-name-rabbitmq-workers-broker
+            optional: true
+        - name: tls
+          secret:
+            defaultMode: 288
+            items:
+              - key: ca.crt
+                path: ca.crt
+              - key: tls.crt
+                path: tls.crt
+              - key: tls.key
+                path: tls.key
+            optional: true
+            secretName: release-name-rabbitmq-workers-broker-tls
+  ttlSecondsAfterFinished: 3600
