@@ -222,8 +222,8 @@ def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
     for change in (
         "broker.persistence.storageClass=fast",
         "broker.persistence.labels.backup=nightly",
-        "broker.service.ports={amqp}",
         "broker.tls.enabled=true",
+        "broker.service.ports={amqps}",
         f"broker.auth.existingSecret={BROKER}",
     ):
         wait_until(lambda: len(on_call.operator.broker_pods()) == 3)
