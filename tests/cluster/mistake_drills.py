@@ -17,7 +17,7 @@ from tests.cluster.releases import create_target, end, loses_nothing
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 
-SECOND_FILE = "users.billing.password=b,exchanges.shop.type=topic"
+SECOND_FILE = "users.billing.password=b,policies.tmp.pattern=^tmp,policies.tmp.definition.expires=9"
 
 
 @pytest.fixture(scope="module", params=[1, 3], ids=["one", "three"])
@@ -57,7 +57,7 @@ def test_forgotten_values_file_keeps_the_brokers_and_lists_what_it_deletes(
         output = maintainer.apply("audit=true")
         print(output)
         assert "user billing" in output
-        assert "exchange shop" in str(maintainer.doctor()["findings"]), "it stays, as a leftover"
+        assert "policy chart:tmp" in output
         maintainer.helm("rollback", *WAIT_OPTIONS)
 
     assert maintainer.broker_pods() == before
