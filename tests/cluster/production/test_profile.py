@@ -100,7 +100,7 @@ def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(closed:
     where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]
     run = subprocess.run([*words, *where], capture_output=True, text=True, check=False)
     assert run.returncode != 0
-    assert f"kubectl delete statefulset --namespace {NAMESPACE} " in run.stderr
+    assert "runbooks.md#stop-all-brokers" in run.stderr
 
 
 def test_short_chaos_sequence_behind_policies_loses_no_message(
