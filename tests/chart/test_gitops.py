@@ -46,7 +46,7 @@ def test_upgrade_under_helm_may_generate_credentials(render: Render) -> None:
     assert guard_events(render(options=RenderOptions(is_upgrade=True))) == []
 
 
-def test_refusal_lists_the_values_to_set_and_no_password(
+def test_refused_sync_lists_the_values_to_set_and_no_password(
     render: Render, capsys: pytest.CaptureFixture[str]
 ) -> None:
     broker = {"auth": {"password": "pinned"}, "tls": {"enabled": True}}
