@@ -14,7 +14,7 @@ from hypothesis import settings
 
 # Import early: Python 3.11 fails if leftover kr8s objects are garbage-collected and reported while
 # pytest rewrites a module.
-import chartproof.chart.fake_api  # noqa: F401
+import chartproof.chart.helm.fake_api  # noqa: F401
 from chartproof.errors import ChartproofError
 from tests.support import needs, schedule
 from tests.support.isolation import isolate

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.cases import ci_cases
+from chartproof.chart.config.cases import ci_cases
 from chartproof.chart.values import merge
 from chartproof.shell import run
 

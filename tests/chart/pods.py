@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from chartproof import Release
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 
 # https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
 VOLUMES = {

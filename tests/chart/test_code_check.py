@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release, RenderOptions
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from tests.chart.pods import violations
 from tests.chart.workers import pod
 

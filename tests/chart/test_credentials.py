@@ -11,7 +11,7 @@ from urllib.parse import unquote, urlsplit
 import pytest
 
 from chartproof import Release, RenderOptions
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from rabbitmq_workers.address import parse_address
 from tests.admin.pod import mounted
 from tests.chart.pods import containers, pod_specs

@@ -13,7 +13,7 @@ from string import ascii_lowercase
 import pytest
 
 from chartproof import Release, ValuesError
-from chartproof.chart.release_size import secret_size
+from chartproof.lint.release_size import secret_size
 from devcluster import REPOSITORY
 from rabbitmq_workers.cli.values.bundle import KIB, _check_size
 from rabbitmq_workers.errors import ConfigError

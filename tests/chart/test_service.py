@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release, RenderOptions
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from tests.chart.refusals import faults
 
 Render = Callable[..., Release]

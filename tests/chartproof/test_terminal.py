@@ -5,8 +5,8 @@ from io import StringIO
 import pytest
 from rich.console import Console
 
-from chartproof.chart.findings import Finding
 from chartproof.errors import ChartproofError
+from chartproof.lint.findings import Finding
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.run import Report
 from chartproof.terminal import sanitize

@@ -6,8 +6,8 @@ from textwrap import dedent
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, Item, indexed
 from chartproof.testing.snapshots.explain import Explanation, cause
 from chartproof.text_diff import difference, new_paths

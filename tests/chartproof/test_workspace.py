@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import loader
+from chartproof.chart.source import loader
 from tests.support.clones import commit
 from tests.support.command_line import Run, runner
 from tests.support.inline import CHART_YAML, write_chart

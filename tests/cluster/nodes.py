@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from chartproof import Chart
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from devcluster import CHART
 from devcluster.images import build_worker_image, image_references, image_values
 from devcluster.node.cluster import NodeCluster

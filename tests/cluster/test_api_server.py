@@ -12,13 +12,13 @@ import pytest
 import yaml
 
 from chartproof import Chart, shell
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.release_size import secret_size
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.render import render
 from chartproof.lint.dry_run import dry_run
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.options import LintOptions
+from chartproof.lint.release_size import secret_size
 from chartproof.lint.run import lint
 from devcluster import CHART
 from devcluster.node.cluster import NodeCluster

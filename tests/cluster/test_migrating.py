@@ -18,7 +18,7 @@ import pytest
 from kr8s.objects import Pod
 
 from chartproof import Chart
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from devcluster.images import image_references
 from devcluster.node.cluster import NodeCluster
 from devcluster.standin import is_broker

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart.archive import unpack_files
+from chartproof.chart.helm.archive import unpack_files
 from devcluster.oci import Entry, layer, manifest_digest, write_archive
 
 

@@ -10,7 +10,7 @@ import pytest
 from rich.console import Console
 
 from chartproof import Chart
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError, InputError
 from devcluster import CHART, choose, messages
 from devcluster.engine import Image, PodStatus

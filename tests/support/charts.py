@@ -7,7 +7,7 @@ from pathlib import Path
 import helm_python
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import load_cases
 
 CHARTS = Path(__file__).parents[1] / "chartproof" / "charts"

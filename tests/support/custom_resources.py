@@ -11,7 +11,7 @@ from typing import Any
 import jsonschema
 import yaml
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from tests.support.go_modules import CERT_MANAGER, GATEWAY_API, KEDA, PROMETHEUS_OPERATOR
 
 Schema = dict[str, Any]

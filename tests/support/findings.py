@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.render import render
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
 from tests.support.charts import chart
 

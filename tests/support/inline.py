@@ -8,11 +8,11 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.render import render
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
 
 CHART_YAML = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"

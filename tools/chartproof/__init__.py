@@ -11,12 +11,12 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from chartproof.chart.cases import Case
     from chartproof.chart.chart import Chart
-    from chartproof.chart.manifest import Manifest, ManifestError
-    from chartproof.chart.options import RenderOptions
-    from chartproof.chart.release import Release
-    from chartproof.chart.render import TemplateError, ValuesError, render
+    from chartproof.chart.config.cases import Case
+    from chartproof.chart.helm.options import RenderOptions
+    from chartproof.chart.rendering.manifest import Manifest, ManifestError
+    from chartproof.chart.rendering.release import Release
+    from chartproof.chart.rendering.render import TemplateError, ValuesError, render
     from chartproof.chart.values import load_values, merge
     from chartproof.errors import ChartproofError, InputError
 
@@ -37,19 +37,19 @@ __all__ = [
 ]
 
 _MODULES = {
-    "Case": "chart.cases",
+    "Case": "chart.config.cases",
     "Chart": "chart.chart",
     "ChartproofError": "errors",
     "InputError": "errors",
-    "Manifest": "chart.manifest",
-    "ManifestError": "chart.manifest",
-    "Release": "chart.release",
-    "RenderOptions": "chart.options",
-    "TemplateError": "chart.render",
-    "ValuesError": "chart.render",
+    "Manifest": "chart.rendering.manifest",
+    "ManifestError": "chart.rendering.manifest",
+    "Release": "chart.rendering.release",
+    "RenderOptions": "chart.helm.options",
+    "TemplateError": "chart.rendering.render",
+    "ValuesError": "chart.rendering.render",
     "load_values": "chart.values",
     "merge": "chart.values",
-    "render": "chart.render",
+    "render": "chart.rendering.render",
 }
 
 if not TYPE_CHECKING:  # or mypy would accept any name

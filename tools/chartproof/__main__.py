@@ -3,7 +3,7 @@
 import sys
 import traceback
 
-from chartproof.chart import go_runtime
+from chartproof.chart.helm import go_runtime
 from chartproof.terminal import echo
 
 

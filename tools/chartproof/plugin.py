@@ -18,7 +18,7 @@ from chartproof.testing.snapshots import settings
 
 if TYPE_CHECKING:
     from chartproof.chart.chart import Chart
-    from chartproof.chart.release import Release
+    from chartproof.chart.rendering.release import Release
     from chartproof.testing.snapshots.collect import CaseFile
 
 
@@ -104,7 +104,7 @@ def chart(pytestconfig: pytest.Config) -> Chart:
 def render(chart: Chart) -> Callable[..., Release]:
     """A function that renders the chart: `render(values=None, options=None)`."""
     from chartproof.chart.chart import Chart
-    from chartproof.chart.render import render
+    from chartproof.chart.rendering.render import render
 
     if not isinstance(chart, Chart):
         found = type(chart).__name__

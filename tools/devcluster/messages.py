@@ -3,8 +3,8 @@
 import time
 from collections.abc import Callable
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.pods import pods
 from chartproof.paths import fields

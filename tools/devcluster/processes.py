@@ -10,9 +10,9 @@ from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.paths import dig

@@ -11,9 +11,9 @@ from textwrap import indent
 from typing import Any
 
 from chartproof import Chart
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
 from chartproof.paths import fields

@@ -2,8 +2,8 @@
 
 import pytest
 
-from chartproof.chart.branches import branches
-from chartproof.chart.template import actions
+from chartproof.chart.templates.branches import branches
+from chartproof.chart.templates.lexer import actions
 
 
 def describe(text: str) -> list[str]:

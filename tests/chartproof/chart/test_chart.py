@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from chartproof.errors import InputError
 from chartproof.yamlio import read_text
 from tests.support.charts import CHARTS, chart

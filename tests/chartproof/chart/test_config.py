@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case, Mask
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.config.file import cases_by_name
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import InputError
 
 Read = Callable[[str], dict[str, Case]]

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
-from chartproof.chart.helm_sdk import package
-from chartproof.chart.render import ValuesError, render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.helm_sdk import package
+from chartproof.chart.rendering.render import ValuesError, render
 from chartproof.diff import CaseSelection, compare_charts
 from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError

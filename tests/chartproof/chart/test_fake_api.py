@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import TemplateError, render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.render import TemplateError, render
 from tests.support.charts import chart
 from tests.support.inline import write_chart
 

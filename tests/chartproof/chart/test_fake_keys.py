@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.cases import Case
-from chartproof.chart.fake_keys import with_fake_keys
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import pytest
 
-from chartproof.chart import go_runtime
+from chartproof.chart.helm import go_runtime
 
 LINT = ["/bin/chartproof", "lint", "chart"]
 

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
-from chartproof.chart.kube_version import allows, resolved
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.kube_version import allows, resolved
+from chartproof.chart.helm.options import RenderOptions
 from tests.support.charts import chart
 
 SEEN = "capabilities/templates/seen.yaml"

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.pinning import EARLY, LATE, Draw, render_pinned
-from chartproof.chart.render import TemplateError
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.pinning import EARLY, LATE, Draw, render_pinned
+from chartproof.chart.rendering.render import TemplateError
 from tests.support.inline import write_chart
 
 PEM = r"-----BEGIN [A-Z ]+-----\n.+\n-----END [A-Z ]+-----\n"

@@ -12,7 +12,7 @@ import httpx
 import pytest
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
+from chartproof.chart.helm import helm_sdk
 
 
 @dataclass

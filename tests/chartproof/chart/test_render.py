@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.render import TemplateError, ValuesError, render
 from chartproof.chart.values import load_values
 from chartproof.errors import InputError
 from tests.support.charts import CHARTS, chart

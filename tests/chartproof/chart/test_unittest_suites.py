@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 from typer.testing import CliRunner
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Severity
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.template_selection import is_selected
-from chartproof.chart.unittest_suites import find_case, suite_cases
+from chartproof.chart.config.cases import Case
+from chartproof.chart.config.unittest_suites import find_case, suite_cases
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.template_selection import is_selected
 from chartproof.cli.main import app
 from chartproof.errors import InputError
+from chartproof.lint.findings import Severity
 from chartproof.lint.options import LintOptions
 from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES
 from chartproof.lint.rules import RULES

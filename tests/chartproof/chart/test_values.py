@@ -9,8 +9,8 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.render import render
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.rendering.render import render
 from chartproof.chart.values import load_values, merge, parse_overrides, set_values
 from chartproof.errors import InputError
 from tests.support.charts import CHARTS, chart

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 import yaml
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.diff.objects import immutable_fields
 from chartproof.diff.pairing import Pair, Resource
 from tests.support.charts import chart

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart import helm_sdk
 from chartproof.chart.dependencies import download_missing
+from chartproof.chart.helm import helm_sdk
 from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
 from tests.support.archives import packed

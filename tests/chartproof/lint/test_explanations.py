@@ -3,10 +3,10 @@
 import pytest
 import typer
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Severity
+from chartproof.chart.config.cases import Case
 from chartproof.cli.lint import explain
 from chartproof.lint.explanations import EXPLAINED
+from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES
 from chartproof.lint.run import lint
 from tests.support.charts import chart

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import Change, Kind, apply, format_options, is_generated
 from chartproof.chart.generated.samples import marker_of
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint, lint_with_waivers
 from tests.support.helm import HELMS, Helm
 from tests.support.inline import write_chart

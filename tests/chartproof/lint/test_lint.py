@@ -9,10 +9,10 @@ import pytest
 from rich.console import Console
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import InputError
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.options import LintOptions
 from chartproof.lint.report_text import TextReport
 from chartproof.lint.run import Report, lint

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.config.cases import Case
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 

@@ -3,8 +3,8 @@
 import json
 from xml.etree import ElementTree as Xml
 
-from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.report_formats import as_github, as_json, as_junit, as_sarif
 from chartproof.lint.waivers import Waived
 

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.config.cases import Case
 from chartproof.errors import InputError
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint_with_waivers
 from chartproof.lint.waivers import (
     Triage,

@@ -7,7 +7,7 @@ from textwrap import dedent
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm.options import RenderOptions
 from chartproof.testing.snapshots.files import Texts
 from chartproof.testing.snapshots.texts import render_snapshots
 from tests.support.inline import write_chart

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
+from chartproof.chart.helm import helm_sdk
 from chartproof.testing.snapshots.writer import to_yaml
 
 MEANINGFUL = [": ", " #", *":#-?,[]{}&*!|>", "- "]

@@ -11,13 +11,14 @@ from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk, loader
-from chartproof.chart.archive import Files, is_schema, pack_files, unpack_files
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import load_case, load_cases
-from chartproof.chart.includes import Includes
-from chartproof.chart.kube_version import fits
-from chartproof.chart.template import with_actions
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
+from chartproof.chart.helm.kube_version import fits
+from chartproof.chart.source import loader
+from chartproof.chart.templates.includes import Includes
+from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values import parse
 from chartproof.chart.values_schema import ExternalRef, strip_external_refs
 from chartproof.errors import InputError

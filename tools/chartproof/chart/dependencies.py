@@ -7,10 +7,11 @@ from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk, loader
 from chartproof.chart.chart import Chart
-from chartproof.chart.download import INDEX_MIB, download
-from chartproof.chart.kube_version import fits
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.download import INDEX_MIB, download
+from chartproof.chart.helm.kube_version import fits
+from chartproof.chart.source import loader
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.paths import each

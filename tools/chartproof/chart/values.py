@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
+from chartproof.chart.helm import helm_sdk
 from chartproof.errors import InputError
 from chartproof.paths import FieldPath
 

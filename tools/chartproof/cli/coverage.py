@@ -63,7 +63,7 @@ def coverage(
 def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dict[Path, Coverage]:
     from chartproof.chart.chart import Chart
     from chartproof.chart.config.file import base_case
-    from chartproof.chart.unittest_suites import find_case, suite_cases
+    from chartproof.chart.config.unittest_suites import find_case, suite_cases
     from chartproof.testing.coverage import measure
 
     chart = Chart.load(path)

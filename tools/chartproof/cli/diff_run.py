@@ -12,8 +12,8 @@ from tempfile import TemporaryDirectory
 from rich.console import Console
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.loader import read_metadata
-from chartproof.chart.repository import find_charts, fork_point, is_library
+from chartproof.chart.source.loader import read_metadata
+from chartproof.chart.source.repository import find_charts, fork_point, is_library
 from chartproof.cli.selection import Selection, require_rereadable, select
 from chartproof.diff import CaseSelection, Level, Verdict, compare_charts
 from chartproof.diff.markdown import COMMENT_LIMIT, format_markdown

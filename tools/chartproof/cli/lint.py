@@ -86,9 +86,9 @@ def lint(
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
     """Lint charts with the given values, or with their defaults, every case and generated ones."""
-    from chartproof.chart.findings import Severity
     from chartproof.cli.lint_run import LintRun
     from chartproof.cli.selection import require_rereadable, select
+    from chartproof.lint.findings import Severity
     from chartproof.lint.options import LintOptions
 
     if update_baseline and request.has_values:

@@ -8,10 +8,10 @@ from pathlib import Path
 import typer
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding, Severity
 from chartproof.cli.request import Request
 from chartproof.cli.selection import Selection
 from chartproof.lint.explanations import CHART_LOADS
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.options import LintOptions
 from chartproof.lint.report_formats import FORMATS
 from chartproof.lint.report_text import TextReport

@@ -63,7 +63,7 @@ def _print_version(is_requested: bool) -> None:
     if is_requested:
         from importlib.metadata import version
 
-        from chartproof.chart.helm_sdk import helm_version
+        from chartproof.chart.helm.helm_sdk import helm_version
 
         echo(f"chartproof {version('chartproof')}, with Helm {helm_version()}")
         raise typer.Exit

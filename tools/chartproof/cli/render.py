@@ -23,7 +23,7 @@ def render(
 ) -> None:
     """Print the manifests in install order, as `helm template` does."""
     from chartproof.chart.chart import Chart
-    from chartproof.chart.render import render as render_chart
+    from chartproof.chart.rendering.render import render as render_chart
 
     case = request.case(chart)
     loaded = Chart.load(chart)

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm.options import RenderOptions
 from chartproof.cli import options
 
 if TYPE_CHECKING:
-    from chartproof.chart.cases import Case
+    from chartproof.chart.config.cases import Case
     from chartproof.chart.values import Override
 
 CaseName = Annotated[
@@ -70,7 +70,7 @@ class Request:
         """Return the case that the command line describes. Raises InputError."""
         from chartproof.chart.chart import check_chart_path
         from chartproof.chart.config.file import base_case
-        from chartproof.chart.unittest_suites import find_case
+        from chartproof.chart.config.unittest_suites import find_case
 
         check_chart_path(chart)
         if self.case_name:
@@ -82,7 +82,7 @@ class Request:
     def cases(self, chart: Path) -> list[Case]:
         """Return the case, plus the chart's cases if no values were given. Raises InputError."""
         from chartproof.chart.config.file import load_cases
-        from chartproof.chart.unittest_suites import suite_cases
+        from chartproof.chart.config.unittest_suites import suite_cases
 
         first = self.case(chart)
         if self.has_values:

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 import typer
 
-from chartproof.chart import repository
+from chartproof.chart.source import repository
 from chartproof.errors import ChartproofError, InputError
 from chartproof.isolation import map_charts
 from chartproof.terminal import echo, pluralize

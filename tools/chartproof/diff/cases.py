@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
 from chartproof.errors import InputError, nearest
 
 DEFAULTS = "defaults"

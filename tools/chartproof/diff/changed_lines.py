@@ -7,11 +7,11 @@ from difflib import SequenceMatcher
 from itertools import groupby
 from typing import NamedTuple
 
-from chartproof.chart.branches import Branch, branches
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.reach import Reach
-from chartproof.chart.template import with_actions
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.reach import Reach
+from chartproof.chart.templates.branches import Branch, branches
+from chartproof.chart.templates.lexer import with_actions
 from chartproof.errors import InputError
 
 _COMMENT = re.compile(r"\{\{-?\s*/\*")

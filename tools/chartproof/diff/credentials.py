@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.comparison import MISSING, FieldChange, field_changes
 from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Key, Resource

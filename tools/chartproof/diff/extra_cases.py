@@ -8,15 +8,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
+from chartproof.chart.config.unittest_suites import suite_cases
 from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.generated.goals import changes_for, combine
 from chartproof.chart.generated.search import Search, failure_key, generate
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.reach import Reach
-from chartproof.chart.template_selection import is_selected
-from chartproof.chart.unittest_suites import suite_cases
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.reach import Reach
+from chartproof.chart.rendering.template_selection import is_selected
 from chartproof.diff.change import is_digest
 from chartproof.diff.changed_lines import ChangedLines, Lines
 from chartproof.diff.upgrade import render_parsed

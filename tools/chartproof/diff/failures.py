@@ -6,11 +6,11 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.archive import pack_files
 from chartproof.chart.chart import Chart
-from chartproof.chart.manifest import ManifestError
-from chartproof.chart.release import Release
-from chartproof.chart.render import TemplateError, ValuesError
+from chartproof.chart.helm.archive import pack_files
+from chartproof.chart.rendering.manifest import ManifestError
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import TemplateError, ValuesError
 from chartproof.chart.values import merge
 from chartproof.diff.change import CHART_YAML, VALUES, Change, Level
 from chartproof.diff.invalid import new_violations

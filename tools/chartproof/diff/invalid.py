@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.diff.change import Change, Level
 from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
 from chartproof.kubernetes.hooks import events

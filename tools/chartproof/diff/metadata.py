@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from itertools import groupby
 
 from chartproof import yamlio
-from chartproof.chart import kube_version
 from chartproof.chart.chart import Chart
+from chartproof.chart.helm import kube_version
 from chartproof.diff.change import CHART_YAML, Change, Level, bump_between
 
 _OLDEST_MINOR, _NEWEST_MINOR = 16, 60

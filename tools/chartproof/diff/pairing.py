@@ -12,7 +12,7 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from chartproof import yamlio
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.comparison import FieldChange, field_changes
 from chartproof.kubernetes.defaults import only_changes_default
 from chartproof.kubernetes.quantities import quantity

@@ -9,10 +9,10 @@ from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
 from chartproof.chart.dependencies import download_missing
-from chartproof.chart.download import ARCHIVE_MIB, INDEX_MIB, download
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.download import ARCHIVE_MIB, INDEX_MIB, download
 from chartproof.errors import InputError
 from chartproof.git import Git, find_clone, path_in
 from chartproof.registry_login import registry_config

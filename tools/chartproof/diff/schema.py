@@ -8,7 +8,7 @@ from jsonschema.exceptions import SchemaError
 from jsonschema.validators import validator_for
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.schema_comparison import REFUSED, REQUIRED, narrowings
 from chartproof.diff.upgrade import Upgrade

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change
 from chartproof.diff.redaction import HIDDEN, HIDDEN_CHANGED, hidden_change, is_secret_name

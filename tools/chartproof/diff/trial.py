@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from enum import IntEnum
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.chart.values import with_value
 from chartproof.diff.upgrade import Upgrade, render_parsed
 from chartproof.errors import ChartproofError

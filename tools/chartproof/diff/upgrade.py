@@ -6,12 +6,12 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.pinning import Draw, render_pinned
-from chartproof.chart.release import Release
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.pinning import Draw, render_pinned
+from chartproof.chart.rendering.release import Release
 from chartproof.diff.baseline import split_upgrade
 from chartproof.diff.pairing import Pairing, Resource, pair_objects, with_string_data_merged
 from chartproof.errors import ChartproofError

@@ -5,8 +5,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.cases import CaseSelection, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, cached_per_release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release, cached_per_release
 from chartproof.kubernetes.texts import name_of, text_at, texts, without_blobs, without_comments
 from chartproof.paths import FieldPath, dig, each, fields
 

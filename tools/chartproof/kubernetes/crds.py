@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.schemas import Schemas, Violation, group_of
 from chartproof.kubernetes.served import schemas_of

@@ -6,7 +6,7 @@ Source: pkg/apis/{core,apps,batch,rbac,scheduling,storage}/v1/defaults.go in Kub
 from collections.abc import Mapping
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.comparison import MISSING, FieldChange
 from chartproof.kubernetes.pods import TEMPLATE
 from chartproof.kubernetes.scope import api_group

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET

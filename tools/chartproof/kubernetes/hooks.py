@@ -4,8 +4,8 @@ Helm runs an event's hooks one at a time, ordered by weight, name and kind (pkg/
 After the last one, it deletes those with the `hook-succeeded` policy.
 """
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.render import INSTALL_ORDER
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.render import INSTALL_ORDER
 
 INSTALL = "install"
 """The event at which regular objects are created."""

@@ -8,7 +8,7 @@ apiextensions-apiserver.
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.comparison import FieldChange
 from chartproof.kubernetes.scope import api_group
 from chartproof.paths import dig, pattern

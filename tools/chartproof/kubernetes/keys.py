@@ -1,6 +1,6 @@
 """The keys of ConfigMaps and Secrets."""
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.paths import fields
 
 _FILLED_IN = {"kubernetes.io/service-account-token": ["token", "ca.crt", "namespace"]}

@@ -1,7 +1,7 @@
 """Objects that operators create for a release's custom resources."""
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import custom_resources
 from chartproof.kubernetes.reference_fields import SECRET
 from chartproof.kubernetes.schemas import group_of

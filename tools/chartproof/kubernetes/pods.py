@@ -5,8 +5,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, cached_per_release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release, cached_per_release
 from chartproof.paths import FieldPath, each, fields
 
 TEMPLATE: dict[str, FieldPath] = {

@@ -3,7 +3,7 @@
 import re
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import leaves
 

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.paths import each
 
 _CREATE = {"create", "*"}

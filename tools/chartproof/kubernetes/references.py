@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.chart.kinds import effective_namespace
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, cached_per_release
+from chartproof.chart.helm.kinds import effective_namespace
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release, cached_per_release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.reference_fields import (
     BACKENDS,

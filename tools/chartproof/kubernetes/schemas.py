@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from jsonschema_rs import Draft202012, Draft202012Validator, Registry, ValidationError
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.errors import ChartproofError, nearest
 from chartproof.paths import FieldPath, dig, fields
 

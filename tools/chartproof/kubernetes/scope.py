@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import Any
 
-from chartproof.chart.kinds import effective_namespace
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.helm.kinds import effective_namespace
+from chartproof.chart.rendering.manifest import Manifest
 
 SYSTEM_NAMESPACES = {"kube-system", "kube-public"}
 """System namespaces, which contain objects that don't come from the release."""

@@ -2,9 +2,9 @@
 
 from functools import lru_cache
 
-from chartproof.chart import kube_version
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.helm import kube_version
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.keyed_lists import Duplicate, duplicates
 from chartproof.kubernetes.schemas import (
     Schemas,

@@ -3,8 +3,8 @@
 import re
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import selected
 from chartproof.kubernetes.texts import text_at, texts
 from chartproof.paths import dig, each

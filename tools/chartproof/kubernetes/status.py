@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.paths import FieldPath, dig, each, fields
 
 _UNKNOWN_FIELD = re.compile(r'unknown field "([^"]+)"')

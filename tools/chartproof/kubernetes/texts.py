@@ -4,8 +4,8 @@ import base64
 import re
 from collections.abc import Iterator
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.paths import FieldPath, dig, each, fields
 

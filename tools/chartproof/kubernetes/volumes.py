@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.keys import keys_of
 from chartproof.kubernetes.pods import Pod
 from chartproof.kubernetes.reference_fields import CONFIG_MAP, SECRET

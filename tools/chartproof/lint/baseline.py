@@ -11,9 +11,9 @@ from typing import NamedTuple
 
 from chartproof import yamlio
 from chartproof.chart.config.node import Node
-from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.generated.changes import is_generated
 from chartproof.files import write
+from chartproof.lint.findings import Finding, Severity
 from chartproof.workspace import Workspace
 
 BASELINE_FILE = "chartproof-baseline.yaml"

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.config.cases import Case
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.mentions import Mentions
 from chartproof.paths import FieldPath, format_path
 

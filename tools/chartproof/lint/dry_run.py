@@ -10,14 +10,14 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import Any
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity, across_cases
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.release import Release
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.api_server import ApiServer, Resource, Response, connect
 from chartproof.kubernetes.crds import CRD, definition_in
 from chartproof.kubernetes.status import causes, without_secrets
 from chartproof.lint.explanations import SERVER_ACCEPTS_THE_OBJECT
+from chartproof.lint.findings import Finding, Severity, across_cases
 from chartproof.paths import dig, each, fields
 
 _FALLBACK_NAMESPACE = "default"

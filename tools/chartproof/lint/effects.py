@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.values import merge, with_value
 from chartproof.paths import FieldPath, dig
 

@@ -6,7 +6,7 @@ from importlib.resources import files
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.findings import Severity
+from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES, Documented
 from chartproof.lint.waivers import UNUSED
 from chartproof.paths import fields

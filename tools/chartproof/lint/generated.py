@@ -6,19 +6,19 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.fake_keys import with_fake_keys
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.generated.samples import MARKER
 from chartproof.chart.generated.search import Failure, Search, failure_key, generate, render_error
-from chartproof.chart.manifest import ManifestError
-from chartproof.chart.reach import Reach, branches_of
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.fake_keys import with_fake_keys
+from chartproof.chart.rendering.manifest import ManifestError
+from chartproof.chart.rendering.reach import Reach, branches_of
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import ChartproofError, InputError
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES, is_key_in_template, path_of
 from chartproof.lint.partly_honored import find_partly_honored
 from chartproof.lint.rules import RULES, Rule

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.template import actions
+from chartproof.chart.templates.lexer import actions
 from chartproof.paths import FieldPath, each
 
 _ALIAS = re.compile(r"(\$\w+)\s*:?=\s*[$\w.]*\.Values\s*-?\}\}")

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from chartproof.chart.findings import Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.pods import pods_in
 from chartproof.kubernetes.rbac import may_create_pods
+from chartproof.lint.findings import Severity
 from chartproof.paths import fields
 
 

@@ -10,16 +10,16 @@ from collections.abc import Collection, Iterator, Mapping, MutableMapping, Seque
 from dataclasses import replace
 from typing import Any
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.fake_keys import with_fake_keys
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.release import Release
-from chartproof.chart.render import TemplateError, ValuesError, render
-from chartproof.chart.template_selection import is_selected, with_selected_templates
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.fake_keys import with_fake_keys
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import TemplateError, ValuesError, render
+from chartproof.chart.rendering.template_selection import is_selected, with_selected_templates
 from chartproof.errors import ChartproofError
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map

@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.generated.changes import Change, Changes, Kind, fewest
 from chartproof.chart.generated.samples import is_kubernetes_field, marker_of
 from chartproof.chart.generated.search import NAMESPACES, Search
 from chartproof.chart.generated.usage import ASSIGNED, TESTED, Path, Usage
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.chart.values import paths
 from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import VALUE_IS_HONORED
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, format_path, leaves
 
 _Field = tuple[Manifest, FieldPath]

@@ -8,8 +8,8 @@ from typing import Any
 from urllib.parse import quote
 from xml.etree import ElementTree as Xml
 
-from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.explanations import EXPLAINED
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.waivers import Waived
 from chartproof.terminal import NOT_XML, sanitize
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from rich.console import Console
 from rich.text import Text
 
-from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.generated import Reached
 from chartproof.lint.repository import IN_BASELINE
 from chartproof.lint.run import Report

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.repository import find_charts, is_library
+from chartproof.chart.source.repository import find_charts, is_library
 from chartproof.lint.baseline import Baseline
 from chartproof.lint.explanations import EXPLAINED
+from chartproof.lint.findings import Finding
 from chartproof.lint.run import Report
 from chartproof.lint.waivers import (
     Waived,

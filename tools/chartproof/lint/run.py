@@ -6,14 +6,13 @@ from itertools import chain
 from pathlib import Path
 from typing import NamedTuple
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.fake_keys import with_fake_keys
-from chartproof.chart.findings import Finding, Severity, across_cases, sort_key
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.release import Release
-from chartproof.chart.render import TemplateError, ValuesError, render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.rendering.fake_keys import with_fake_keys
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import TemplateError, ValuesError, render
 from chartproof.kubernetes.crds import unchecked_kinds
 from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import (
@@ -24,6 +23,7 @@ from chartproof.lint.explanations import (
     VALUES_ARE_ACCEPTED,
 )
 from chartproof.lint.extra_crds import read_crds
+from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.generated import Reached, check_generated
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
 from chartproof.lint.partial_cases import with_partial_cases

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.file import environments_of
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.loader import Source
+from chartproof.chart.source.loader import Source
 from chartproof.lint.explanations import CHART_LOADS
+from chartproof.lint.findings import Finding, Severity
 
 _LARGE_BYTES = 256 * 1024
 """A release's Secret holds 1 MiB, after two rounds of base64."""

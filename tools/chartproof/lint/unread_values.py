@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import FEATURE_SWITCHES
 from chartproof.chart.values import paths, with_value
 from chartproof.lint.context import LintContext

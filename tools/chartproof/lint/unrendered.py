@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding
+from chartproof.chart.config.cases import Case
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
+from chartproof.lint.findings import Finding
 from chartproof.lint.run import Report
 
 _ADVICE = (

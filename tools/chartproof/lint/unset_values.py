@@ -13,13 +13,13 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import TemplateError, render, render_files
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.render import TemplateError, render, render_files
 from chartproof.chart.values import merge, paths, with_value
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
+from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath, leaves
 
 _PLACEHOLDER = "unsetvalue"

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.served import schemas_of
 from chartproof.kubernetes.validation.nodes import Checks, validate
+from chartproof.lint.findings import Finding
 
 
 def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:

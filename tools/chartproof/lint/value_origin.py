@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release, cached_per_release
-from chartproof.chart.render import render
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release, cached_per_release
+from chartproof.chart.rendering.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at

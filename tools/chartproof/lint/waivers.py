@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from chartproof.chart.config.file import sections, shared_sections
 from chartproof.chart.config.node import Node
-from chartproof.chart.findings import Finding, Severity
 from chartproof.errors import InputError, nearest
+from chartproof.lint.findings import Finding, Severity
 
 UNUSED = "waiver-is-used"
 """The rule id for unused waivers."""

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.archive import unpack_files
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
 
 

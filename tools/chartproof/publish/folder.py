@@ -9,8 +9,8 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
 from chartproof.chart.config.node import Node
+from chartproof.chart.helm import helm_sdk
 from chartproof.errors import InputError
 from chartproof.files import PART, write
 from chartproof.publish.archives import Archive, Outcome, sha256

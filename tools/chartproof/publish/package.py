@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import helm_sdk
 from chartproof.chart.chart import Chart
-from chartproof.chart.inputs import find_inputs
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.source.inputs import find_inputs
 from chartproof.errors import InputError
 from chartproof.files import write
 from chartproof.git import Git, find_clone

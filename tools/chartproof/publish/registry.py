@@ -7,8 +7,8 @@ from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.download import ARCHIVE_MIB, download
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.download import ARCHIVE_MIB, download
 from chartproof.errors import ChartproofError, InputError
 from chartproof.publish.archives import Archive, Outcome, sha256
 from chartproof.registry_login import registry_config

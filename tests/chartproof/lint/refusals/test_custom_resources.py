@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from chartproof.lint.rules import RULES
 from tests.chartproof.lint.refusals.verdicts import WIDGETS
 from tests.support.command_line import Run, runner

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.render import TemplateError, render
+from chartproof.chart.rendering.render import TemplateError, render
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from tests.support.helm import Helm
 from tests.support.inline import found_with, write_chart

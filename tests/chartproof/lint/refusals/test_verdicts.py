@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
 from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.rules import RULES
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, Row, write_table

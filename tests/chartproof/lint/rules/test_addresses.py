@@ -5,8 +5,8 @@ import json
 
 import pytest
 
-from chartproof.chart.findings import Severity
 from chartproof.kubernetes.exposed_secrets import find_secrets
+from chartproof.lint.findings import Severity
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.findings import found, location_of
 from tests.support.inline import found_in, messages

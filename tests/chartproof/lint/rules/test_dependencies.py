@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity
 from tests.support.findings import found
 from tests.support.inline import CHART_YAML, found_with, write_chart
 

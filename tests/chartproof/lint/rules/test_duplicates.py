@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from chartproof import Chart
-from chartproof.chart import helm_sdk
-from chartproof.chart.findings import Severity
+from chartproof.chart.helm import helm_sdk
+from chartproof.lint.findings import Severity
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.charts import CHARTS
 from tests.support.findings import found, location_of

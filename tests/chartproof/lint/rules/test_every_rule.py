@@ -11,12 +11,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from chartproof import Chart, RenderOptions, yamlio
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import examples
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from scripts.rules_page import PAGE, page

@@ -5,8 +5,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.render import render
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.rendering.render import render
 from chartproof.lint.rules import RULES
 from tests.support.findings import found, location_of
 from tests.support.inline import found_in, write_chart

@@ -2,7 +2,7 @@
 
 import pytest
 
-from chartproof.chart.findings import Severity
+from chartproof.lint.findings import Severity
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.findings import found
 from tests.support.inline import found_in, messages

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.lint.options import LintOptions
 from chartproof.lint.run import lint
 from tests.support.inline import found_in, write_chart

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.findings import Severity
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.render import render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.render import render
 from chartproof.kubernetes.schemas import versions
+from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.findings import found, location_of

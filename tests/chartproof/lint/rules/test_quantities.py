@@ -2,7 +2,7 @@
 
 import pytest
 
-from chartproof.chart.options import RenderOptions
+from chartproof.chart.helm.options import RenderOptions
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.inline import found_in
 

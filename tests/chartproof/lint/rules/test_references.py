@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from tests.support.findings import found, location_of
 from tests.support.inline import found_in, messages, write_chart

@@ -4,8 +4,8 @@ import base64
 
 import pytest
 
-from chartproof.chart.findings import Severity
 from chartproof.kubernetes.exposed_secrets import find_secrets
+from chartproof.lint.findings import Severity
 from tests.support.findings import found
 from tests.support.inline import found_in
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from chartproof.chart.findings import Severity
-from chartproof.chart.render import render
+from chartproof.chart.rendering.render import render
+from chartproof.lint.findings import Severity
 from chartproof.lint.rules import RULES
 from tests.support.charts import chart
 from tests.support.findings import found, location_of

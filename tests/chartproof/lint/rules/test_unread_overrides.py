@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.findings import Finding
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
 from tests.support.inline import CHART_YAML, write_chart
 

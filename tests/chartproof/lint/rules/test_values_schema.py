@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 from chartproof import Chart
-from chartproof.chart.findings import Severity
+from chartproof.lint.findings import Severity
 from tests.support.charts import CHARTS
 from tests.support.findings import found
 from tests.support.inline import CHART_YAML, found_with, messages, write_chart

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from chartproof.chart.cases import Case
-from chartproof.chart.render import render_files
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.render import render_files
 from chartproof.errors import InputError
 from chartproof.testing.coverage import Coverage, measure
 from tests.support.inline import write_chart
@@ -112,7 +112,7 @@ def test_many_branches_of_a_case_take_few_renders(
         calls.append(args)
         return render_files(*args)
 
-    monkeypatch.setattr("chartproof.chart.reach.render_files", counting)
+    monkeypatch.setattr("chartproof.chart.rendering.reach.render_files", counting)
     coverage = covered({"templates/a.yaml": template + 9 * "{{ if .Values.a }}{{ end }}\n"}, {})
     assert len([it for it in coverage.taken if it.condition == "if .Values.a"]) == 9
     assert len(calls) == renders

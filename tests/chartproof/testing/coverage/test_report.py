@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.testing.coverage import Coverage, measure, report
 from tests.support.inline import write_chart
 

@@ -1,1 +1,1 @@
-"""chartproof.yaml, the configuration of a chart or a repository."""
+"""Cases and settings, from chartproof.yaml, values files and helm-unittest suites."""

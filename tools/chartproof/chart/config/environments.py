@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import apply
 from chartproof.encryption import find_encrypted

@@ -7,7 +7,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.cases import Case, ci_cases
+from chartproof.chart.config.cases import Case, ci_cases
 from chartproof.chart.config.environments import KEYS, Environments
 from chartproof.chart.config.matrix import expand
 from chartproof.chart.config.node import Node

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import product
 
-from chartproof.chart.cases import Case
+from chartproof.chart.config.cases import Case
 from chartproof.chart.config.node import Node
 from chartproof.chart.config.settings import SETTINGS
 

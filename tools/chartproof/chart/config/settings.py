@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case, Mask
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.config.node import Node
 from chartproof.chart.values import merge
 from chartproof.paths import dig, parse_pointer

@@ -7,7 +7,7 @@ from collections import deque
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from chartproof.chart.template import STRING
+from chartproof.chart.templates.lexer import STRING
 
 ITEM = "*"
 """The step of a path that stands for the items of a `range`."""

@@ -10,10 +10,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from chartproof.chart.branches import Branch
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.fake_keys import with_fake_keys
+from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import (
     FEATURE_SWITCHES,
     Change,
@@ -24,11 +22,13 @@ from chartproof.chart.generated.changes import (
 )
 from chartproof.chart.generated.choices import Choices
 from chartproof.chart.generated.goals import Goal, changes_for, combine, goal_for
-from chartproof.chart.manifest import Manifest, ManifestError
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.reach import Reach
-from chartproof.chart.release import Release
-from chartproof.chart.render import ValuesError, render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.fake_keys import with_fake_keys
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.reach import Reach
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import ValuesError, render
+from chartproof.chart.templates.branches import Branch
 from chartproof.errors import ChartproofError
 
 _PLACE = re.compile(r"^(?:  called from )?(?P<file>[^\n:]+)(?::(?P<line>\d+))?", re.MULTILINE)

@@ -17,7 +17,7 @@ from chartproof.chart.generated.expressions import (
     parse,
     value_of,
 )
-from chartproof.chart.template import Action, actions
+from chartproof.chart.templates.lexer import Action, actions
 from chartproof.paths import dig
 
 Path = tuple[str, ...]

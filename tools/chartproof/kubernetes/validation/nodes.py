@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.kubernetes.schemas import Version, Violation, schemas_for
 from chartproof.paths import FieldPath, dig, format_path
 

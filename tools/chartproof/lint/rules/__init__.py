@@ -13,9 +13,9 @@ from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 
 
 @dataclass(frozen=True)

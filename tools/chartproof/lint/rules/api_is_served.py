@@ -11,14 +11,14 @@ only groups and versions.
 from collections.abc import Iterator
 from dataclasses import replace
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError, nearest
 from chartproof.kubernetes.schemas import Schemas, Version, group_of, schemas_for, versions
 from chartproof.kubernetes.served import format_version, schemas_of, version_of
+from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 

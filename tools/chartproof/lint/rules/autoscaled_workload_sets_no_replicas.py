@@ -6,8 +6,8 @@ conflict under server-side apply. The rule knows HorizontalPodAutoscalers and KE
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import dig, fields
 
 SEVERITIES = (Severity.WARNING,)

@@ -7,11 +7,11 @@ to 443. Missing Services are reported by reference-names-an-object.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.references import backend_port, find, is_backend, references
 from chartproof.kubernetes.services import format_ports, is_alias, ports
+from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

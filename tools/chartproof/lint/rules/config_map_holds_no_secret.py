@@ -11,11 +11,11 @@ relies on names, it only warns. A token of plain words is probably an identifier
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.exposed_secrets import find_secrets, is_credential, is_source_code
 from chartproof.kubernetes.references import references
 from chartproof.kubernetes.texts import name_of, text_at, texts
+from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)
 

@@ -8,13 +8,13 @@ the pod is rejected.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.reference_fields import mappings_at
 from chartproof.kubernetes.references import find, references
+from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath, fields
 
 _CONTAINER_FIELDS = {

@@ -7,9 +7,9 @@ reported by item-is-listed-once.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
+from chartproof.lint.findings import Finding
 from chartproof.paths import each
 
 

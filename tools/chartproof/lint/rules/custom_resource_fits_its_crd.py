@@ -8,10 +8,10 @@ are left to `--server`.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import custom_resources, definition_of, validate_resource
 from chartproof.kubernetes.served import schemas_of
+from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

@@ -12,10 +12,10 @@ from typing import Any
 
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.kube_version import allows
+from chartproof.chart.helm.kube_version import allows
 from chartproof.errors import InputError
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import each
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

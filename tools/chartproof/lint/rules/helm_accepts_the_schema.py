@@ -13,8 +13,7 @@ import re
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
-from chartproof.chart.archive import is_schema
-from chartproof.chart.findings import Finding, Severity
+from chartproof.chart.helm.archive import is_schema
 from chartproof.chart.values_schema import (
     ExternalRef,
     Schema,
@@ -23,6 +22,7 @@ from chartproof.chart.values_schema import (
     used_locations,
 )
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import each, fields, format_pointer
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -11,12 +11,12 @@ later hooks.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.hooks import events, unavailable_reason
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.references import Reference, find, references
+from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

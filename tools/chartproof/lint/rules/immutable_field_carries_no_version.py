@@ -16,19 +16,19 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 
-from chartproof.chart import helm_sdk
-from chartproof.chart.archive import repack
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.pinning import FIXED, render_pinned
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.archive import repack
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.pinning import FIXED, render_pinned
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.comparison import field_changes
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.immutable import KINDS, deletes_itself, immutable_parts, is_immutable
 from chartproof.kubernetes.scope import namespace_of
+from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath, indexed
 
 _Key = tuple[str, str, str]

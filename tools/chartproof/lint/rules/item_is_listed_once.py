@@ -11,11 +11,11 @@ their keys come from the Kubernetes schemas.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.served import duplicates_of, schemas_of
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, each, leaves
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

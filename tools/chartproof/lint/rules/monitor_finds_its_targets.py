@@ -7,12 +7,12 @@ monitors that watch Kubernetes itself or only other namespaces.
 
 from collections.abc import Iterator, Sequence
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watched_targets
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
+from chartproof.lint.findings import Finding
 from chartproof.paths import dig, each, fields, leaves
 
 

@@ -9,12 +9,12 @@ Otherwise it is a warning, because the program may never open it.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.texts import text_at, texts_of
 from chartproof.kubernetes.volumes import files, has_path, mounts, volumes
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

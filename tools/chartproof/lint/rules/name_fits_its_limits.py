@@ -11,14 +11,14 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 
-from chartproof.chart.cases import Case
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.names import invalid_names, invalid_pod_names
 from chartproof.kubernetes.pods import pods
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 

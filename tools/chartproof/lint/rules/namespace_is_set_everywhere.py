@@ -10,9 +10,9 @@ kinds that it doesn't know to be namespaced.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
+from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.WARNING,)
 

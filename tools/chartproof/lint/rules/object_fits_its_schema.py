@@ -7,11 +7,11 @@ types such as a number in an environment variable. It covers the CRDs in crds/ t
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import ManifestError
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import ManifestError
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.crds import parsed_objects
 from chartproof.kubernetes.served import schema_violations, schemas_of
+from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 

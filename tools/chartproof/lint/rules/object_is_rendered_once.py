@@ -8,12 +8,12 @@ count as duplicates. Neither does a hook that `hook-succeeded` deletes before th
 from collections.abc import Iterator
 from itertools import combinations
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.hooks import events, is_deleted
 from chartproof.kubernetes.schemas import group_of
 from chartproof.kubernetes.scope import namespace_of
+from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

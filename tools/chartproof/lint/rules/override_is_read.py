@@ -13,12 +13,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from chartproof import yamlio
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
-from chartproof.chart.findings import Finding, Severity, across_cases
+from chartproof.chart.config.cases import Case
 from chartproof.chart.values import load_values, merge, paths, read
 from chartproof.errors import is_typo, nearest
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity, across_cases
 from chartproof.lint.unread_values import find_unread, is_anchored, leaf_paths
 from chartproof.paths import FieldPath, fields, format_path
 

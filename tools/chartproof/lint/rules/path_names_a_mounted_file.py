@@ -11,12 +11,12 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.texts import text_at, texts_of
 from chartproof.kubernetes.volumes import files, has_path, volumes
+from chartproof.lint.findings import Finding
 from chartproof.paths import FieldPath, dig, each
 
 _PATH = re.compile(r"(?<![\w./~$}*-])(?P<path>/[\w.@/-]*[\w@-])(?![\w./]*[$*{?\[<(%])")

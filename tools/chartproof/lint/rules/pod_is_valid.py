@@ -7,9 +7,9 @@ scheduling. `--server` finds the rest.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.validation import pods
+from chartproof.lint.findings import Finding
 from chartproof.lint.validation import findings_of
 
 

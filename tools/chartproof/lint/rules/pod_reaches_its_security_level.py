@@ -7,8 +7,7 @@ Otherwise, a pod below `restricted` gets a note with its level and what blocks t
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pod_security import (
     LEVELS,
     SecurityViolation,
@@ -16,6 +15,7 @@ from chartproof.kubernetes.pod_security import (
     security_violations,
 )
 from chartproof.kubernetes.pods import Pod, pods
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import dig
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)

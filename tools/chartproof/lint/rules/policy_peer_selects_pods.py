@@ -14,11 +14,11 @@ no label looks misspelled, or a label names a rendered custom resource.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods_in
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES
 from chartproof.kubernetes.selectors import is_empty, selects
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import FieldPath, each, fields
 

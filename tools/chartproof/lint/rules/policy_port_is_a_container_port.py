@@ -11,13 +11,13 @@ file. `egress` ports are checked if the destination pods are in the release.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import Pod, pods_in
 from chartproof.kubernetes.ports import format_port, is_configured
 from chartproof.kubernetes.selectors import policy_pods, selects
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, each, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -11,11 +11,11 @@ config file or the probe's own values. Probes of other hosts are skipped.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import HANDLERS, Pod, pods
 from chartproof.kubernetes.ports import is_configured
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, each, fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -6,9 +6,9 @@ amounts, unknown resources, a GPU request without an equal limit, and a claim wi
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.validation import resources
+from chartproof.lint.findings import Finding
 from chartproof.lint.validation import findings_of
 
 

@@ -7,11 +7,11 @@ left to reference-names-an-object.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.keys import keys_of
 from chartproof.kubernetes.references import find, references
+from chartproof.lint.findings import Finding
 
 
 def check(release: Release) -> Iterator[Finding]:

@@ -33,15 +33,15 @@ These don't have to be rendered:
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.kinds import PROVIDED_BY_CLUSTER
-from chartproof.chart.release import Release
+from chartproof.chart.helm.kinds import PROVIDED_BY_CLUSTER
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)

@@ -10,10 +10,10 @@ The size is an estimate, so a release close to the limit gets a warning.
 from collections import Counter
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
-from chartproof.chart.release_size import may_exceed, secret_size, sizes_by_file
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.validation.objects import MAX_DATA_BYTES
+from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.release_size import may_exceed, secret_size, sizes_by_file
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 

@@ -11,14 +11,14 @@ that operators or controllers create.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.generated import Target, generated_objects
 from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.rbac import kinds_of, may_create
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 from chartproof.paths import FieldPath, dig, each
 

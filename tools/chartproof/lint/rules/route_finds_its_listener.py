@@ -7,10 +7,10 @@ reference-names-an-object.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.references import find, references
+from chartproof.lint.findings import Finding
 from chartproof.paths import dig, each
 
 

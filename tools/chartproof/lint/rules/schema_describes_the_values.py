@@ -13,10 +13,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
 from chartproof.chart.values_schema import Schema, is_known, known_keys
 from chartproof.errors import nearest
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, fields, format_path
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)

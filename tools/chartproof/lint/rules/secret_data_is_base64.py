@@ -10,8 +10,8 @@ eight or more printable characters. It skips cryptographic keys, which are often
 import base64
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import fields
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -6,11 +6,11 @@ selector's labels. Define the labels in a named template and include it in both 
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import pods, unmatched
 from chartproof.kubernetes.selectors import unsatisfied_expressions
+from chartproof.lint.findings import Finding
 from chartproof.paths import fields
 
 _SELECTOR = ("spec", "selector")

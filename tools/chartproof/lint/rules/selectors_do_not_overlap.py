@@ -8,10 +8,10 @@ such as `app.kubernetes.io/component`.
 from collections.abc import Iterator
 from itertools import permutations
 
-from chartproof.chart.findings import Finding
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.selectors import matches
+from chartproof.lint.findings import Finding
 from chartproof.paths import fields
 
 _CONTROLLERS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")

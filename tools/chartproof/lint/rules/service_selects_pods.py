@@ -9,10 +9,10 @@ no label looks misspelled, or a label names a rendered custom resource.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import selected
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import dig, fields
 

@@ -8,11 +8,11 @@ warnings, because the selector may target another release.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import Pod, pods, pods_in
 from chartproof.kubernetes.reference_fields import mappings_at
 from chartproof.kubernetes.selectors import selects
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.nearest_pods import nearest_miss
 from chartproof.paths import FieldPath, fields
 

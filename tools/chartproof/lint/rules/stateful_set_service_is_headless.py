@@ -7,10 +7,10 @@ warning if there are several pods or the release uses such a name, and a note ot
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.services import is_headless, needs_pod_dns
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import dig, fields
 
 SEVERITIES = (Severity.WARNING, Severity.NOTE)

@@ -8,11 +8,11 @@ value called targetPort.
 from collections.abc import Iterator
 from typing import Any
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.pods import selected
 from chartproof.kubernetes.ports import format_port, is_configured
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import each
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

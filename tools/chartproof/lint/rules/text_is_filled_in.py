@@ -10,9 +10,9 @@ in values files as floats, so pipe large ones through `int64`.
 import re
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.texts import text_at
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import leaves
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -22,9 +22,8 @@ note for:
 import re
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.addresses import Address, addresses, has_release_prefix, service_of
 from chartproof.kubernetes.operators import operator_resource_for
@@ -32,6 +31,7 @@ from chartproof.kubernetes.scope import exists_in_every_cluster
 from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
 from chartproof.kubernetes.texts import name_of, text_at
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)

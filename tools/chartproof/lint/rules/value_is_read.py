@@ -7,8 +7,8 @@ the notes but not random lines. It retries with the neighboring flags enabled.
 
 from collections.abc import Iterator
 
-from chartproof.chart.findings import Finding, Severity
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.unread_values import find_unread, is_anchored, leaf_paths
 from chartproof.paths import format_path
 

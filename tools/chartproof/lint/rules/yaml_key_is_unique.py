@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
 
-from chartproof.chart.findings import Finding, Severity
-from chartproof.chart.release import Release
+from chartproof.chart.rendering.release import Release
 from chartproof.lint.context import LintContext
+from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import format_path
 from chartproof.yamlio import DuplicateKey, decode, duplicate_keys, read_text
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from chartproof.chart.branches import Branch
+from chartproof.chart.templates.branches import Branch
 
 
 @dataclass(frozen=True)

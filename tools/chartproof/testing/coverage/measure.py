@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.search import generate
-from chartproof.chart.reach import Reach, branches_of
-from chartproof.chart.render import ValuesError, render_files
+from chartproof.chart.rendering.reach import Reach, branches_of
+from chartproof.chart.rendering.render import ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage
 from chartproof.threads import parallel_map
 

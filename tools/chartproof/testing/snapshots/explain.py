@@ -7,15 +7,15 @@ from functools import cached_property
 from os.path import relpath
 from pathlib import Path
 
-from chartproof.chart.cases import Case, Mask
 from chartproof.chart.chart import Chart
-from chartproof.chart.identity import by_file_name
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.nondeterminism import random_fields
-from chartproof.chart.pinning import Draw
-from chartproof.chart.release import Release
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case, Mask
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.pinning import Draw
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, format_path, indexed
+from chartproof.testing.snapshots.identity import by_file_name
+from chartproof.testing.snapshots.nondeterminism import random_fields
 from chartproof.text_diff import new_paths
 
 _MAX_CAUSES = 5

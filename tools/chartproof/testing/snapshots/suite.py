@@ -9,19 +9,19 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
-from chartproof.chart.cases import Case
 from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import base_case, load_cases
-from chartproof.chart.loader import would_load
-from chartproof.chart.nondeterminism import suggest_masks
-from chartproof.chart.pinning import FIXED
-from chartproof.chart.render import ValuesError, render_files
+from chartproof.chart.rendering.pinning import FIXED
+from chartproof.chart.rendering.render import ValuesError, render_files
+from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
 from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.location import read_pins
+from chartproof.testing.snapshots.nondeterminism import suggest_masks
 from chartproof.testing.snapshots.texts import render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
 from chartproof.text_diff import difference

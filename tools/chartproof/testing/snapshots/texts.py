@@ -5,16 +5,16 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from chartproof.chart.cases import Case, Mask
 from chartproof.chart.chart import Chart
-from chartproof.chart.identity import Identity, file_names
-from chartproof.chart.manifest import Manifest
-from chartproof.chart.masks import masked
-from chartproof.chart.options import RenderOptions
-from chartproof.chart.pinning import Draw, render_pinned
-from chartproof.chart.render import render
+from chartproof.chart.config.cases import Case, Mask
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.pinning import Draw, render_pinned
+from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.testing.snapshots.files import NOTES, Text, Texts
+from chartproof.testing.snapshots.identity import Identity, file_names
+from chartproof.testing.snapshots.masks import masked
 from chartproof.testing.snapshots.versions import without_app_version_label
 from chartproof.testing.snapshots.writer import to_yaml
 

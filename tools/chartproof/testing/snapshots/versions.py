@@ -5,9 +5,9 @@ from dataclasses import replace
 from typing import Any
 
 from chartproof import yamlio
-from chartproof.chart import helm_sdk
-from chartproof.chart.archive import repack
 from chartproof.chart.chart import Chart
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.archive import repack
 from chartproof.paths import each, fields
 
 PINNED_VERSION = "0.0.0"

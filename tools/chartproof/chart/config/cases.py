@@ -1,0 +1,93 @@
+"""Test cases: named sets of values and render options."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.values import Override, load_values, merge
+from chartproof.workspace import Workspace
+
+_SUFFIX = "-values.yaml"
+
+
+@dataclass(frozen=True)
+class Mask:
+    """Fields to hide in snapshots because they change with every render.
+
+    `object` is a `Kind/name` pattern that matches the full or the short name. `paths` are JSON
+    pointers (RFC 6901), in which `*` matches any one key or index.
+    """
+
+    object: str
+    paths: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Case:
+    """A named set of values and render options.
+
+    `sets` override `inline`, which overrides `files`. `home` is the file that defines the case.
+    With an `expected_failure`, the render must fail with a message that contains it.
+
+    A case from a helm-unittest suite `is_partial`: its values only have to suit the `templates`
+    that the suite selects (all, if empty) less the `excluded_templates`, and may be placeholders.
+    A case that `is_environment` was found by a pattern; all but its `home` is shared with others.
+
+    Example:
+        >>> Case("large", inline={"replicas": 2}, sets=("replicas=3",)).values
+        {'replicas': 3}
+    """
+
+    name: str
+    files: tuple[Path, ...] = ()
+    sets: tuple[Override, ...] = ()
+    options: RenderOptions = field(default_factory=RenderOptions)
+    inline: Mapping[str, Any] = field(default_factory=dict, hash=False)
+    masks: tuple[Mask, ...] = ()
+    expected_failure: str | None = None
+    home: Path | None = None
+    is_partial: bool = False
+    templates: tuple[str, ...] = ()
+    excluded_templates: tuple[str, ...] = ()
+    object_files: tuple[Path, ...] = ()
+    is_environment: bool = False
+
+    @cached_property
+    def values(self) -> dict[str, Any]:
+        """Its values, merged. Raises InputError."""
+        return load_values(self.files, self.sets, self.inline)
+
+    def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
+        """Return a copy with extra values files and `--set` expressions. Raises InputError."""
+        inline = self.inline
+        if inline:  # They would override the new files otherwise.
+            inline = merge(inline, load_values(files))
+        return replace(self, files=(*self.files, *files), inline=inline, sets=(*self.sets, *sets))
+
+    def failure_mismatch(self, message: str | None) -> str | None:
+        """Explain how the outcome differs from the expected failure, or return None.
+
+        `message` is the error message, or None if the render succeeded.
+        """
+
+        expected = self.expected_failure or ""
+        if message is None:
+            return f"case {self.name} renders, but should fail with: {expected}"
+        if expected not in message:
+            return f"case {self.name} should fail with: {expected}\nbut fails with: {message}"
+        return None
+
+
+def ci_cases(folder: Path) -> dict[str, Case]:
+    """Return a case for each ci/<name>-values.yaml of the chart in `folder`."""
+    workspace = Workspace(folder)
+    cases = {}
+    for file in filter(workspace.find, sorted(folder.glob(f"ci/*{_SUFFIX}"))):
+        name = file.name.removesuffix(_SUFFIX)
+        cases[name] = Case(name, (file,), home=file)
+    return cases

@@ -1,0 +1,1 @@
+"""Helm's SDK, and what it needs to behave like the Helm CLI."""

@@ -1,0 +1,38 @@
+"""Downloads with a memory limit, because Helm reads each response whole, however large."""
+
+import resource
+import sys
+from collections.abc import Callable
+from functools import partial
+from subprocess import CalledProcessError
+
+from chartproof.chart.helm.helm_sdk import SdkError
+from chartproof.isolation import run_in_child
+
+ARCHIVE_MIB = 512
+INDEX_MIB = 2048
+"""Parsing a repository's index.yaml takes many times its size."""
+
+_GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
+"""Thread stacks and garbage count towards the limit."""
+
+
+def download(fetch: Callable[[], None], limit_mib: int) -> None:
+    """Call a picklable function in a child process; on Linux, limit its memory. Raises SdkError."""
+    try:
+        error = run_in_child(partial(_fetch_within_limit, fetch, limit_mib), _GO_SETTINGS)
+    except CalledProcessError as crash:
+        raise SdkError(
+            f"the download crashed, probably on reaching its memory limit of {limit_mib} MiB"
+        ) from crash
+
+    if error:
+        raise SdkError(str(error))
+
+
+def _fetch_within_limit(fetch: Callable[[], None], limit_mib: int) -> None:
+    if sys.platform == "linux":
+        limit = limit_mib << 20
+        resource.setrlimit(resource.RLIMIT_DATA, (limit, limit))
+        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    fetch()

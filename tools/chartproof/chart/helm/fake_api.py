@@ -1,0 +1,178 @@
+"""A fake Kubernetes API server for Helm's `lookup` function.
+
+Each lookup makes two requests. GET /api/v1 or /apis/<group>/<version> lists the kinds and their
+plurals. GET .../namespaces/<namespace>/<plural>[/<name>] returns a list or one object.
+"""
+
+import json
+import re
+import threading
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any, NamedTuple
+
+from chartproof.chart.helm.kinds import effective_namespace
+
+# A pattern that starts with \b would be tried at every position of the chart.
+_LOOKUP = re.compile(r'lookup(?<!\wlookup)\s+"(?P<api>[^"]+)"\s+"(?P<kind>[^"]+)"')
+_PATH = re.compile(
+    r"/api(?:s/(?P<group>[^/]+))?/(?P<version>[^/?]+)"
+    r"(?:/namespaces/(?P<namespace>[^/?]+)(?=/))?"
+    r"(?:/(?P<plural>[^/?]+)(?:/(?P<name>[^/?]+))?)?(?:\?.*)?"
+)
+_POLL_SECONDS = 0.005
+_NOT_FOUND = {
+    "kind": "Status",
+    "apiVersion": "v1",
+    "status": "Failure",
+    "code": HTTPStatus.NOT_FOUND,
+    "reason": "NotFound",
+}
+
+Object = Mapping[str, Any]
+
+
+class Kind(NamedTuple):
+    """A kind of object: `apps/v1`, `Deployment`."""
+
+    api: str
+    name: str
+
+    @property
+    def plural(self) -> str:
+        """The resource name in URLs."""
+        return f"{self.name.lower()}s"
+
+
+def looked_up_kinds(templates: Iterable[str]) -> set[Kind]:
+    """Find the kinds that templates look up. They must be served even if there are no objects."""
+    return {
+        Kind(match["api"], match["kind"]) for text in templates for match in _LOOKUP.finditer(text)
+    }
+
+
+@contextmanager
+def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) -> Iterator[str]:
+    """Serve objects on loopback and yield a kubeconfig. `namespace` is their default."""
+    known = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
+    server = _Server(("127.0.0.1", 0), _Handler)
+    server.cluster = _Cluster(tuple(objects), frozenset(known), namespace)
+
+    thread = threading.Thread(target=server.serve_forever, args=(_POLL_SECONDS,), daemon=True)
+    thread.start()
+    try:
+        yield _kubeconfig(server.server_port)
+    finally:
+        server.shutdown()
+        server.server_close()
+        thread.join()
+
+
+class _Cluster(NamedTuple):
+    """The objects and kinds to serve."""
+
+    objects: tuple[Object, ...]
+    kinds: frozenset[Kind]
+    namespace: str
+
+    def respond(self, path: str) -> Mapping[str, Any] | None:
+        """Return the response to a GET, or None if the path isn't found."""
+        request = _PATH.fullmatch(path)
+        if request is None:
+            return None
+
+        api = f"{request['group']}/{request['version']}" if request["group"] else request["version"]
+        kinds = [kind for kind in self.kinds if kind.api == api]
+        if request["plural"] is None:
+            return self._resources(api, kinds)
+
+        for kind in kinds:
+            if kind.plural == request["plural"]:
+                found = list(self._objects_of_kind(kind, request["namespace"]))
+                if request["name"]:
+                    return _find_by_name(found, request["name"])
+                return _as_list(kind, found)
+        return None
+
+    def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
+        """List the kinds of an API."""
+        resources = [
+            {
+                "name": kind.plural,
+                "kind": kind.name,
+                "namespaced": bool(effective_namespace(kind.name, "any")),
+                "verbs": ["get", "list"],
+            }
+            for kind in sorted(kinds)
+        ]
+        listed = {"kind": "APIResourceList", "groupVersion": api, "resources": resources}
+        return listed if resources else None
+
+    def _objects_of_kind(self, kind: Kind, namespace: str | None) -> Iterator[Object]:
+        """Yield the objects of a kind, in one namespace or in all."""
+        for body in self.objects:
+            object_namespace = body["metadata"].get("namespace") or self.namespace
+            if Kind(body["apiVersion"], body["kind"]) == kind and namespace in (
+                None,
+                object_namespace,
+            ):
+                yield body
+
+
+def _find_by_name(objects: Sequence[Object], name: str) -> Object | None:
+    return next((body for body in objects if body["metadata"]["name"] == name), None)
+
+
+def _as_list(kind: Kind, objects: Sequence[Object]) -> Object:
+    return {"apiVersion": kind.api, "kind": f"{kind.name}List", "metadata": {}, "items": objects}
+
+
+class _Server(ThreadingHTTPServer):
+    """A server that doesn't wait for idle connections when it closes."""
+
+    daemon_threads = True
+    block_on_close = False
+    cluster: _Cluster
+
+
+class _Handler(BaseHTTPRequestHandler):
+    """Handles a connection from Helm."""
+
+    server: _Server
+    protocol_version = "HTTP/1.1"
+    # Without buffering and with Nagle's algorithm, each lookup took 94 ms.
+    wbufsize = -1
+    disable_nagle_algorithm = True
+
+    def do_GET(self) -> None:
+        """Respond with an object, a list or a NotFound status."""
+        body = self.server.cluster.respond(self.path)
+        status = HTTPStatus.OK
+        if body is None:
+            status, body = HTTPStatus.NOT_FOUND, _NOT_FOUND
+        text = json.dumps(body).encode()
+
+        self.send_response(status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        self.wfile.write(text)
+
+    def log_message(self, *_: object) -> None:
+        """Don't log requests to stderr."""
+
+
+def _kubeconfig(port: int) -> str:
+    cluster = {"server": f"http://127.0.0.1:{port}"}
+    return json.dumps(
+        {
+            "apiVersion": "v1",
+            "kind": "Config",
+            "clusters": [{"name": "given", "cluster": cluster}],
+            "users": [{"name": "given", "user": {}}],
+            "contexts": [{"name": "given", "context": {"cluster": "given", "user": "given"}}],
+            "current-context": "given",
+        }
+    )

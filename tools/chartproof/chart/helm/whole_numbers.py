@@ -1,0 +1,86 @@
+"""Passing `--set` integers to templates as int64, like the Helm CLI.
+
+The SDK takes values as JSON, which makes every number a float64. We add a template that runs first
+and converts them back.
+"""
+
+import json
+from collections.abc import Iterator, Mapping
+from functools import lru_cache
+from typing import Any
+
+from chartproof.chart.helm.archive import pack_files, unpack_files
+from chartproof.paths import fields, leaves
+
+# Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
+_FILE = "templates/" + "0/" * 30 + "int64.txt"
+
+# Every subchart has its own copy of the global values.
+_GLOBAL = """
+{{ define "chartproof.global" }}%s{{ range . }}{{ if kindIs "map" . }}{{ if hasKey . "global" }}
+{{ template "chartproof.global" . }}{{ end }}{{ end }}{{ end }}{{ end }}
+{{ template "chartproof.global" .Values }}"""
+
+
+class Int64(int):
+    """An integer from `--set`."""
+
+
+def mark_integers(parsed: Any) -> Any:
+    """Convert every integer in a parsed `--set` expression to Int64."""
+    if isinstance(parsed, dict):
+        return {key: mark_integers(value) for key, value in parsed.items()}
+    if isinstance(parsed, list):
+        return [mark_integers(value) for value in parsed]
+    return Int64(parsed) if type(parsed) is int else parsed
+
+
+def contains_int64(values: Any) -> bool:
+    """Return whether `values` contain an Int64."""
+    return any(isinstance(value, Int64) for _, value in leaves(values))
+
+
+def add_conversion(archive: bytes, values: Mapping[str, Any]) -> bytes:
+    """Add the conversion template to an archive, if `values` need it."""
+    if not contains_int64(values):
+        return archive
+
+    script = "".join(_set_actions(values, ".Values"))
+    if shared := "".join(_set_actions(fields(values, "global"), '(index . "global")')):
+        script += _GLOBAL % shared
+    return _add_template(archive, script)
+
+
+def is_conversion(name: str) -> bool:
+    """Return whether `name` is the conversion template."""
+    return name.endswith(f"/{_FILE}")
+
+
+@lru_cache(maxsize=16)
+def _add_template(archive: bytes, script: str) -> bytes:
+    files = unpack_files(archive)
+    top = next(iter(files)).partition("/")[0]
+    return pack_files([*files.items(), (f"{top}/{_FILE}", script.encode())])
+
+
+def _set_actions(value: Any, parent: str) -> Iterator[str]:
+    """Yield an action that sets each integer, or the list that contains it."""
+    children = value.items() if isinstance(value, Mapping) else enumerate(value)
+    for key, item in children:
+        child = f"(index {parent} {json.dumps(key, ensure_ascii=False)})"
+        if isinstance(item, Mapping | list):
+            yield from _set_actions(item, child)
+        if isinstance(value, Mapping) and isinstance(item, Int64 | list) and contains_int64(item):
+            name = json.dumps(key, ensure_ascii=False)
+            yield f"{{{{ $_ := set {parent} {name} {_as_expression(item, child)} }}}}"
+
+
+def _as_expression(value: Any, parent: str) -> str:
+    if isinstance(value, Int64):
+        return f"(int64 {value})"
+    if isinstance(value, list):
+        items = (
+            _as_expression(item, f"(index {parent} {index})") for index, item in enumerate(value)
+        )
+        return f"(list {' '.join(items)})"
+    return parent

@@ -1,0 +1,1 @@
+"""Rendering a chart, and the objects or errors that result."""

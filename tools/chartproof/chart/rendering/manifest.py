@@ -1,0 +1,180 @@
+"""A rendered YAML document, parsed lazily."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from chartproof import yamlio
+from chartproof.chart.chart import Chart
+from chartproof.chart.templates import source_map
+from chartproof.errors import ChartproofError
+from chartproof.paths import FieldPath, Item, dig, fields, format_path
+
+HOOK = "helm.sh/hook"
+_PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
+
+
+class ManifestError(ChartproofError):
+    """A template's output isn't a valid YAML mapping.
+
+    Documents are parsed on first use. To find invalid ones at once, call `Release.parse`.
+
+    Example:
+        >>> Manifest("shop/templates/service.yaml", "- a list", chart).body
+        Traceback (most recent call last):
+        chartproof.chart.rendering.manifest.ManifestError: ...its output is not a YAML object...
+    """
+
+
+@dataclass(frozen=True)
+class Manifest:
+    """A rendered document and its source.
+
+    `source` is Helm's name for the template, `<chart name>/templates/...`. `prefixes` are removed
+    from the object's name to form its `short_name`.
+
+    Example:
+        >>> service = release.get("Service", "shop")
+        >>> service.name, service.template
+        ('release-name-shop', 'templates/service.yaml')
+        >>> service.body["spec"]["type"]
+        'ClusterIP'
+    """
+
+    source: str
+    text: str
+    chart: Chart = field(repr=False, compare=False)
+    release_namespace: str = "default"
+    prefixes: Sequence[str] = ()
+
+    @cached_property
+    def body(self) -> dict[str, Any]:
+        """The parsed object, or {} if there are only comments. Raises ManifestError."""
+        try:
+            body = yamlio.load(self.text)
+        except yaml.YAMLError as error:
+            raise ManifestError(self._describe_invalid()) from error
+
+        if "*" in self.text and yamlio.is_inflated(body):
+            file = self.chart.locate(self.source)
+            raise ManifestError(f"{file}: Helm rejects its output: excessive aliasing")
+        if not isinstance(body, dict | None):
+            raise ManifestError(self._describe_invalid())
+        return body or {}
+
+    def _describe_invalid(self) -> str:
+        """Describe invalid output, quoting the template line that produced it.
+
+        Never quote the output itself, because any object may contain passwords.
+        """
+        found = yamlio.find_problem(self.text)
+        if found is None or not found.line:
+            problem = found.problem if found else "more than one document"
+            return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
+
+        template, line = self._source_line(found.line)
+        # PyYAML quotes tags and aliases, which may be the start of a password.
+        problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
+        problem = f"its output is invalid YAML at line {found.line}: {problem}"
+        located = yamlio.Problem(line or 0, 0, problem)
+        return located.format(self.chart.locate(template), self.chart.files.get(template, ""))
+
+    @cached_property
+    def kind(self) -> str:
+        """The kind. A regex usually finds it, so a release can be sorted without parsing."""
+        kinds = _PLAIN_KIND.findall(self.text)
+        return kinds[0] if len(kinds) == 1 else str(self.body.get("kind") or "")
+
+    @property
+    def api_version(self) -> str:
+        """The apiVersion."""
+        return str(self.body.get("apiVersion") or "")
+
+    @property
+    def metadata(self) -> dict[str, Any]:
+        """The metadata, or {}."""
+        return fields(self.body, "metadata")
+
+    @property
+    def annotations(self) -> dict[str, Any]:
+        """The annotations, or {}."""
+        return fields(self.metadata, "annotations")
+
+    @property
+    def name(self) -> str:
+        """The name."""
+        return str(self.metadata.get("name") or "")
+
+    @property
+    def namespace(self) -> str:
+        """Its own namespace, or the release's."""
+        return str(self.metadata.get("namespace") or self.release_namespace)
+
+    @property
+    def short_name(self) -> str:
+        """The name without release and chart prefixes: `broker` for `demo-mychart-broker`."""
+        return self.shortened(self.name)
+
+    def shortened(self, name: str) -> str:
+        """Remove the release and chart prefixes from `name`."""
+        for prefix in self.prefixes:
+            name = name.removeprefix(f"{prefix}-")
+        return name
+
+    @property
+    def template(self) -> str:
+        """The template's path in the chart: `templates/...`."""
+        return self.source.partition("/")[2]
+
+    @property
+    def is_hook(self) -> bool:
+        """Whether the object is a Helm hook."""
+        return HOOK in self.text and HOOK in self.annotations
+
+    @property
+    def hook_events(self) -> list[str]:
+        """The events that trigger the hook."""
+        return [event.strip().lower() for event in str(self.annotations.get(HOOK)).split(",")]
+
+    def objects(self) -> Iterator[Manifest]:
+        """Yield the items of a List, nothing for an empty document, or else this object."""
+        if self.kind.endswith("List") and isinstance(items := self.body.get("items"), list):
+            for item in items:
+                yield replace(self, text=yamlio.dump(item))
+        elif self.kind or self.body:
+            yield self
+
+    def origin(self, path: FieldPath) -> tuple[Path, int | None]:
+        """Return the template file and line that render the field at `path`.
+
+        Fall back to the closest enclosing field. The line is None if nothing matches.
+        """
+        for depth in range(len(path), 0, -1):
+            template, line = self._source_line(yamlio.line_of(self.text, path[:depth]))
+            if line:
+                return self.chart.locate(template), line
+        return self.chart.locate(self.source), None
+
+    def _source_line(self, line: int) -> tuple[str, int | None]:
+        """Return the template (a key of `Chart.files`) and line behind a line of output."""
+        template = self.chart.stored(self.source)
+        partials = self.chart.includes.partials(template)
+        return source_map.origin(self.chart.files, template, partials, self.text, line)
+
+    def field_name(self, path: FieldPath) -> str:
+        """Format `path` for display, using the names of list items if they have any."""
+        named = list(path)
+        for depth, step in enumerate(path):
+            if isinstance(step, int):
+                named[depth] = Item(dig(self.body, *path[: depth + 1], "name") or step)
+        return format_path(tuple(named))
+
+    def __str__(self) -> str:
+        return f"---\n# Source: {self.source}\n{self.text}\n"

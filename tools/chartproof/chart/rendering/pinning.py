@@ -1,0 +1,202 @@
+"""Rewrites a chart so that its random functions give chosen, repeatable results.
+
+Helm's SDK can't replace a template function, so each call is piped into a named template. The
+functions are those of Sprig 3.3 that read the clock, a random source or Go's map order.
+"""
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import UTC, date, datetime, timedelta
+from functools import cache, lru_cache
+from importlib.resources import files
+from itertools import count
+from typing import Any
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.helm.archive import pack_files
+from chartproof.chart.helm.helm_sdk import ValuesRefusedError
+from chartproof.chart.helm.options import RenderOptions
+from chartproof.chart.rendering.release import Release
+from chartproof.chart.rendering.render import render
+from chartproof.chart.templates.lexer import STRING, actions
+from chartproof.errors import ChartproofError
+from chartproof.paths import leaves
+
+
+@dataclass(frozen=True)
+class Draw:
+    """One outcome of all random functions. Different draws give different results.
+
+    An early draw is 400 days ago, and each call in it has its own result. In a late draw, a result
+    depends only on the arguments, so two versions of a chart draw the same. `variant` (0 or 1)
+    changes the generated values, but neither the time nor the order of maps.
+    """
+
+    is_late: bool
+    variant: int = 0
+    day: date | None = None
+    """Replaces today."""
+
+
+EARLY = Draw(is_late=False)
+LATE = Draw(is_late=True)
+FIXED = Draw(is_late=True, day=date(2020, 1, 1))
+"""A draw that is the same on every day."""
+
+_STRINGS = ("randAlphaNum", "randAlpha", "randAscii", "randNumeric", "randBytes")
+_CERTIFICATES = (
+    "genCA",
+    "genCAWithKey",
+    "genSelfSignedCert",
+    "genSelfSignedCertWithKey",
+    "genSignedCert",
+    "genSignedCertWithKey",
+)
+_AFTER_CALL = {
+    **dict.fromkeys(_STRINGS, "list {seed} `{name}` | include `chartproof.string`"),
+    "shuffle": "include `chartproof.shuffle`",
+    "keys": "include `chartproof.list` | fromJsonArray | toStrings",
+    "values": "include `chartproof.list` | fromJsonArray",
+}
+"""The commands that a function's real result is piped into."""
+_INSTEAD_OF_CALL = {
+    **dict.fromkeys(
+        _CERTIFICATES, "list {seed} `{name}` | include `chartproof.certificate` | fromJson"
+    ),
+    "buildCustomCert": "include `chartproof.buildCustomCert` | fromJson",
+    "genPrivateKey": "list {seed} | include `chartproof.genPrivateKey`",
+    "bcrypt": "include `chartproof.bcrypt`",
+    "htpasswd": "include `chartproof.htpasswd`",
+    "encryptAES": "include `chartproof.encryptAES`",
+    "randInt": "include `chartproof.randInt` | atoi",
+    "tpl": "include `chartproof.tpl`",
+}
+"""The commands that a function's arguments are piped into, as a list."""
+_WITHOUT_ARGUMENTS = {
+    "now": "(include `chartproof.now` 0 | toDate `2006-01-02 15:04:05`)",
+    "uuidv4": "(include `chartproof.uuidv4` {seed})",
+}
+_RANDOM = frozenset({*_AFTER_CALL, *_INSTEAD_OF_CALL, *_WITHOUT_ARGUMENTS} - {"tpl"})
+_RANDOM_NAME = re.compile(rf"(?<![\w.$])(?:{'|'.join(sorted(_RANDOM))})\b")
+_LEXEME = re.compile(rf"/\*.*?\*/|{STRING}|[.$]?\w+|\s-\}}\}}$|\}}\}}$|.", re.DOTALL)
+_COMMAND_END = re.compile(r"[|)]|(?:\s-)?\}\}")
+_HELPERS = "templates/_chartproof_pinning.tpl"
+_AGE = timedelta(days=400, hours=13, minutes=1, seconds=1)
+"""How long ago an early draw is. This changes every part of a date."""
+
+
+def render_pinned(
+    chart: Chart, values: Mapping[str, Any], options: RenderOptions, draw: Draw
+) -> Release:
+    """Render like `render`, with the results of `draw`. Raises the same errors.
+
+    If the rewritten chart fails, render the original, so that an error is always the chart's own.
+    """
+    pinned = _pin(chart, draw, frozenset(_random_actions(values)))
+    if pinned is chart:
+        return render(chart, values, options)
+
+    try:
+        return replace(render(pinned, values, options), chart=chart)
+    except ChartproofError as error:
+        if isinstance(error.__cause__, ValuesRefusedError):  # The schema, before any template.
+            raise
+        return render(chart, values, options)
+
+
+@lru_cache(maxsize=12)
+def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
+    """Return the rewritten chart, or the same chart if nothing in it is random."""
+    for_tpl = sorted(in_values | _actions_for_tpl(chart))
+    rewriter = _Rewriter(draw, _RANDOM | {"tpl"} if for_tpl else _RANDOM)
+    rewritten = chart.with_actions(rewriter.rewrite)
+    if rewritten is chart:
+        return chart
+
+    replacements = {action: rewriter.rewrite(action) for action in for_tpl}
+    contents = {**rewritten.contents, f"{chart.name}/{_HELPERS}": _helpers(draw, replacements)}
+    return replace(rewritten, archive=pack_files(contents.items()))
+
+
+@lru_cache(maxsize=8)
+def _actions_for_tpl(chart: Chart) -> frozenset[str]:
+    """Return the random actions that can only run through `tpl`: in files and in defaults."""
+    if not any("tpl" in text for text in chart.templates.values()):
+        return frozenset()
+    others = [text for name, text in chart.files.items() if name not in chart.templates]
+    return frozenset(_random_actions([others, chart.values]))
+
+
+def _random_actions(tree: Any) -> Iterator[str]:
+    """Yield the actions that may call a random function, from every string in a tree."""
+    for _, text in leaves(tree):
+        if isinstance(text, str) and "{{" in text:
+            yield from (action.text for action in actions(text) if _RANDOM_NAME.search(action.text))
+
+
+class _Rewriter:
+    """Rewrites the calls of `functions`, and numbers them."""
+
+    def __init__(self, draw: Draw, functions: frozenset[str]) -> None:
+        self._draw = draw
+        self._functions = functions
+        self._name = re.compile("|".join(functions))
+        self._calls = count()
+
+    def rewrite(self, action: str) -> str:
+        """Rewrite one `{{ ... }}`, keeping its lines."""
+        if not self._name.search(action):
+            return action
+
+        output: list[str] = []
+        suffixes = [""]  # what to append to the current command, for each open parenthesis
+        for lexeme in _LEXEME.findall(action):
+            if _COMMAND_END.fullmatch(lexeme):
+                output.append(suffixes[-1])
+                suffixes[-1] = ""
+
+            if lexeme == "(":
+                suffixes.append("")
+            elif lexeme == ")" and len(suffixes) > 1:
+                suffixes.pop()
+
+            replacement, suffix = lexeme, ""
+            if lexeme in self._functions:
+                replacement, suffix = self._rewrite_call(lexeme)
+            suffixes[-1] += suffix
+            output.append(replacement)
+        return "".join(output)
+
+    def _rewrite_call(self, name: str) -> tuple[str, str]:
+        """Return what replaces a function's name, and what follows its arguments."""
+        seed = "(list 0 0)" if self._draw.is_late else f"(list {next(self._calls)} .)"
+        if name in _WITHOUT_ARGUMENTS:
+            return _WITHOUT_ARGUMENTS[name].format(seed=seed), ""
+        if name in _AFTER_CALL:
+            return name, f" | {_AFTER_CALL[name].format(seed=seed, name=name)}"
+        return "list", f" | {_INSTEAD_OF_CALL[name].format(seed=seed, name=name)}"
+
+
+def _helpers(draw: Draw, replacements: Mapping[str, str]) -> bytes:
+    """Return the named templates that the rewritten calls include."""
+    noon = datetime.fromisoformat(f"{draw.day or _today()} 12:00:00")
+    settings = {
+        "late": "true" if draw.is_late else "",
+        "variant": str(draw.variant),
+        "number": str(2 * draw.variant + draw.is_late + 1),
+        "now": str(noon if draw.is_late else noon - _AGE),
+        "replacements": json.dumps(replacements),
+    }
+    defines = "".join(
+        f'{{{{ define "chartproof.{name}" }}}}{{{{ {json.dumps(text)} }}}}{{{{ end }}}}\n'
+        for name, text in settings.items()
+    )
+    return defines.encode() + files(__package__).joinpath("pinning.tpl").read_bytes()
+
+
+@cache
+def _today() -> date:
+    """Return one date for the whole run, even if it passes midnight."""
+    return datetime.now(UTC).date()

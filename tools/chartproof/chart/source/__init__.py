@@ -1,0 +1,1 @@
+"""Charts on disk: finding and reading their files."""

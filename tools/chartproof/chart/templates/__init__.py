@@ -1,0 +1,1 @@
+"""The source of Go templates: actions, branches, includes and lines."""

@@ -1,0 +1,55 @@
+"""Which partials a template may include, estimated from its source.
+
+Any string literal that matches a definition's name counts as an include, as do prefixes and
+`printf` patterns. A definition extends to the next one in its file.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+
+from chartproof.chart.templates.lexer import DEFINE, STRING, actions
+
+
+class Includes:
+    """The include graph of a chart's templates, given as source by file name."""
+
+    def __init__(self, templates: Mapping[str, str]) -> None:
+        self._templates = templates
+        self._definitions: dict[str, list[tuple[str, str]]] = {}
+        self._partials: dict[str, set[str]] = {}
+        for file, text in templates.items():
+            _, *parts = DEFINE.split(text)
+            for name, body in zip(parts[::2], parts[1::2], strict=True):
+                self._definitions.setdefault(name, []).append((file, body))
+
+    def partials(self, template: str) -> set[str]:
+        """Return the files such as `_helpers.tpl` that a template may include, at any depth."""
+        if template not in self._partials:
+            names = self._reachable_definitions(template)
+            files = {file for name in names for file, _ in self._definitions[name]}
+            self._partials[template] = {file for file in files if file.rpartition("/")[2][0] == "_"}
+        return self._partials[template]
+
+    def _reachable_definitions(self, template: str) -> set[str]:
+        reached: set[str] = set()
+        pending = [self._templates.get(template, "")]
+        while pending:
+            for name in set(self._included_names(pending.pop())) - reached:
+                reached.add(name)
+                pending += [body for _, body in self._definitions[name]]
+        return reached
+
+    def _included_names(self, text: str) -> Iterator[str]:
+        literals = (
+            literal for action in actions(text) for literal in re.findall(STRING, action.rest)
+        )
+        for name in {literal[1:-1] for literal in literals}:
+            if name in self._definitions:
+                yield name
+                continue
+
+            is_prefix = name.endswith((".", "-", "_", "/"))
+            fixed_parts = re.split("%[a-z]", f"{name}%s" if is_prefix else name)
+            if len(fixed_parts) > 1 and any(map(str.isalpha, "".join(fixed_parts))):
+                pattern = re.compile(".*".join(map(re.escape, fixed_parts)))
+                yield from filter(pattern.fullmatch, self._definitions)

@@ -1,0 +1,74 @@
+"""Snapshot file names, which are short and independent of the render order."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from chartproof.chart.config.cases import Mask
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.testing.snapshots.masks import NAME, covers
+
+_UNSAFE_IN_A_FILE_NAME = re.compile(r"[^a-z0-9._-]+")
+
+
+class Identity(NamedTuple):
+    """The fields that identify an object."""
+
+    short_name: str
+    kind: str
+    name: str
+    namespace: str
+    api_group: str
+    """`core` for the unnamed core group."""
+
+    @classmethod
+    def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
+        """Identify a manifest. If its name is masked, use the mask's pattern instead."""
+        short_name, name = manifest.short_name, manifest.name
+        for mask in masks:
+            if NAME in mask.paths and covers(mask, manifest):
+                short_name = name = mask.object.partition("/")[2].replace("*", "").strip("-")
+                break
+
+        group, slash, _version = manifest.api_version.partition("/")
+        return cls(short_name, manifest.kind, name, manifest.namespace, group if slash else "core")
+
+
+def file_names(identities: tuple[Identity, ...]) -> tuple[str, ...]:
+    """Return each object's file name without the suffix, such as `broker-statefulset`.
+
+    Collisions are resolved with the full name, the namespace or the API group. Exact duplicates
+    share a file.
+    """
+    by_short_name = defaultdict(set)
+    for identity in identities:
+        by_short_name[identity.short_name.lower(), identity.kind].add(identity)
+
+    return tuple(
+        _file_name(identity, among=by_short_name[identity.short_name.lower(), identity.kind])
+        for identity in identities
+    )
+
+
+def by_file_name(
+    manifests: Sequence[Manifest], masks: Sequence[Mask] = ()
+) -> Mapping[str, Sequence[Manifest]]:
+    """Group objects by file name, without the suffix."""
+    files = defaultdict(list)
+    names = file_names(tuple(Identity.from_manifest(manifest, masks) for manifest in manifests))
+    for name, manifest in zip(names, manifests, strict=True):
+        files[name].append(manifest)
+    return files
+
+
+def _file_name(identity: Identity, among: set[Identity]) -> str:
+    def differs(field: str) -> bool:
+        return len({getattr(other, field) for other in among}) > 1
+
+    prefixes = [getattr(identity, part) for part in ("namespace", "api_group") if differs(part)]
+    name = identity.name if differs("name") else identity.short_name
+    stem = "-".join(filter(None, [name, identity.kind]))
+    return _UNSAFE_IN_A_FILE_NAME.sub("-", "_".join([*prefixes, stem]).lower())

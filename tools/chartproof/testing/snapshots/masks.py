@@ -1,0 +1,55 @@
+"""Masking fields in snapshots."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
+from typing import Any
+
+from chartproof.chart.config.cases import Mask
+from chartproof.chart.rendering.manifest import Manifest
+from chartproof.paths import parse_pointer
+
+MASKED = "<masked>"
+"""The placeholder for a masked value."""
+
+NAME = "/metadata/name"
+
+
+def covers(mask: Mask, manifest: Manifest) -> bool:
+    """Return whether a mask applies to an object."""
+    names = {manifest.name, manifest.short_name}
+    return any(fnmatchcase(f"{manifest.kind}/{name}", mask.object) for name in names)
+
+
+def masked(manifest: Manifest, masks: Sequence[Mask]) -> Mapping[str, Any]:
+    """Return an object's body with masked fields replaced, without modifying the original."""
+    body: Any = manifest.body
+    for mask in masks:
+        if covers(mask, manifest):
+            for pointer in mask.paths:
+                body = _mask_at(body, parse_pointer(pointer))
+    assert isinstance(body, Mapping)  # noqa: S101 - a pointer has at least one token
+    return body
+
+
+def _mask_at(body: Any, tokens: tuple[str, ...]) -> Any:
+    """Copy `body`, masking the values at a parsed JSON pointer."""
+    if not tokens:
+        return MASKED
+
+    token, *rest = tokens
+    steps = list(_matching_steps(body, token))
+    if not steps:
+        return body
+
+    changed = body.copy()
+    for step in steps:
+        changed[step] = _mask_at(body[step], tuple(rest))
+    return changed
+
+
+def _matching_steps(body: Any, token: str) -> Iterator[Any]:
+    """Yield the keys or indices of `body` that match a token."""
+    if isinstance(body, dict):
+        yield from (key for key in body if token in ("*", str(key)))
+    elif isinstance(body, list):
+        yield from (index for index in range(len(body)) if token in ("*", str(index)))
