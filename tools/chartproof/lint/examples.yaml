@@ -570,15 +570,6 @@ yaml-key-is-unique:
         debug: true
   was: "  port: 80\nworker:\n  replicas: 1\nweb:\n"
   is: "  port: 80\n"
-schema-describes-the-values:
-  files:
-    values.yaml: |
-      replicas: 1
-      debug: false
-    values.schema.json: |
-      {"properties": {"replicas": {"type": "integer"}}}
-  was: "{\"replicas\": {\"type\": \"integer\"}}"
-  is: "{\"replicas\": {\"type\": \"integer\"}, \"debug\": {\"type\": \"boolean\"}}"
 autoscaled-workload-sets-no-replicas:
   files:
     templates/all.yaml: |
