@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -76,8 +77,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     from chartproof.testing.snapshots.items import recorded_results
     from chartproof.testing.snapshots.summary import summary
 
-    reports = terminalreporter.getreports("passed") + terminalreporter.getreports("failed")
-    results = recorded_results(reports)
+    reports = map(terminalreporter.getreports, ("passed", "failed", "skipped"))
+    results = recorded_results(chain.from_iterable(reports))
     if not results:
         return
 

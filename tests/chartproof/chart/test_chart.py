@@ -40,7 +40,7 @@ def test_values_files_in_ci_are_cases_sorted_by_name() -> None:
 def test_unknown_case_is_reported_with_a_suggestion() -> None:
     with pytest.raises(InputError, match=r"cases/ci: no case 'tow', did you mean two\?$"):
         chart("cases").case("tow")
-    with pytest.raises(InputError, match=r"notes/ci: no case 'any': it has none$"):
+    with pytest.raises(InputError, match=r"notes/ci: no case 'any', it has defaults$"):
         chart("notes").case("any")
 
 

@@ -168,7 +168,7 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
         (["render", NOTES, "--set", "x"], 2, '--set x: key "x" has no value\n'),
         (["render", NOTES, "--set", "a=\udce9"], 2, "expected UTF-8"),
         (["render", NOTES, "--release", "\udce9"], 2, "expected UTF-8"),
-        (["render", NOTES, "--case", "x"], 2, "no case 'x': it has none\n"),
+        (["render", NOTES, "--case", "x"], 2, "no case 'x', it has defaults\n"),
         (["render", NOTES, "--release", "X"], 2, "--release X: invalid release name"),
         (["lint", "--explain", "service-select-pod"], 2, "did you mean service-selects-pods?\n"),
         (["lint", NOTES, "--kube-version", "new"], 2, "--kube-version new: not a version\n"),

@@ -52,6 +52,14 @@ def test_given_values_form_one_case(run: Run, charts: Sequence[Path], tmp_path: 
     assert shown.out.startswith("shop 1.0.0 -> 1.1.0, 1 case: given values\n")
 
 
+def test_defaults_are_rendered_with_the_configured_release(run: Run, tmp_path: Path) -> None:
+    service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}"
+    template = f'{{{{ if eq .Release.Name "live" }}}}{service}{{{{ end }}}}'
+    old = write_chart(tmp_path / "old", {"templates/a.yaml": template})
+    new = write_chart(tmp_path / "new", {"chartproof.yaml": "defaults: {release: live}"})
+    assert "Service/web" in run(old.path, new.path, "--case", "defaults").out
+
+
 def test_named_case_is_selected_and_overridden_by_given_values(
     run: Run, charts: Sequence[Path]
 ) -> None:

@@ -168,7 +168,8 @@ def test_update_writes_only_changed_snapshots(pytester: pytest.Pytester) -> None
 def test_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
     pytester: pytest.Pytester,
 ) -> None:
-    write("chart/ci/default-values.yaml", "service: false")
+    write("chart/values.yaml", "{replicas: 1, service: false}")
+    write("chart/ci/ha-values.yaml", "{replicas: 3, service: true}")
     approve(pytester)
     write("chart/ci/ha-values.yaml", "{replicas: 3, service: false}")
     write(f"{SNAPSHOTS}/ha/README.md", "Why these values.")

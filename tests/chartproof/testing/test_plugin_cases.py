@@ -60,6 +60,7 @@ def test_cases_are_collected_from_the_file_that_defines_them(
         "chart/ci/given-values.yaml::given-install",
         "chart/ci/given-values.yaml::given-upgrade",
         "chart/chartproof.yaml::other",
+        "chart/Chart.yaml::default",
     ]
     assert node_ids(pytester, "chart/chartproof.yaml") == ["chart/chartproof.yaml::other"]
     assert node_ids(pytester, "chart/ci/given-values.yaml::given-upgrade") == [
@@ -67,14 +68,26 @@ def test_cases_are_collected_from_the_file_that_defines_them(
     ]
 
 
+def test_environment_is_tested_and_defaults_that_do_not_render_are_skipped(
+    pytester: pytest.Pytester,
+) -> None:
+    write("chart/values.yaml", "user: nobody")
+    write("chart/ci/given-values.yaml", "{user: anna, password: known}")
+    write("chart/values-prod.yaml", "{user: berta, password: known}")
+    result = pytester.runpytest("--snapshot-update")
+    result.assert_outcomes(passed=2, skipped=1)
+    result.stdout.fnmatch_lines(["skipped: the defaults of chart don't render: *cannot log in*"])
+    assert "berta" in (SNAPSHOTS / "prod/login-secret.yaml").read_text()
+
+
 def test_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
     Path("chart/ci/given-values.yaml").unlink()
     Path("chart/ci").rmdir()
     cases("cases: {one: {values: {password: known}}}")
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=1)
+    pytester.runpytest("--snapshot-update").assert_outcomes(passed=2)
     cases("cases: {two: {values: {password: known}}}")
     result = pytester.runpytest()
-    result.assert_outcomes(failed=2)
+    result.assert_outcomes(passed=1, failed=2)
     result.stdout.fnmatch_lines(["1 no longer rendered in tests/chart/snapshots/one"])
 
 
@@ -109,9 +122,9 @@ def test_random_output_is_not_stored_and_a_mask_is_suggested(pytester: pytest.Py
 def test_mask_leaves_a_value_out_of_the_snapshot(pytester: pytest.Pytester) -> None:
     mask = "masks: [{object: Secret/login, paths: [/stringData/password]}]\n"
     cases(f"{mask}cases: {{random: {{values: {{}}}}}}")
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=2)
-    assert "  password: '<masked>'\n" in (SNAPSHOTS / "random/login-secret.yaml").read_text()
-    pytester.runpytest().assert_outcomes(passed=2)
+    pytester.runpytest("--snapshot-update").assert_outcomes(passed=3)
+    assert "  password: '<masked>'\n" in (SNAPSHOTS / "default/login-secret.yaml").read_text()
+    pytester.runpytest().assert_outcomes(passed=3)
 
 
 def test_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester) -> None:
@@ -163,7 +176,7 @@ def test_command_works_without_pytest_settings(
     assert [folder.name for folder in Path("approved").iterdir()] == ["given-upgrade"]
     checked = run("my chart", "--snapshots", "approved")
     assert checked.code == 1
-    assert "chartproof: 3 cases, 2 failed, 1 snapshot unchanged" in checked.out
+    assert "chartproof: 4 cases, 3 failed, 1 snapshot unchanged" in checked.out
     assert "run: chartproof test 'my chart' --update --snapshots=approved" in checked.out
 
 

@@ -158,6 +158,60 @@ def test_chart_without_cases_is_tested_with_its_defaults(test: Run) -> None:
     assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
 
 
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"ci/ha-values.yaml": "color: green"},
+        {"ci/default-values.yaml": "# Not quite.\ncolor: green"},
+        {"ci/default-values.yaml": "color: green", "ci/defaults-values.yaml": "color: green"},
+        {"chartproof.yaml": "cases: {default: {set: color=green}}"},
+    ],
+)
+def test_changed_default_that_every_case_overrides_fails(test: Run, files: dict[str, str]) -> None:
+    shutil.rmtree("chart/ci")
+    write_chart(Path("chart"), {"Chart.yaml": FILES["Chart.yaml"], **files})
+    assert (test("chart", "--update").code, test("chart").code) == (0, 0)
+
+    edit("chart/values.yaml", "red", "blue")
+
+    code, out, _ = test("chart")
+    assert (code, "+   color: blue" in out) == (1, True)
+
+
+@pytest.mark.parametrize("text", ["# The defaults.\n", "---\n{}\n"])
+def test_default_case_without_values_stands_for_the_defaults(test: Run, text: str) -> None:
+    Path("chart/ci/default-values.yaml").write_text(text)
+    assert test("chart").out == "chartproof: 2 cases, 4 snapshots unchanged\n"
+    assert test("chart", "--case", "defaults").out == "chartproof: 1 case, 2 snapshots unchanged\n"
+
+
+@pytest.mark.parametrize("action", ["required `a host` .Values.db", ".Values.db.host"])
+def test_defaults_that_do_not_render_fail_only_with_snapshots_or_no_other_case(
+    test: Run, action: str
+) -> None:
+    Path("chart/ci/default-values.yaml").unlink()
+    Path("chart/ci/ha-values.yaml").write_text("db: {host: a}")
+    Path("chart/templates/db.yaml").write_text(f"# {{{{ {action} }}}}")
+    code, out, _ = test("chart", "--update")
+    assert (code, f"delete {SNAPSHOTS}/default and update" in out) == (1, True)
+
+    shutil.rmtree(SNAPSHOTS / "default")
+    code, out, _ = test("chart")
+    assert code == 0
+    assert out.startswith("skipped: the defaults of chart don't render: ")
+
+    shutil.rmtree("chart/ci")
+    assert test("chart", "--update").code == 1
+
+
+def test_random_defaults_need_no_mask_and_still_show_a_change(test: Run) -> None:
+    shutil.rmtree("chart/ci")
+    edit("chart/templates/map.yaml", ".Values.color", "randAlpha 16")
+    assert (test("chart", "--update").code, test("chart").code) == (0, 0)
+    edit("chart/templates/map.yaml", "16", "8")
+    assert test("chart").code == 1
+
+
 @pytest.mark.parametrize("folder", ["../{chart}", "/{chart}", ".git/{chart}", "all", "{chart}"])
 def test_unsafe_snapshot_folder_is_refused(test: Run, folder: str) -> None:
     Path("chartproof.yaml").write_text(f"snapshots: {{folder: '{folder}'}}")
@@ -186,7 +240,8 @@ def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unappro
     with TemporaryDirectory() as folder:
         chart = Path(folder, "chart")
         write_chart(chart, FILES)
-        cases: dict[str, object] = {"ha": "fixed", "default": {"color": "red", "replicas": 1}}
+        (chart / "ci/default-values.yaml").unlink()
+        cases: dict[str, object] = {"ha": "fixed"}
         approved: dict[str, object] | None = {}
         for action, case, values in steps:
             file = chart / f"ci/{case}-values.yaml"

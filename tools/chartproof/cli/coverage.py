@@ -62,14 +62,14 @@ def coverage(
 
 def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dict[Path, Coverage]:
     from chartproof.chart.chart import Chart
-    from chartproof.chart.config.file import base_case
+    from chartproof.chart.config.file import all_cases
     from chartproof.chart.config.unittest_suites import find_case, suite_cases
     from chartproof.testing.coverage import measure
 
     chart = Chart.load(path)
     cases = [find_case(path, name) for name in names]
     if not cases:
-        cases = [base_case(path), *chart.cases(), *suite_cases(path)]
+        cases = [*all_cases(path), *suite_cases(path)]
     return measure(chart, cases, libraries, generates_cases=not names)
 
 

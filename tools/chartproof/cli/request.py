@@ -76,20 +76,19 @@ class Request:
         if self.case_name:
             base = find_case(chart, self.case_name)
         else:
-            base = base_case(chart, "given values" if self.has_values else "defaults")
+            base = base_case(chart, "given values")
         return with_options(base.with_values(self.files, self.sets), self.render_options)
 
     def cases(self, chart: Path) -> list[Case]:
-        """Return the case, plus the chart's cases if no values were given. Raises InputError."""
-        from chartproof.chart.config.file import load_cases
+        """Return that case, or the chart's cases if no values were given. Raises InputError."""
+        from chartproof.chart.config.file import all_cases
         from chartproof.chart.config.unittest_suites import suite_cases
 
-        first = self.case(chart)
         if self.has_values:
-            return [first]
+            return [self.case(chart)]
 
-        others = [*load_cases(chart), *suite_cases(chart)]
-        return [first, *(with_options(case, self.render_options) for case in others)]
+        cases = [*all_cases(chart), *suite_cases(chart)]
+        return [with_options(case, self.render_options) for case in cases]
 
 
 def with_options(case: Case, overrides: Mapping[str, Any]) -> Case:

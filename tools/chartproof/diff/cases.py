@@ -6,9 +6,8 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
+from chartproof.chart.config.file import DEFAULTS, all_cases
 from chartproof.errors import InputError, nearest
-
-DEFAULTS = "defaults"
 
 
 @dataclass(frozen=True)
@@ -31,10 +30,10 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
     A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
     old_cases = {case.name: case for case in old.cases() if _is_readable(case)}
-    new_cases = {case.name: case for case in new.cases()}
+    new_cases = {case.name: case for case in all_cases(new.path)}
 
     if selection.names:
-        known = {**old_cases, **new_cases, DEFAULTS: Case(DEFAULTS)}
+        known = {**old_cases, **new_cases}
         for name in selection.names:
             if name not in known:
                 suggestion = nearest(name, known)
@@ -66,9 +65,6 @@ def _is_readable(case: Case) -> bool:
 def _cases_named(
     name: str, old_cases: dict[str, Case], new_cases: dict[str, Case]
 ) -> Iterator[Case]:
-    if name == DEFAULTS and name not in {**old_cases, **new_cases}:
-        yield Case(DEFAULTS)
-
     old, new = old_cases.get(name), new_cases.get(name)
     if new and new.expected_failure is None:
         yield new

@@ -207,8 +207,9 @@ def test_coverage_of_nested_conditions_matches_a_model(
     assert len(coverage.taken) == len(expected)
 
 
-def test_rejected_defaults_are_skipped_if_there_are_other_cases() -> None:
-    files = {"templates/a.yaml": '{{ if required "no" .Values.a }}a: 1{{ end }}\n'}
+@pytest.mark.parametrize("condition", ['required "no" .Values.a', "gt .Values.a 0.0"])
+def test_failing_defaults_are_skipped_if_there_are_other_cases(condition: str) -> None:
+    files = {"templates/a.yaml": f"{{{{ if {condition} }}}}a: 1{{{{ end }}}}\n"}
     assert missing(files, {}, {"a": 1}) == ["a.yaml:1: never false"]
 
 

@@ -15,13 +15,16 @@ from chartproof.chart.config.settings import SETTINGS, apply, read_masks
 from chartproof.errors import InputError, nearest
 from chartproof.workspace import SETTINGS_FILE, Workspace
 
+DEFAULTS = "defaults"
+"""The name of the case that has only the chart's own values."""
+
 _SECTIONS = ("cases", "defaults", "environments", "masks", "snapshots", "waivers")
 _SHARED_SECTIONS = ("defaults", "environments", "exclude", "masks", "snapshots", "waivers")
 _DEFAULT_KEYS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE_KEYS = (*SETTINGS, "matrix")
 _VALUE_KEYS = {"values", "set"}
 """A case that is neither in ci/ nor an environment needs one of these."""
-_RESERVED_NAMES = ("default", "defaults")
+_RESERVED_NAMES = ("default", DEFAULTS)
 """What `test` and `lint` call the chart's own values."""
 _CASE_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 
@@ -53,7 +56,7 @@ def _read_sections(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
     return Node.read(file).fields(known) if file else {}
 
 
-def base_case(folder: Path, name: str = "defaults") -> Case:
+def base_case(folder: Path, name: str = DEFAULTS) -> Case:
     """Return a case with only the `defaults` and `masks` of the repository and the chart.
 
     Raises InputError with file, line and keys.
@@ -121,15 +124,21 @@ def load_cases(folder: Path) -> list[Case]:
     return list(cases_by_name(folder).values())
 
 
+def all_cases(folder: Path) -> list[Case]:
+    """Return the cases that every command checks, the defaults first. Raises InputError."""
+    cases = cases_by_name(folder)
+    name = "values.yaml" if DEFAULTS in cases else DEFAULTS
+    return [base_case(folder, name), *cases.values()]
+
+
 def load_case(folder: Path, name: str) -> Case:
     """Return a case of the chart in `folder`. Raises InputError if it doesn't exist."""
-    cases = cases_by_name(folder)
+    cases = {case.name: case for case in all_cases(folder)}
     if name in cases:
         return cases[name]
 
     near = nearest(name, cases)
-    listed = ", ".join(cases) or "it has none"
-    hint = f", did you mean {near}?" if near else f": {listed}"
+    hint = f", did you mean {near}?" if near else f", it has {', '.join(cases)}"
     raise InputError(f"{folder / 'ci'}: no case {name!r}{hint}")
 
 

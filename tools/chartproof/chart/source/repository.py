@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from chartproof.chart.config.file import base_case, environments_of, load_cases, shared_sections
+from chartproof.chart.config.file import all_cases, environments_of, shared_sections
 from chartproof.chart.source.inputs import find_inputs, follow_links
 from chartproof.chart.source.loader import read_metadata
 from chartproof.errors import ChartproofError, InputError
@@ -133,7 +133,7 @@ def _inputs(chart: Path) -> Iterator[Path]:
         return
 
     yield from find_inputs(chart)
-    for case in (base_case(chart), *load_cases(chart)):
+    for case in all_cases(chart):
         yield from (file.resolve() for file in (*case.files, *case.object_files))
     # It may have been deleted, so don't look for it.
     yield from (folder / SETTINGS_FILE for folder in chart.resolve().parents)

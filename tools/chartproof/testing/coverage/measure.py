@@ -10,7 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.search import generate
 from chartproof.chart.rendering.reach import Reach, branches_of
-from chartproof.chart.rendering.render import ValuesError, render_files
+from chartproof.chart.rendering.render import TemplateError, ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage
 from chartproof.threads import parallel_map
 
@@ -24,7 +24,7 @@ def measure(
 ) -> dict[Path, Coverage]:
     """Measure the coverage of a chart's own templates, and of those `libraries` that it uses.
 
-    Skip the defaults if the chart rejects them, because many charts have required values. Raises
+    Skip the defaults if they don't render, because many charts have required values. Raises
     ChartproofError if a case fails unexpectedly.
     """
     folders = {chart.name: chart.path}
@@ -34,9 +34,7 @@ def measure(
             folders[name] = library
 
     reach = Reach(chart, branches_of(chart, folders))
-    written = cases
-    if len(cases) > 1:
-        written = [case for case in cases if _is_deliberate(case) or _accepts(chart, case)]
+    written = [case for case in cases if not _is_skipped(chart, case, cases)] or cases
     parallel_map(reach.record_marks, written)
     parallel_map(reach.record_failures, written)
 
@@ -52,18 +50,18 @@ def measure(
     return coverages
 
 
-def _is_deliberate(case: Case) -> bool:
-    """Return whether a case is more than the defaults."""
-    return bool(case.values or case.expected_failure or case.is_partial)
+def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
+    """Return whether a case is only the defaults, and the chart needs more values."""
+    if case.values or case.expected_failure or case.is_partial:
+        return False
 
-
-def _accepts(chart: Chart, case: Case) -> bool:
-    """Return whether the templates accept a case's values."""
     try:
         render_files(chart.without_schema, case.values, case.options)
     except ValuesError:
-        return False
-    return True
+        return True
+    except TemplateError:  # If no values help, the other case reports it.
+        return not case.home and any(other.values and not other.is_partial for other in cases)
+    return False
 
 
 def _coverage(chart: Chart, reach: Reach, generated: Reach, name: str, folder: Path) -> Coverage:

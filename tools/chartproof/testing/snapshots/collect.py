@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from chartproof.chart.config.cases import Case
 from chartproof.errors import ChartproofError
 from chartproof.testing.snapshots import settings
 from chartproof.testing.snapshots.items import TEST, SnapshotTest
@@ -21,7 +22,7 @@ class CasesFolder(pytest.Directory):
     def collect(self) -> Iterable[pytest.Collector]:
         """Collect the case files and the snapshots of deleted cases."""
         suite = _load_suite(self, self.path.parent)
-        for file in sorted({case.home for case in suite.cases.values() if case.home}):
+        for file in sorted({_file_of(case, suite) for case in suite.cases.values()}):
             ignored = self.ihook.pytest_ignore_collect(collection_path=file, config=self.config)
             if file.parent == self.path and not ignored:
                 yield CaseFile.from_parent(self, path=file, folder=suite.folder)
@@ -39,7 +40,7 @@ class CaseFile(pytest.File):
         """Collect a test per case, plus the deleted cases if the chart has no ci/."""
         suite = _load_suite(self, self.folder)
         for case in suite.cases.values():
-            if case.home == self.path:
+            if _file_of(case, suite) == self.path:
                 name = TEST if self.path.name == f"{case.name}-values.yaml" else case.name
                 yield SnapshotTest.from_parent(self, name=name, suite=suite, case=case.name)
 
@@ -67,6 +68,11 @@ def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
         )
     except ChartproofError:
         return False  # the chart's collectors report that
+
+
+def _file_of(case: Case, suite: Suite) -> Path:
+    """Return the file that collects a case. An environment's own may be outside the chart."""
+    return case.home if case.home and not case.is_environment else suite.folder / "Chart.yaml"
 
 
 def _deleted_cases(node: pytest.Collector, suite: Suite) -> Iterable[DeletedCase]:

@@ -40,6 +40,8 @@ class SnapshotTest(pytest.Item):
         # As text, which xdist can send. The summary needs no more of a failure than its first line.
         brief = replace(result, failure=result.failure[:1])
         self.user_properties.append((_RESULT, json.dumps(asdict(brief))))
+        if result.skip_reason:
+            pytest.skip(result.skip_reason)
         if not result.failure:
             return
 
@@ -84,5 +86,6 @@ class SnapshotTest(pytest.Item):
 
 def recorded_results(reports: Iterable[pytest.TestReport]) -> list[Result]:
     """Return the results that the snapshot tests of a run have recorded."""
-    properties = (pair for report in reports for pair in report.user_properties)
+    tests = (report for report in reports if report.when == "call")  # not collection
+    properties = (pair for report in tests for pair in report.user_properties)
     return [Result(**json.loads(str(value))) for name, value in properties if name == _RESULT]

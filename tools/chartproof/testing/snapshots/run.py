@@ -23,6 +23,7 @@ def run(
 
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
+    chosen = [name if name in suite.cases else DEFAULT for name in chosen]  # lint's `defaults`
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.select(names)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, replace
@@ -11,9 +12,8 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import base_case, load_cases
-from chartproof.chart.rendering.pinning import FIXED
-from chartproof.chart.rendering.render import ValuesError, render_files
+from chartproof.chart.config.file import all_cases
+from chartproof.chart.rendering.pinning import FIXED, Draw
 from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
@@ -29,6 +29,8 @@ from chartproof.threads import THREADS
 from chartproof.workspace import SETTINGS_FILE
 
 DEFAULT = "default"
+"""The case whose snapshots the others share: the defaults, unless a written case has the name."""
+_VALUES_LINE = re.compile(rb"^ *(?!#|---\s*$|\{\})\S", re.MULTILINE)
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
 
@@ -51,6 +53,7 @@ class Result:
     case: str
     failure: Sequence[str] = ()
     is_fixed_by_update: bool = False
+    skip_reason: str = ""
     unchanged: int = 0
     written: int = 0
     deleted: Sequence[str] = ()
@@ -68,15 +71,14 @@ class Suite:
         self.snapshots = snapshots
         self._start = start
 
-        cases = load_cases(folder)
-        if all(case.is_environment for case in cases):
-            default = replace(base_case(folder, DEFAULT), home=folder / "Chart.yaml")
-            if not (cases and _is_refused(folder, default)):
-                cases.insert(0, default)
-        self.cases = {case.name: case for case in cases}
+        defaults, *written = all_cases(folder)
+        self.cases = {case.name: case for case in written}
+        if DEFAULT not in self.cases:
+            self.cases[DEFAULT] = replace(defaults, name=DEFAULT)
+        elif _overrides(self.cases[DEFAULT], defaults):
+            self.cases[defaults.name] = defaults
 
         self._pins = read_pins(folder)
-        self._draw = FIXED if self._pins.random else None
         self._renders: dict[str, Future[Texts]] = {}
         self._selected: set[str] = set()
         self._explanation: Explanation | None = None
@@ -95,17 +97,27 @@ class Suite:
         try:
             return self._check(name, policy)
         except ChartproofError as error:
-            return Result(name, str(error).replace(f"{self._start}{os.sep}", "").splitlines())
+            return Result(name, self._lines_of(error))
 
     def _check(self, name: str, policy: Policy) -> Result:
         stored = self._read_stored(name)
-        rendered = self._render(name) if name in self.cases else {}
+        try:
+            rendered = self._render(name) if name in self.cases else {}
+        except ChartproofError as error:
+            if not self._is_optional(self.cases[name]):
+                raise
+            if stored:
+                advice = f"If the chart now needs values, delete {self.snapshots / name} and update"
+                raise ChartproofError(f"{error}\n{advice}") from error
+            reason = f"the defaults of {self._relative(self.folder)} don't render"
+            return Result(name, skip_reason=f"{reason}: {self._lines_of(error)[0]}")
+
         default_stored = self._read_stored(DEFAULT) if SHARED in stored else {}
         mismatches = compare(rendered, stored, default_stored)
 
         if rendered and mismatches and (masks := self._explain(name).random_values):
             lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
-            return Result(name, lines if self._pins.random else [*lines, _PIN_RANDOM])
+            return Result(name, lines if self._draw(name) else [*lines, _PIN_RANDOM])
 
         result = Result(
             name, unchanged=len(rendered) - len(mismatches.changed) - len(mismatches.missing)
@@ -126,6 +138,15 @@ class Suite:
 
         failure = [*self._describe(name, mismatches, rendered, shared_names(stored))]
         return replace(result, failure=failure, is_fixed_by_update=True)
+
+    def _is_optional(self, case: Case) -> bool:
+        """Return whether a case is the implicit defaults, and a written one must render."""
+        written = (other for other in self.cases.values() if other.home)
+        return not case.home and any(other.expected_failure is None for other in written)
+
+    def _draw(self, name: str) -> Draw | None:
+        """Return the results of random functions. The defaults have no file to set them in."""
+        return FIXED if self._pins.random or not self.cases[name].home else None
 
     @cached_property
     def _chart(self) -> Chart:
@@ -154,13 +175,13 @@ class Suite:
                 for other in {name, *self._selected} - self._renders.keys():
                     case = self.cases[other]
                     self._renders[other] = pool.submit(
-                        render_case, self._chart, case, app_version, self._draw
+                        render_case, self._chart, case, app_version, self._draw(other)
                     )
         return self._renders[name].result()
 
     def _explain(self, name: str) -> Explanation:
         if self._explanation is None or self._explanation.case.name != name:
-            self._explanation = Explanation(self._chart, self.cases[name], self._draw)
+            self._explanation = Explanation(self._chart, self.cases[name], self._draw(name))
         return self._explanation
 
     def _read_stored(self, name: str) -> dict[str, bytes]:
@@ -223,14 +244,15 @@ class Suite:
         for file in mismatches.unused:
             yield f"no longer rendered: {file}"
 
+    def _lines_of(self, error: ChartproofError) -> list[str]:
+        return str(error).replace(f"{self._start}{os.sep}", "").splitlines()
+
     def _relative(self, path: Path) -> str:
         return os.path.relpath(path, self._start)
 
 
-def _is_refused(folder: Path, case: Case) -> bool:
-    """Return whether a chart asks for more values than a case has."""
-    try:
-        render_files(Chart.load(folder), case.values, case.options)
-    except ChartproofError as error:
-        return isinstance(error, ValuesError)  # the case's test reports any other
-    return False
+def _overrides(case: Case, defaults: Case) -> bool:
+    """Return whether a case sets anything. `case.values` would load Helm while pytest collects."""
+    if case.sets or case.inline or case.options != defaults.options:
+        return True
+    return any(_VALUES_LINE.search(file.read_bytes()) for file in case.files)

@@ -15,13 +15,15 @@ def color_of(line: str) -> str | None:
 
 
 def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
-    """List the unused snapshots, then count the cases and the other snapshots."""
+    """List the skipped cases and the unused snapshots, then count the others."""
     for result in results:
+        if result.skip_reason:
+            yield f"skipped: {result.skip_reason}"
         yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
         yield from (f"unused snapshot: {file}" for file in result.kept_unused)
 
     counts = [pluralize(charts, "chart")] if charts > 1 else []
-    counts.append(pluralize(len(results), "case"))
+    counts.append(pluralize(sum(not result.skip_reason for result in results), "case"))
     if failed := sum(bool(result.failure) for result in results):
         counts.append(f"{failed:,} failed")
     counts.append(f"{pluralize(sum(result.unchanged for result in results), 'snapshot')} unchanged")

@@ -1,0 +1,62 @@
+apiVersion: v1
+kind: Secret
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+stringData:
+  desired.json: |
+    {
+      "version": "4.3.6",
+      "policyPriority": 0,
+      "vhosts": ["/"],
+      "exchanges": [
+      ],
+      "queues": [
+        {"deadLetter":{"enabled":true},"name":"test","type":"quorum","vhost":"/"},
+        {"name":"test.helm-test","type":"quorum","vhost":"/"}
+      ],
+      "bindings": [
+      ],
+      "policies": [
+      ],
+      "workers": [
+        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
+        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
+      ],
+      "users": [
+        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
+        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+      ],
+      "importSecret": ""
+    }
+  release.json: |
+    {
+      "broker": "release-name-rabbitmq-workers-broker",
+      "closed_ports": [],
+      "consumed_queues": [
+        [
+          "/",
+          "test"
+        ]
+      ],
+      "has_generated_certificate": false,
+      "hosts": [
+        "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
+      ],
+      "namespace": "default",
+      "owner": "chart",
+      "plugins": [],
+      "version": "4.3.6",
+      "warnings": [
+        "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
+      ]
+    }
+type: Opaque
