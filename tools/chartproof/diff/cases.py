@@ -29,7 +29,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
 
     A case that changed is returned in both forms. Raises InputError for an unknown name.
     """
-    old_cases = {case.name: case for case in old.cases() if _is_readable(case)}
+    old_cases = {case.name: case for case in old.cases() if is_readable(case)}
     new_cases = {case.name: case for case in all_cases(new.path)}
 
     if selection.names:
@@ -53,7 +53,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
     return [case.with_values(selection.files, selection.sets) for case in cases]
 
 
-def _is_readable(case: Case) -> bool:
+def is_readable(case: Case) -> bool:
     """Return whether a case's values load. No release runs with invalid ones."""
     try:
         _ = case.values

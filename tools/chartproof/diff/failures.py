@@ -40,10 +40,7 @@ def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Ch
     message = f"{summary}: {first}"
     change = Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
 
-    is_same_chart = new.contents == installed.chart.contents
-    if is_same_chart or _is_same_error(
-        text, _upgrade_error(installed, installed.chart, installed.values)
-    ):
+    if _is_same_error(text, _upgrade_error(installed, installed.chart, installed.values)):
         return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
     return change
 
@@ -72,9 +69,9 @@ def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def format_error(error: ChartproofError, chart: Chart) -> str:
-    """Format an error without the temporary folder, to keep reports reproducible."""
-    folder = f"{chart.path}/" if chart.path.is_absolute() else ""
-    return str(error).replace(folder, "")
+    """Format an error without the chart's folder, so that it reads the same for both charts."""
+    folder = re.escape(f"{chart.path}/")
+    return re.sub(rf"(?<![\w./-]){folder}", "", str(error))
 
 
 def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> str | None:

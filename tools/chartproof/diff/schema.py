@@ -27,9 +27,11 @@ def schema_changes(old: Chart, new: Chart) -> Iterator[Change]:
     charts += [((key,), name) for key, name in sorted(shared)]
 
     for prefix, name in charts:
-        before, after = _load_schema(old, name if prefix else old.name), _load_schema(new, name)
-        if before == after:
+        old_name = name if prefix else old.name
+        if old.schema_of(old_name) == new.schema_of(name):
             continue
+
+        before, after = _load_schema(old, old_name), _load_schema(new, name)
         if before is None:
             message = "the new schema may reject existing values"
             yield Change("schema-added", Level.MAJOR, VALUES, message, format_path(prefix))
@@ -64,8 +66,9 @@ def _load_schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
     if schema is None:
         return None
 
+    validator = validator_for(schema, default=Draft202012Validator)
     try:
-        validator_for(schema, default=Draft202012Validator).check_schema(schema)
+        validator.check_schema(schema, format_checker=None)  # Patterns are Go's, not Python's.
     except SchemaError as error:
         at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"
         raise InputError(f"{at}: {error.message}") from error

@@ -1,6 +1,7 @@
 """Renders both charts with a removed value, to see whether it still has an effect."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from enum import IntEnum
 from typing import Any
 
@@ -30,8 +31,13 @@ def try_value(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
         return Outcome.REFUSED
     if _bodies_with(upgrade.new, path, other) != _bodies(upgrade.new):
         return Outcome.READ
-    was_read = _bodies_with(upgrade.old, path, other) != _bodies(upgrade.old)
-    return Outcome.IGNORED if was_read else Outcome.NEVER_READ
+    if _bodies_with(upgrade.old, path, other) == _bodies(upgrade.old):
+        return Outcome.NEVER_READ
+
+    # The old release is an install, which may read more values than an upgrade.
+    install = replace(upgrade.new, options=upgrade.old.options)
+    is_read = _bodies_with(install, path, other) != _bodies_with(install, path, default)
+    return Outcome.READ if is_read else Outcome.IGNORED
 
 
 def refuses(upgrade: Upgrade, path: FieldPath, value: Any) -> bool:

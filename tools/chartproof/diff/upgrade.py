@@ -47,7 +47,7 @@ def simulate_install(chart: Chart, case: Case, variant: int = 0) -> Release:
 def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
     """Render a case as an upgrade of `installed`. Raises the same errors as `render`."""
     new = render_upgrade(installed, chart, case.values)
-    baseline = new if chart.contents == installed.chart.contents else _render_baseline(installed)
+    baseline = _render_baseline(installed)
     routine, objects = split_upgrade(_objects(installed), _objects(baseline), _objects(new))
     hooks = pair_objects(_hooks(baseline), _hooks(new), may_be_renamed=False)
     return Upgrade(case, installed, baseline, new, objects, routine, hooks)

@@ -8,13 +8,12 @@ from typing import Any
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.values import paths
-from chartproof.chart.values_schema import is_known
 from chartproof.comparison import MISSING, FieldChange, changes, maps
 from chartproof.diff.change import VALUES, Change, Level
 from chartproof.diff.restarts import image_bump
 from chartproof.diff.trial import Outcome, refuses, try_value
 from chartproof.diff.upgrade import Upgrade
-from chartproof.paths import FieldPath, dig, format_path
+from chartproof.paths import FieldPath, format_path
 
 PathAndValue = tuple[FieldPath, Any]
 """A path and its value."""
@@ -175,19 +174,3 @@ def _rate_changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
 
     message = "has a new default"
     return Change("default-changes", level, VALUES, message, format_path(path), (change,))
-
-
-def find_ignored_values(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield a case's undeclared values that only the old chart reads, outside free-form maps."""
-    old, new = upgrade.old.chart, upgrade.new.chart
-    for path, value in paths(upgrade.case.values):
-        parents = [dig(chart.values, *path[:-1]) for chart in (old, new)]
-        is_declared = any(isinstance(parent, Mapping) and path[-1] in parent for parent in parents)
-        is_free_form = len(path) > 1 and any(parent in ({}, None) for parent in parents)
-        if is_declared or is_free_form or (new.schema and is_known(new.schema, path)):
-            continue
-
-        if try_value(upgrade, path, value) is Outcome.IGNORED:
-            fields = (FieldChange(path, value, MISSING),)
-            message = "is now ignored"
-            yield Change("value-removed", Level.MAJOR, VALUES, message, format_path(path), fields)

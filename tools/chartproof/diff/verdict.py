@@ -8,7 +8,7 @@ from functools import partial
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.diff.addresses import find_broken_addresses
-from chartproof.diff.cases import CaseSelection, select_cases
+from chartproof.diff.cases import CaseSelection, is_readable, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.credentials import find_replaced_secrets
@@ -22,7 +22,7 @@ from chartproof.diff.restarts import find_image_changes, find_restarts
 from chartproof.diff.schema import find_crd_changes, schema_changes
 from chartproof.diff.secrets import collect_secrets, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
-from chartproof.diff.values import find_ignored_values, value_changes
+from chartproof.diff.values import value_changes
 from chartproof.errors import ChartproofError, InputError
 from chartproof.semver import Version
 from chartproof.threads import parallel_map
@@ -45,7 +45,6 @@ RELEASE_CHECKS: Sequence[Check] = (
     find_replaced_secrets,
     find_changed_hooks,
     find_crd_changes,
-    find_ignored_values,
     find_reuse_values_failure,
 )
 """The checks that run once on each case."""
@@ -144,7 +143,7 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     unreached: list[Lines] = []
     without_effect: list[Lines] = []
     if selection.is_whole and _may_render_differently(old, new):
-        extra_cases = ExtraCases(old, new, cases)
+        extra_cases = ExtraCases(old, new, [*filter(is_readable, cases)])
         for extra in extra_cases.find():
             upgrade, changes = _compare_extra_case(old, new, extra)
             if changes:

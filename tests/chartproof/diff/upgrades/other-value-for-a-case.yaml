@@ -26,17 +26,14 @@ new:
     ".Values.size": ".Values.count"
   ci/large-values.yaml: |
     count: 3
-level: major
+level: patch
 says: |
   shop 1.0.0 -> 2.0.0, 3 cases: defaults, large, large (old values)
-  major  values size: is now ignored
-         size: 3 -> nothing
-         in large (old values)
   patch  Deployment/web: changes in place
          spec.replicas: 1 -> 3
          in large
   patch  Deployment/web: changes in place
          spec.replicas: 3 -> 1
          in large (old values)
-  verdict: major (1 major, 2 patch)
-  version 2.0.0 is high enough: the changes need 2.0.0 or newer
+  verdict: patch (2 patch)
+  version 2.0.0 is high enough: the changes need 1.0.1 or newer

@@ -122,11 +122,17 @@ def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
 
 @lru_cache(maxsize=8)
 def _actions_for_tpl(chart: Chart) -> frozenset[str]:
-    """Return the random actions that can only run through `tpl`: in files and in defaults."""
+    """Return the random actions that only run through `tpl`: in files, defaults and strings."""
     if not any("tpl" in text for text in chart.templates.values()):
         return frozenset()
     others = [text for name, text in chart.files.items() if name not in chart.templates]
-    return frozenset(_random_actions([others, chart.values]))
+    strings = [
+        string.replace('\\"', '"')
+        for text in chart.templates.values()
+        for action in actions(text)
+        for string in re.findall(STRING, action.text)
+    ]
+    return frozenset(_random_actions([others, chart.values, strings]))
 
 
 def _random_actions(tree: Any) -> Iterator[str]:

@@ -113,7 +113,9 @@ and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now
 {{- define "chartproof.tpl" }}
   {{- $text := first . }}
   {{- range $action, $pinned := include "chartproof.replacements" 0 | fromJson }}
-    {{- $text = replace $action $pinned $text }}
+    {{- /* toYaml folds long lines, even inside an action. */}}
+    {{- $pattern := regexQuoteMeta $action | replace " " `\s+` }}
+    {{- $text = regexReplaceAllLiteral $pattern $text $pinned }}
   {{- end }}
   {{- tpl $text (last .) }}
 {{- end }}
