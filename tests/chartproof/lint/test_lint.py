@@ -18,7 +18,7 @@ from chartproof.lint.report_text import TextReport
 from chartproof.lint.run import Report, lint
 from chartproof.lint.waivers import Waived
 from tests.support.charts import CHARTS, chart
-from tests.support.inline import write_chart
+from tests.support.inline import CHART_YAML, write_chart
 
 DEFAULTS = Case("defaults")
 
@@ -217,3 +217,43 @@ def test_helm_lints_a_template_that_only_a_later_case_renders(tmp_path: Path) ->
     cases = [DEFAULTS, case_with("later", "a=1")]
     findings = lint(write_chart(tmp_path, {"templates/a.yaml": template}), cases)
     assert any('"A_"' in finding.message for finding in by_rule(findings, "helm-lint"))
+
+
+def alarms(folder: Path, files: dict[str, str]) -> list[Finding]:
+    findings = lint(write_chart(folder, files), [DEFAULTS])
+    return [finding for finding in findings if finding.severity is not Severity.NOTE]
+
+
+def test_unknown_key_in_chart_yaml_is_named(tmp_path: Path) -> None:
+    (found,) = alarms(tmp_path, {"Chart.yaml": f"{CHART_YAML}color: red", "templates/a.yaml": ""})
+    assert found.message.endswith('unknown field "color"')
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {
+            "Chart.yaml": CHART_YAML + "dependencies: [{name: sub, version: 1.0.0}]",
+            "charts/sub/Chart.yaml": CHART_YAML.replace("shop", "sub"),
+        },
+        {"crds/a.yaml": ""},
+        {"Chart.yaml": CHART_YAML.replace("1.0.0", "v1.0.0"), "templates/a.yaml": ""},
+        {"templates/a.yaml": "  # a comment"},
+        {"templates/a.yaml": "{apiVersion: v1, kind: List, items: []}"},
+    ],
+    ids=["wrapper", "only CRDs", "version with v", "indented comment", "list without a name"],
+)
+def test_chart_that_helm_installs_gets_no_warning(files: dict[str, str], tmp_path: Path) -> None:
+    assert alarms(tmp_path, files) == []
+
+
+def test_chart_with_nothing_to_install_gets_a_warning(tmp_path: Path) -> None:
+    (found,) = alarms(tmp_path, {"template/a.yaml": ""})
+    assert found.template == str(tmp_path / "templates")
+
+
+@pytest.mark.parametrize(("name", "rule"), [("A_", "name-fits-its-limits"), ("''", "helm-lint")])
+def test_invalid_name_is_reported_once(name: str, rule: str, tmp_path: Path) -> None:
+    template = f"{{apiVersion: example.org/v1, kind: Shelf, metadata: {{name: {name}}}}}"
+    (found,) = alarms(tmp_path, {"templates/a.yaml": template})
+    assert found.rule == rule

@@ -63,8 +63,12 @@ HELM_LINT = Documented(
     "helm-lint",
     """`helm lint` reports no problems.
 
-These are Helm's own checks, mostly of Chart.yaml. They keep Helm's severities, and INFO becomes
-a note. They run for the first case, and for each case that renders a new template.""",
+These are Helm's own checks, mostly of Chart.yaml. They run for the first case, and for each case
+that renders a new template.
+
+They keep Helm's severities, and INFO becomes a note. So do the warnings about a version like v1.2,
+an indented first line and an invalid name: other rules report what really fails. A chart with
+subcharts or CRDs needs no templates/.""",
     tuple(Severity),
 )
 SERVER_ACCEPTS_THE_OBJECT = Documented(

@@ -199,21 +199,42 @@ def _cases_for_helm_lint(outcomes: Sequence[_Outcome]) -> list[_Outcome]:
 
 
 def _helm_lint(chart: Chart, copy: Path, outcome: _Outcome) -> Iterator[Finding]:
-    """Run `helm lint` on the chart's `copy`, ignoring its render errors.
-
-    We report those ourselves, and Helm's can be false because it doesn't get the API versions.
-    """
-    case, result = outcome
+    """Run `helm lint` on the chart's `copy`."""
+    case = outcome.case
     # Helm reads the schema on disk, with all its references, even if .helmignore lists it.
     with_schema = f"{chart.name}/values.schema.json" in chart.contents and not chart.external_refs
     for message in helm_sdk.lint(copy, case.values, case.options, with_schema=with_schema):
-        path, text = message["path"], message["error"]
+        path, text = message["path"], " ".join(message["error"].split())
         severity = _HELM_SEVERITIES.get(message["severity"], Severity.WARNING)
-        is_render_error = path == "templates/" or (
-            isinstance(result, Finding) and path.startswith(("templates/", "values"))
-        )
+        if _DEPRECATED in text or (severity is Severity.ERROR and _is_render_error(path, outcome)):
+            continue
+        if path == "templates/" and _needs_no_templates(chart):
+            continue
 
-        if not (severity is Severity.ERROR and is_render_error) and _DEPRECATED not in text:
-            summary = text.strip().splitlines()[0].replace(str(copy), str(chart.path))
-            file = chart.path / path.replace(str(copy), ".")
-            yield Finding(summary, severity, HELM_LINT.id, template=str(file))
+        if _is_minor(text, outcome):
+            severity = Severity.NOTE
+        file = chart.path / path.replace(str(copy), ".")
+        text = text.replace(str(copy), str(chart.path))
+        yield Finding(text, severity, HELM_LINT.id, template=str(file))
+
+
+def _is_render_error(path: str, outcome: _Outcome) -> bool:
+    """We report those ourselves, and Helm's can be false, since it doesn't get the API versions."""
+    if isinstance(outcome.result, Finding):
+        return path.startswith(("templates/", "values"))
+    return path == "templates/"
+
+
+def _is_minor(text: str, outcome: _Outcome) -> bool:
+    """Helm installs a version like v1.2, and we report the YAML and the names that do fail."""
+    if "object name does not conform" not in text:
+        return "is not a valid SemVerV2" in text or "illegal indent" in text
+
+    # Only Helm finds a custom resource without any name.
+    manifests = outcome.result.manifests if isinstance(outcome.result, Release) else ()
+    return all(manifest.name or "generateName" in manifest.metadata for manifest in manifests)
+
+
+def _needs_no_templates(chart: Chart) -> bool:
+    folders = (f"{chart.name}/charts/", f"{chart.name}/crds/")
+    return any(file.startswith(folders) for file in chart.contents)
