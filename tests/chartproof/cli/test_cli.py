@@ -138,16 +138,23 @@ def test_strict_lint_fails_on_warnings_but_not_on_notes(run: Run) -> None:
     assert run("lint", NOTES, "--strict").code == 0
 
 
-def test_lint_shortens_only_findings_that_do_not_fail_the_run(run: Run) -> None:
-    six_warnings = CHARTS / "rules/value-is-read/bad"
-    short = run("lint", six_warnings).out
-    assert short.count("no template reads") == 3
-    assert "... and 3 more warnings from value-is-read\n" in short
-    assert "Use --all" in short
-    for option in ("--all", "--strict"):
-        full = run("lint", six_warnings, option).out
-        assert full.count("no template reads") == 6
-        assert full.splitlines()[-1] == short.splitlines()[-1]
+def test_lint_lists_every_warning(run: Run) -> None:
+    out = run("lint", CHARTS / "rules/value-is-read/bad").out
+    listed = out.count(": warning: ")
+    assert listed > 3
+    assert f" {listed} warnings" in out
+
+
+@pytest.mark.parametrize("output", ["text", "github", "sarif"])
+def test_lint_only_counts_notes_unless_asked_for_all(run: Run, output: str) -> None:
+    ended = run("lint", NOTES, "--output", output)
+    assert "icon is recommended" not in ended.out
+    assert "2 notes" in ended.out + ended.err
+    assert "icon is recommended" in run("lint", NOTES, "--output", output, "--all").out
+
+
+def test_lint_keeps_notes_in_json(run: Run) -> None:
+    assert "icon is recommended" in run("lint", NOTES, "--output", "json").out
 
 
 def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:

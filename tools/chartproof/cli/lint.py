@@ -58,7 +58,7 @@ Explain = Annotated[
     ),
 ]
 Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]
-All = Annotated[bool, typer.Option("--all", help="List every warning and note, not just a few.")]
+All = Annotated[bool, typer.Option("--all", help="List the notes too.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
 
@@ -104,9 +104,10 @@ def lint(
         request,
         LintOptions(not request.has_values, tuple(crds or ()), server),
         updates_baseline=update_baseline,
+        shows_notes=show_all,
     )
     if output is OutputFormat.TEXT:
-        run.print_text(in_full=set(Severity) if show_all else failing)
+        run.print_text()
     else:
         run.print_as(output)
 

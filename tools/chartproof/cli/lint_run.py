@@ -1,6 +1,6 @@
 """Linting the selected charts, and printing one report."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -11,7 +11,7 @@ from chartproof.chart.chart import Chart
 from chartproof.cli.request import Request
 from chartproof.cli.selection import Selection
 from chartproof.lint.explanations import CHART_LOADS
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.findings import Finding, without_notes
 from chartproof.lint.options import LintOptions
 from chartproof.lint.report_formats import FORMATS
 from chartproof.lint.report_text import TextReport
@@ -22,6 +22,9 @@ from chartproof.lint.waivers import Waived
 from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
 
+_ANNOTATING_FORMATS = ("github", "sarif")
+"""Their findings appear on the lines of a pull request."""
+
 
 @dataclass
 class LintRun:
@@ -31,18 +34,19 @@ class LintRun:
     request: Request
     options: LintOptions
     updates_baseline: bool
+    shows_notes: bool
     findings: list[Finding] = field(default_factory=list)
     waived: list[Waived] = field(default_factory=list)
 
-    def print_text(self, in_full: Collection[Severity]) -> None:
+    def print_text(self) -> None:
         """Print each chart's findings as they arrive, and then one summary."""
-        text = TextReport(in_full, is_single=self.selection.is_single)
+        text = TextReport(is_single=self.selection.is_single, shows_notes=self.shows_notes)
         for chart, cases, report in self._reports():
             text.add(chart, cases, report)
         text.finish()
 
     def print_as(self, output: str) -> None:
-        """Print all findings as one document in one of `FORMATS`."""
+        """Print the findings as one document in one of `FORMATS`."""
         for _ in self._reports():
             pass
 
@@ -51,7 +55,13 @@ class LintRun:
             for chart, error in self.selection.errors.items()
         ]
 
-        document = FORMATS[output]([*broken, *self.findings], self.waived)
+        shown = self.findings
+        if output in _ANNOTATING_FORMATS and not self.shows_notes:
+            shown = without_notes(shown)
+        if hidden := len(self.findings) - len(shown):
+            echo(f"Use --all to list {pluralize(hidden, 'note')}.", err=True)
+
+        document = FORMATS[output]([*broken, *shown], self.waived)
         if output == "github":
             typer.echo(document)  # Our own workflow commands, whose texts are escaped.
         else:

@@ -66,6 +66,11 @@ def sort_key(finding: Finding) -> tuple[int, str, int, str, str]:
     return weight, finding.template, finding.line or 0, finding.object, finding.field
 
 
+def without_notes(findings: Iterable[Finding]) -> list[Finding]:
+    """Return the errors and warnings."""
+    return [finding for finding in findings if finding.severity is not Severity.NOTE]
+
+
 def across_cases(found: Iterable[tuple[Case, Iterable[Finding]]]) -> list[Finding]:
     """Merge equal findings from different cases into one that names those cases."""
     names: dict[Finding, list[str]] = {}

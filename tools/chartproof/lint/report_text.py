@@ -1,41 +1,35 @@
-"""The text report: findings grouped by severity and rule, with details indented below each."""
+"""The text report: each finding with its details indented below it, and a summary."""
 
-from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from rich.console import Console
 from rich.text import Text
 
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.lint.generated import Reached
 from chartproof.lint.repository import IN_BASELINE
 from chartproof.lint.run import Report
 from chartproof.terminal import pluralize, sanitize
 
 _STYLE = {Severity.ERROR: "bold red", Severity.WARNING: "yellow", Severity.NOTE: "cyan"}
-_MAX_SIMILAR_FINDINGS = 3
+_FEW_CASES = 3
 _MAX_CASE_NAMES = 10
 
 
 class TextReport:
     """Prints findings and a summary. Lines are never wrapped, so they are easy to search.
 
-    Severities other than those `in_full` show only the first findings of each rule. With several
-    charts, their notes are hidden too. Waived findings are only counted.
+    Waived findings are only counted. So are notes, unless it `shows_notes`.
     """
 
     def __init__(
-        self,
-        in_full: Collection[Severity] = tuple(Severity),
-        console: Console | None = None,
-        *,
-        is_single: bool = True,
+        self, console: Console | None = None, *, is_single: bool = True, shows_notes: bool = False
     ) -> None:
-        self._in_full = in_full
         self._console = console or Console(soft_wrap=True)
         self._is_single = is_single
-        self._is_shortened = False
+        self._shows_notes = shows_notes
         self._severities = Counter[Severity]()
         self._reasons = Counter[str]()
         self._cases: list[str] = []
@@ -54,31 +48,18 @@ class TextReport:
         if chart:
             self._charts += 1
 
-        groups = defaultdict(list)
-        for finding in report.kept:
-            if self._is_single or finding.severity in (Severity.WARNING, *self._in_full):
-                groups[finding.severity, finding.rule].append(finding)
-            else:
-                self._is_shortened = True
-
-        if groups and chart and not self._is_single:
+        shown = report.kept if self._shows_notes else without_notes(report.kept)
+        if shown and chart and not self._is_single:
             self._print(f"==> {chart}", "bold")
-        for (severity, rule), group in groups.items():
-            shown = group if severity in self._in_full else group[:_MAX_SIMILAR_FINDINGS]
-            for finding in shown:
-                self._console.print(_headline(finding))
-                for detail in _details(finding, cases):
-                    self._print(f"    {detail}", "dim")
-            hidden = len(group) - len(shown)
-            if hidden:
-                more = pluralize(hidden, f"more {severity}")
-                self._print(f"... and {more} from {rule}\n")
-                self._is_shortened = True
+        for finding in shown:
+            self._console.print(_headline(finding))
+            for detail in _details(finding, cases):
+                self._print(f"    {detail}", "dim")
 
     def finish(self) -> None:
         """Print the summary."""
-        if self._is_shortened:
-            self._print("Use --all to list every finding, and --explain RULE for help.")
+        if self._severities[Severity.NOTE] and not self._shows_notes:
+            self._print("Use --all to list the notes.")
         if self._unchecked_kinds:
             kinds = ", ".join(sorted(self._unchecked_kinds))
             self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
@@ -131,7 +112,7 @@ def _details(finding: Finding, cases: Sequence[str]) -> Iterator[str]:
     others = [case for case in cases if case not in finding.cases]
     if not (finding.cases and others):
         yield f"[{finding.rule}]"
-    elif len(finding.cases) > max(len(others), _MAX_SIMILAR_FINDINGS):
+    elif len(finding.cases) > max(len(others), _FEW_CASES):
         yield f"[{finding.rule}], in all cases but {_format_cases(others)}"
     else:
         yield f"[{finding.rule}], in {_format_cases(finding.cases)}"
