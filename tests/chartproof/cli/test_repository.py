@@ -144,6 +144,17 @@ def test_chart_that_never_renders_cannot_be_baselined_or_waived(run: Run, waiver
     assert run("lint", "other/alone").code == 0
 
 
+def test_chart_that_needs_values_claims_no_reached_branches(run: Run) -> None:
+    template = '# {{ required "give a name" .Values.name }}{{ if .Values.name }}a{{ end }}'
+    append("other/alone/templates/a.yaml", template)
+    append("other/alone/values.yaml", "name: ''")
+
+    for command in ("lint", "coverage"):
+        _, out, err = run(command, "other/alone")
+        assert "ci/default-values.yaml" in out + err
+        assert "branch" not in out
+
+
 def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> None:
     git(Path(), "branch", "topic")
     append("charts/cart/values.yaml", "\n")

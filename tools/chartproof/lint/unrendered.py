@@ -1,4 +1,4 @@
-"""A chart that renders in no case. Nothing of it is checked, so its failure can't be accepted."""
+"""A chart that no written values render whole. Most checks can't run, so nothing accepts that."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -9,7 +9,7 @@ from chartproof.lint.findings import Finding
 from chartproof.lint.run import Report
 
 _ADVICE = (
-    "No case renders, so no waiver or baseline can accept this."
+    "Most checks need a case that renders the whole chart, so no waiver or baseline accepts this."
     " Fix it, or put the values that the chart needs into ci/default-values.yaml"
 )
 
@@ -29,5 +29,6 @@ def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, 
     rest = report._replace(
         kept=[finding for finding in report.kept if finding not in failures],
         waived=[waived for waived in report.waived if waived.finding not in failures],
+        reached=None,  # It would suggest that those branches were fully checked.
     )
     return rest, [replace(it, message=f"{it.message}\n{_ADVICE}") for it in failures]

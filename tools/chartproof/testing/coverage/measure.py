@@ -8,7 +8,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.search import generate
+from chartproof.chart.generated.search import generate, render_error
 from chartproof.chart.rendering.reach import Reach, branches_of
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage
@@ -34,7 +34,12 @@ def measure(
             folders[name] = library
 
     reach = Reach(chart, branches_of(chart, folders))
-    written = [case for case in cases if not _is_skipped(chart, case, cases)] or cases
+    written = [case for case in cases if not _is_skipped(chart, case, cases)]
+    if cases and not written:
+        error = render_error(chart, cases[0].values, cases[0].options)
+        advice = "Put the values that the chart needs into ci/default-values.yaml"
+        raise ValuesError(f"case {cases[0].name}: {error}\n{advice}")
+
     parallel_map(reach.record_marks, written)
     parallel_map(reach.record_failures, written)
 
