@@ -3,6 +3,7 @@
 import pytest
 
 from chartproof.diff.change import Level, bump_between, needed_version
+from chartproof.diff.restarts import image_bump
 from chartproof.semver import Version
 
 MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
@@ -47,3 +48,23 @@ def test_bump_between_versions_is_the_highest_changed_part(
 )
 def test_needed_version_follows_the_level(old: str, level: Level, needed: str) -> None:
     assert str(needed_version(Version.parse(old), level)) == needed
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "level"),
+    [
+        ("docker.io/me/db:1.2.3", "ghcr.io/me/db:2.0.0", MAJOR),
+        ("db:1.2.3", "mirror:5000/library/db:2.0.0", MAJOR),
+        ("quay.io/me/db:1.2.3", "you/db:v2.0.0-alpine@sha256:abc", MAJOR),
+        ("db:1.2.3.Final", "db:2.0.0_1", MAJOR),
+        ("db:1.2.3", "ghcr.io/db:1.2.4", MINOR),
+        ("mirror:5000/db", "mirror:6000/db", MINOR),
+        ("busybox:1.36", "alpine:3.20", MINOR),
+        ("db:1.2.3", "docker.io/library/db:1.2.4", PATCH),
+        ("db:latest", "db:latest@sha256:abc", PATCH),
+    ],
+)
+def test_image_follows_its_tag_and_a_move_is_at_least_minor(
+    old: str, new: str, level: Level
+) -> None:
+    assert image_bump(old, new)[0] is level

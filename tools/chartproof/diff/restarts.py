@@ -20,6 +20,8 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 """The path of the pod or job template, by kind."""
 
 _CHECKSUM = re.compile(r"checksum|hash|sha", re.IGNORECASE)
+_VARIANT = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
+"""What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
 """Kind, namespace and name."""
 
@@ -173,17 +175,21 @@ def find_image_changes(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def image_bump(old: str, new: str) -> tuple[Level, bool]:
-    """Rate an image change, and return whether the tags determined that."""
+    """Rate an image change, and return whether the tags determined that.
+
+    A new registry or organization is at least minor. Tags of different programs say nothing.
+    """
     old_name, old_tag = _split_image(old)
     new_name, new_tag = _split_image(new)
-    if old_name == new_name and old_tag == new_tag:
-        return Level.PATCH, False
+    lowest = Level.PATCH if old_name == new_name else Level.MINOR
+    if old_tag == new_tag:
+        return lowest, False
 
-    # Ignore variant suffixes, as in 15.4-alpine.
-    level = bump_between(old_tag.partition("-")[0], new_tag.partition("-")[0])
-    if old_name != new_name or level is None:
+    is_same_program = old_name.rpartition("/")[2] == new_name.rpartition("/")[2]
+    level = bump_between(_VARIANT.sub("", old_tag), _VARIANT.sub("", new_tag))
+    if level is None or not is_same_program:
         return Level.MINOR, False
-    return max(level, Level.PATCH), True
+    return max(level, lowest), level >= lowest
 
 
 def _split_image(image: str) -> tuple[str, str]:
