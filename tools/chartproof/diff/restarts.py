@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from chartproof.comparison import MISSING, FieldChange
+from chartproof.comparison import FieldChange
 from chartproof.diff.change import Change, Level, bump_between
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.upgrade import Upgrade
@@ -19,7 +19,6 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 }
 """The path of the pod or job template, by kind."""
 
-_CHECKSUM = re.compile(r"checksum|hash|sha", re.IGNORECASE)
 _VARIANT = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
@@ -51,9 +50,7 @@ def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
 
         if changes := template_changes(pair):
             rule, message = _describe_rollout(pair.new)
-            notes = tuple(
-                _trace_checksums(changes, [reference.target for reference in read], changed)
-            )
+            notes = tuple(_describe_configuration(read, changed))
             yield Change(rule, Level.PATCH, label, message, fields=changes, notes=notes)
         elif pair.new.kind in WORKLOAD_TEMPLATE and pair.new.kind != "CronJob":
             for reference in read:
@@ -111,36 +108,14 @@ def _describe_rollout(workload: Resource) -> tuple[str, str]:
     return "pods-replaced", f"{pods} {how}"
 
 
-def _trace_checksums(
-    changes: Sequence[FieldChange], read: Sequence[Target], changed: Mapping[Target, bool]
+def _describe_configuration(
+    read: Sequence[Reference], changed: Mapping[Target, bool]
 ) -> Iterator[str]:
-    """Trace changed checksum annotations to the ConfigMaps and Secrets that the pods read."""
-    touched = list(dict.fromkeys(read))
-    causes = [target for target in touched if changed[target]]
-    for change in changes:
-        name = str(change.path[-1])
-        is_checksum = change.path[-2:-1] == ("annotations",) and _CHECKSUM.search(name)
-        if not is_checksum or MISSING in (change.old, change.new):
-            continue
-
-        if causes:
-            yield f"{name}: {_checksum_source(name, causes)}"
-        elif touched:
-            yield f"{name}: {_checksum_source(name, touched)}, where only metadata changes"
-        else:
-            yield f"{name}: covers nothing that its pods read"
-
-
-def _checksum_source(checksum: str, causes: Sequence[Target]) -> str:
-    """Guess a checksum's source from its name, or else list all candidates."""
-    word = re.split(r"[/._-]", checksum)[-1].lower()
-    objects = [(kind, name) for kind, _, name in causes]
-    by_name = [(kind, name) for kind, name in objects if word in re.split(r"[._-]", name.lower())]
-    by_kind = [(kind, name) for kind, name in objects if kind.lower().startswith(word)]
-
-    matches = by_name or by_kind
-    names = " and ".join(f"{kind}/{name}" for kind, name in matches or objects)
-    return f"covers {names}" if matches else f"may cover {names}"
+    """Name the changed ConfigMaps and Secrets that pods read, which may explain a checksum."""
+    for target in dict.fromkeys(reference.target for reference in read):
+        kind, _, name = target
+        how = "which changes" if changed[target] else "where only metadata changes"
+        yield f"it reads {kind}/{name}, {how}"
 
 
 def _is_read_once(reference: Reference) -> bool:

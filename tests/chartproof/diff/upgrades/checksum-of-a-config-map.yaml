@@ -65,6 +65,6 @@ says: |
          data.color: "red" -> "blue"
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.annotations[checksum/settings]: "3cdff3b1..." -> "f5c8e1e8..."
-         checksum/settings: covers ConfigMap/settings
+         it reads ConfigMap/settings, which changes
   verdict: minor (1 minor, 3 patch)
   version 1.1.0 is high enough: the changes need 1.1.0 or newer

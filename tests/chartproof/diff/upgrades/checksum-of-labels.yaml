@@ -38,7 +38,6 @@ says: |
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.annotations[checksum/config]: "945442be..." -> "02dfcf6c..."
          spec.template.metadata.annotations[checksum/other]: "1.0.0" -> "1.0.1"
-         checksum/config: covers ConfigMap/settings, where only metadata changes
-         checksum/other: may cover ConfigMap/settings, where only metadata changes
+         it reads ConfigMap/settings, where only metadata changes
   verdict: patch (1 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer
