@@ -61,9 +61,8 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
 
     for skipped in verdict.skipped:
         print_line(f"skip   case {skipped.case}: the old chart rejects it")
-        first, *others = skipped.reason.splitlines()
-        more = f", and {len(others)} more" if others else ""
-        print_line(f"       {first}{more}", "dim")
+        for line in skipped.reason.splitlines():
+            print_line(f"       {line}", "dim")
 
     for line in conclusion(verdict):
         print_line(line)

@@ -22,6 +22,7 @@ says: |
   patch  ConfigMap/settings: changes in place
          data.color: "red" -> "blue"
   skip   case defaults: the old chart rejects it
-         templates/all.yaml:7:11: host is needed, and 1 more
+         templates/all.yaml:7:11: host is needed
+              7 |   host: {{ required "host is needed" .Values.host }}
   verdict: minor (1 minor, 1 patch)
   version 1.1.0 is high enough: the changes need 1.1.0 or newer
