@@ -170,3 +170,13 @@ def test_changed_since_selects_the_chart_of_a_deleted_environment(
 
     _, output, errors = run("lint", "--changed-since", "HEAD")
     assert ("no chart has changed" not in output + errors) == is_selected
+
+
+def test_templated_environment_fails_with_advice_that_works(run: Run) -> None:
+    write({"values-x.yaml": "size: {{ size }}"})
+    code, _, errors = run("lint", CHART)
+    assert code == 2
+    assert "environments.exclude in chartproof.yaml" in errors
+
+    write({"chartproof.yaml": "environments: {exclude: [values-x.yaml]}"})
+    assert run("lint", CHART).code == 0

@@ -10,9 +10,14 @@ from typing import Any
 
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.values import Override, load_values, merge
+from chartproof.errors import InputError
 from chartproof.workspace import Workspace
 
 _SUFFIX = "-values.yaml"
+_EXCLUDE_ADVICE = (
+    "Its name makes this file a case. If it is a template for another tool,"
+    " list it under environments.exclude in chartproof.yaml"
+)
 
 
 @dataclass(frozen=True)
@@ -60,7 +65,12 @@ class Case:
     @cached_property
     def values(self) -> dict[str, Any]:
         """Its values, merged. Raises InputError."""
-        return load_values(self.files, self.sets, self.inline)
+        try:
+            return load_values(self.files, self.sets, self.inline)
+        except InputError as error:
+            if self.is_environment and str(error).startswith(f"{self.home}:"):
+                raise InputError(f"{error}\n{_EXCLUDE_ADVICE}") from error
+            raise
 
     def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
         """Return a copy with extra values files and `--set` expressions. Raises InputError."""
