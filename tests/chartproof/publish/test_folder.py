@@ -73,7 +73,10 @@ def content(site: Path) -> dict[str, bytes]:
 def test_dry_run_writes_nothing(site: Path, tmp_path: Path, chartproof: Run) -> None:
     done = chartproof("publish", packed(tmp_path), "--to", site)
 
-    assert (done.code, done.out) == (0, "would publish shop 1.0.0; add --apply to do this\n")
+    assert (done.code, done.out) == (
+        0,
+        f"would publish shop 1.0.0 to {site}; add --apply to do this\n",
+    )
     assert not site.exists()
 
 
@@ -88,7 +91,8 @@ def test_same_files_again_change_nothing_even_if_repacked(
     for again in (original, gzip.compress(gzip.decompress(original), mtime=7)):
         archive.write_bytes(again)
         done = chartproof("publish", archive, "--to", site, "--apply")
-        assert (done.code, done.out) == (0, "shop 1.0.0 is already published, and stays as it is\n")
+        assert done.code == 0
+        assert done.out == f"shop 1.0.0 is already published to {site}, and stays as it is\n"
         assert content(site) == before
 
 

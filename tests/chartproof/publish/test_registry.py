@@ -71,13 +71,14 @@ def test_same_files_again_change_nothing_and_print_the_same_digest(
     archive = packed(tmp_path, version="1.0.0+7")
     first = publish(host, archive, "--apply")
     reference = f"oci://{host}/charts/shop@{Repository(host, 'charts/shop').digest('1.0.0_7')}"
-    assert first.stdout == f"published shop 1.0.0+7\n{reference}\n"
+    assert first.stdout == f"published shop 1.0.0+7 to oci://{host}/charts\n{reference}\n"
     before = stored(storage)
 
     archive.write_bytes(gzip.compress(gzip.decompress(archive.read_bytes()), mtime=7))
     again = publish(host, archive, "--apply")
 
-    assert again.stdout == f"shop 1.0.0+7 is already published, and stays as it is\n{reference}\n"
+    message = f"shop 1.0.0+7 is already published to oci://{host}/charts, and stays as it is"
+    assert again.stdout == f"{message}\n{reference}\n"
     assert stored(storage) == before != {}
 
 

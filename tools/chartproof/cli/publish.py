@@ -46,11 +46,11 @@ def publish(
 
     for outcome in outcomes:
         if not outcome.is_new:
-            echo(f"{outcome.archive} is already published, and stays as it is")
+            echo(f"{outcome.archive} is already published to {to}, and stays as it is")
         elif apply:
-            echo(f"published {outcome.archive}")
+            echo(f"published {outcome.archive} to {to}")
         else:
-            echo(f"would publish {outcome.archive}; add --apply to do this")
+            echo(f"would publish {outcome.archive} to {to}; add --apply to do this")
 
         if outcome.reference:
             echo(outcome.reference)
