@@ -10,7 +10,8 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, Item, indexed
 from chartproof.testing.snapshots.explain import Explanation, cause
-from chartproof.text_diff import difference, new_paths
+from chartproof.testing.snapshots.files import Text
+from chartproof.text_diff import difference, edits
 from tests.support.charts import chart
 from tests.support.inline import write_chart
 
@@ -190,14 +191,19 @@ def test_missing_field_has_no_cause() -> None:
         ("a: 1\nb: 2\nc: 4\n", [("c",)]),
         ("a: 0\nb: 2\nc: 0\n", [("a",), ("c",)]),
         ("a: 1\nb: 2\nc: 3\nd: 4\n", [("d",)]),
-        ("a: 1\n", []),
+        ("a: 1\nc: 3\n", [("b",)]),
         ("a: 1\nb: 2\nc: 3\n", []),
     ],
 )
-def test_new_paths_lists_only_added_and_changed_fields(
+def test_each_added_changed_or_removed_field_is_an_edit(
     new: str, found: list[tuple[str, ...]]
 ) -> None:
-    assert new_paths("a: 1\nb: 2\nc: 3\n", new) == found
+    assert [path for path, _ in edits("a: 1\nb: 2\nc: 3\n", new)] == found
+
+
+def causes_in(folder: Path, file: str, old: str, new: str) -> list[str]:
+    changes = Explanation(Chart.load(folder), Case("it")).changes(file, old, Text(new, ()), folder)
+    return [line for change in changes for line in change.lines if " is from " in line]
 
 
 def test_duplicate_object_has_no_cause(tmp_path: Path) -> None:
@@ -209,12 +215,11 @@ def test_duplicate_object_has_no_cause(tmp_path: Path) -> None:
         "templates/two.yaml": template_of_two + "---\n" + template_of_two,
     }
     write_chart(tmp_path, tried)
-    explanation = Explanation(Chart.load(tmp_path), Case("it"))
 
     def causes(name: str) -> list[str]:
         new = template.replace("NAME", name).replace("{{ .Values.type }}", "b")
         old = new.replace("type: b", "type: a")
-        return list(explanation.causes(f"{name}-secret.yaml", old, new, tmp_path))
+        return causes_in(tmp_path, f"{name}-secret.yaml", old, new)
 
     assert causes("one") == ["type is from templates/one.yaml:5, reads values at type"]
     assert causes("two") == causes("three") == []
@@ -222,9 +227,8 @@ def test_duplicate_object_has_no_cause(tmp_path: Path) -> None:
 
 def test_changed_field_that_no_line_renders_is_not_reported(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/one.yaml": "{kind: Secret, metadata: {name: one}}"})
-    explanation = Explanation(Chart.load(tmp_path), Case("it"))
     old = "kind: Secret\nmetadata:\n  name: two\nlast: 1\n"
     new = old.replace("two", "one") + "more: 1\n"
-    assert list(explanation.causes("one-secret.yaml", old, new, tmp_path)) == [
+    assert causes_in(tmp_path, "one-secret.yaml", old, new) == [
         "metadata.name is from templates/one.yaml:1"
     ]

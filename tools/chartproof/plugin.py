@@ -75,7 +75,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     if not settings.charts(terminalreporter.config):
         return
     from chartproof.testing.snapshots.items import recorded_results
-    from chartproof.testing.snapshots.summary import summary
+    from chartproof.testing.snapshots.report import summary
 
     reports = map(terminalreporter.getreports, ("passed", "failed", "skipped"))
     results = recorded_results(chain.from_iterable(reports))

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from difflib import SequenceMatcher
+from difflib import Match, SequenceMatcher
+from itertools import pairwise
 from os.path import commonprefix
 
 import yaml
@@ -46,16 +47,27 @@ def difference(old: str, new: str) -> Iterator[Line]:
                 yield from (Line(NEW, text) for text in new_lines[new_start:new_end])
 
 
-def new_paths(old: str, new: str) -> list[FieldPath]:
-    """Return the distinct paths that are added or changed in `new`."""
-    matcher = SequenceMatcher(None, old.splitlines(), new.splitlines(), autojunk=False)
-    paths = paths_of_lines(new)
-    changed = [
-        common_path(paths[start:end])
-        for tag, _, _, start, end in matcher.get_opcodes()
-        if tag in ("insert", "replace")
-    ]
-    return list(dict.fromkeys(filter(None, changed)))
+def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
+    """Yield each run of changed lines with its path, between its unchanged neighbors."""
+    old_lines, new_lines = old.splitlines(), new.splitlines()
+    old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
+    matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
+
+    for before, after in pairwise([Match(0, 0, 0), *matcher.get_matching_blocks()]):
+        removed = slice(before.a + before.size, after.a)
+        added = slice(before.b + before.size, after.b)
+        if not (old_lines[removed] or new_lines[added]):
+            continue
+
+        path = common_path(old_paths[removed] + new_paths[added])
+        parts = (
+            (PATH, [format_path(path)]),
+            (CONTEXT, old_lines[before.a : removed.start][-CONTEXT_LINES:]),
+            (OLD, old_lines[removed]),
+            (NEW, new_lines[added]),
+            (CONTEXT, old_lines[after.a : after.a + after.size][:CONTEXT_LINES]),
+        )
+        yield path, [Line(mark, text) for mark, texts in parts for text in texts]
 
 
 def common_path(paths: Sequence[FieldPath]) -> FieldPath:

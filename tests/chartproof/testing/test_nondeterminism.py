@@ -5,8 +5,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart
-from chartproof.chart.config.cases import Mask
-from chartproof.chart.rendering.render import render
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.testing.snapshots.nondeterminism import (
     differing_paths,
     random_fields,
@@ -51,7 +50,7 @@ def random_chart(tmp_path: Path) -> Chart:
 
 
 def missing(chart: Chart, *masks: Mask) -> list[Mask]:
-    return random_fields(render(chart), masks)
+    return random_fields(chart, Case("it", masks=masks))
 
 
 def test_each_random_value_gets_its_mask(random_chart: Chart) -> None:
@@ -61,7 +60,7 @@ def test_each_random_value_gets_its_mask(random_chart: Chart) -> None:
 def test_identical_renders_are_not_parsed(tmp_path: Path) -> None:
     write_chart(tmp_path, {"templates/a.yaml": "kind: Secret\nmetadata: {name: a"})
     chart = Chart.load(tmp_path)
-    assert random_fields(render(chart), []) == []
+    assert missing(chart) == []
 
 
 def test_masked_field_is_not_proposed_again(random_chart: Chart) -> None:

@@ -152,6 +152,15 @@ def test_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pyte
     )
 
 
+def test_change_of_several_cases_is_shown_by_the_first(pytester: pytest.Pytester) -> None:
+    approve(pytester)
+    template = Path("chart/templates/deployment.yaml")
+    template.write_text(template.read_text().replace("apps/v1", "apps/v2"))
+    result = pytester.runpytest("-rN")
+    assert result.outlines.count("  + apiVersion: apps/v2") == 1
+    assert "changed as in case default: web-deployment.yaml" in result.outlines
+
+
 def test_update_writes_only_changed_snapshots(pytester: pytest.Pytester) -> None:
     approve(pytester)
     service = SNAPSHOTS / "default" / "web-service.yaml"

@@ -120,10 +120,44 @@ def test_object_equal_to_the_default_case_is_stored_and_shown_once(test: Run) ->
     edit("chart/values.yaml", "red", "blue")
     out = test("chart").out
     assert out.count("+   color: blue") == 1
-    assert "changed as in case default: web-configmap.yaml" in out
+    assert "2 cases: default, ha\nchanged: web-configmap.yaml" in out
     assert "+   color: blue" in test("chart", "--case", "ha").out
     test("chart", "--update")
     assert changed_snapshots() == [f"{SNAPSHOTS}/default/web-configmap.yaml"]
+
+
+def test_same_edit_of_several_objects_is_shown_once_and_hides_no_other(test: Run) -> None:
+    for template in ("map", "pod"):
+        edit(f"chart/templates/{template}.yaml", "labels:", "labels:\n    team: a")
+    edit("chart/ci/ha-values.yaml", "3", "5")
+
+    shared, own, _ = test("chart").out.split("\n\n")
+
+    assert "2 cases: default, ha\nchanged: web-configmap.yaml, web-deployment.yaml, " in shared
+    assert (shared + own).count("+     team: a") == 1
+    assert own.startswith("FAILED chart, 1 case: ha\n")
+    assert "+   replicas: 5" in own
+
+
+@pytest.mark.parametrize(("field", "times"), [("annotations", 1), ("data", 2)])
+def test_different_checksums_are_one_change_only_in_annotations(
+    test: Run, field: str, times: int
+) -> None:
+    checksum = "{hash: {{ toJson .Values | sha256sum }} }"
+    edit("chart/templates/pod.yaml", "spec:", f"{field}: {checksum}\nspec:")
+    test("chart", "--update")
+    edit("chart/values.yaml", "red", "blue")
+    assert test("chart").out.count("+   hash: ") == times
+
+
+def test_error_of_several_cases_is_shown_once(test: Run) -> None:
+    Path("chart/templates/map.yaml").write_text("{{ nonsense }}")
+    assert test("chart").out.count("not defined") == 1
+
+
+def test_snapshot_with_other_line_endings_fails_and_says_so(test: Run) -> None:
+    edit(f"{SNAPSHOTS}/ha/web-deployment.yaml", "\n", "\r\n")
+    assert "changed line endings: web-deployment.yaml" in test("chart").out
 
 
 def test_shared_object_that_vanishes_from_one_case_fails_that_case(test: Run) -> None:
@@ -131,7 +165,7 @@ def test_shared_object_that_vanishes_from_one_case_fails_that_case(test: Run) ->
     edit("chart/templates/map.yaml", "}} }", "}} }{{ end }}")
     code, out, _ = test("chart")
     assert code == 1
-    assert "case ha\n1 no longer rendered in tests/chart/snapshots/ha\n" in out
+    assert "1 case: ha\nno longer rendered: web-configmap.yaml\n" in out
 
 
 def test_charts_with_the_same_folder_name_get_a_folder_each(test: Run) -> None:
@@ -153,7 +187,7 @@ def test_snapshots_are_found_from_any_current_folder(
 
 def test_chart_without_cases_is_tested_with_its_defaults(test: Run) -> None:
     shutil.rmtree("chart/ci")
-    assert "2 no longer rendered in tests/chart/snapshots/ha" in test("chart").out
+    assert "1 case: ha\nno longer rendered: " in test("chart").out
     test("chart", "--update")
     assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
 

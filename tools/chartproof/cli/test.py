@@ -1,7 +1,7 @@
 """`chartproof test`."""
 
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Annotated
@@ -10,7 +10,7 @@ import typer
 
 from chartproof.cli.options import CaseNames, ChangedSince, Charts, Jobs
 from chartproof.errors import InputError
-from chartproof.terminal import echo, sanitize
+from chartproof.terminal import echo, pluralize, sanitize
 
 Update = Annotated[bool, typer.Option("--update", "-u", help="Update the snapshots.")]
 Snapshots = Annotated[
@@ -32,8 +32,8 @@ def test(
     """Compare every case with its snapshots, as the pytest plugin does."""
     from chartproof.cli.selection import select
     from chartproof.testing.snapshots.location import CHART
+    from chartproof.testing.snapshots.report import failures, summary
     from chartproof.testing.snapshots.run import run
-    from chartproof.testing.snapshots.summary import summary
 
     selection = select(charts, changed_since, jobs)
     if snapshots and CHART not in snapshots and not selection.is_single:
@@ -44,10 +44,9 @@ def test(
     work = partial(run, cases=cases or (), update=update, snapshots=snapshots)
     for chart, chart_results in selection.run(work):
         results += chart_results
-        for result in chart_results:
-            if result.failure:
-                _print_failure(chart, result.case, result.failure)
-        if any(result.is_fixed_by_update for result in chart_results):
+        for failed, lines in failures(chart_results):
+            _print_failure(chart, failed, lines)
+        if any(result.changes for result in chart_results):
             outdated.append(str(chart))
 
     if outdated:
@@ -62,10 +61,11 @@ def test(
     selection.finish(has_failed=any(result.failure for result in results))
 
 
-def _print_failure(chart: Path, case: str, lines: Sequence[str]) -> None:
-    from chartproof.testing.snapshots.summary import color_of
+def _print_failure(chart: Path, cases: Sequence[str], lines: Iterable[str]) -> None:
+    from chartproof.testing.snapshots.report import color_of
 
-    typer.secho(sanitize(f"FAILED {chart}, case {case}"), bold=True)
+    heading = f"FAILED {chart}, {pluralize(len(cases), 'case')}: {', '.join(cases)}"
+    typer.secho(sanitize(heading), bold=True)
     for line in lines:
         typer.secho(sanitize(line), fg=color_of(line))
     echo("")

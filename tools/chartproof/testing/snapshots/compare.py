@@ -26,16 +26,11 @@ class Comparison:
         return ", ".join(f"{count} {label}" for label, count in counts.items() if count)
 
 
-def shared_names(stored: Mapping[str, bytes]) -> list[str]:
-    """Return the names of the snapshots that a case takes from the default case."""
-    return stored.get(SHARED, b"").decode(errors="replace").split()
-
-
 def compare(
     rendered: Texts, stored: Mapping[str, bytes], default_stored: Mapping[str, bytes]
 ) -> Comparison:
     """Compare a case's output with its own files, and those it shares with the default case."""
-    shared = shared_names(stored)
+    shared = stored.get(SHARED, b"").decode(errors="replace").split()
     approved = {name: default_stored[name] for name in shared if name in default_stored}
     approved |= {name: content for name, content in stored.items() if name != SHARED}
 

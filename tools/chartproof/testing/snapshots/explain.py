@@ -4,21 +4,22 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import pairwise
 from os.path import relpath
 from pathlib import Path
 
 from chartproof.chart.chart import Chart
-from chartproof.chart.config.cases import Case, Mask
+from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.pinning import Draw
-from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, format_path, indexed
+from chartproof.testing.snapshots.files import Text
 from chartproof.testing.snapshots.identity import by_file_name
-from chartproof.testing.snapshots.nondeterminism import random_fields
-from chartproof.text_diff import new_paths
+from chartproof.testing.snapshots.report import Change
+from chartproof.text_diff import NEW, OLD, Line, edits
 
 _MAX_CAUSES = 5
+_CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 
@@ -28,30 +29,36 @@ class Explanation:
 
     chart: Chart
     case: Case
-    draw: Draw | None = None
 
-    @cached_property
-    def random_values(self) -> list[Mask]:
-        """Masks for the fields that differ between two renders."""
-        return random_fields(self._release, self.case.masks, self.draw)
+    def changes(self, file: str, old: str, new: Text, start: Path) -> Iterator[Change]:
+        """Yield each edit of a snapshot, the first few with the template line that causes them."""
+        if old.splitlines() == new.text.splitlines():
+            yield Change("changed line endings", (), file)
 
-    def causes(self, name: str, old: str, new: str, start: Path) -> Iterator[str]:
-        """Yield the template location of each changed field in a snapshot."""
-        manifests = self._manifests.get(name.removesuffix(".yaml"), ())
-        if len(manifests) != 1:
-            return
-
-        for path in new_paths(old, new)[:_MAX_CAUSES]:
-            if source := cause(manifests[0], path, start):
-                yield f"{format_path(path)} is from {source}"
+        manifests = self._manifests.get(file.removesuffix(".yaml"), ())
+        for number, (path, diff) in enumerate(edits(old, new.text)):
+            lines = [*map(str, diff)]
+            adds_lines = any(line.mark == NEW for line in diff)
+            is_traced = adds_lines and len(manifests) == 1 and number < _MAX_CAUSES
+            if is_traced and (source := cause(manifests[0], path, start)):
+                lines.append(f"{format_path(path)} is from {source}")
+            yield Change("changed", _identify(path, diff), file, new.templates, lines)
 
     @cached_property
     def _manifests(self) -> Mapping[str, Sequence[Manifest]]:
-        return by_file_name([*self._release.crds, *self._release.manifests], self.case.masks)
+        release = render(self.chart, self.case.values, self.case.options)
+        return by_file_name([*release.crds, *release.manifests], self.case.masks)
 
-    @cached_property
-    def _release(self) -> Release:
-        return render(self.chart, self.case.values, self.case.options)
+
+def _identify(path: FieldPath, diff: Sequence[Line]) -> tuple[str, ...]:
+    """Return what makes an edit the same in two objects: its field, and its old and new lines."""
+    lines = [str(line) for line in diff if line.mark in (OLD, NEW)]
+    if "annotations" in path:  # One edit of a ConfigMap gives each case another checksum.
+        lines = [_CHECKSUM.sub("", line) for line in lines]
+
+    # A container is often named after its object, whereas a variable's name is the point.
+    steps = [step for parent, step in pairwise(("", *path)) if parent != "containers"]
+    return (format_path(tuple(steps)), *lines)
 
 
 def cause(manifest: Manifest, path: FieldPath, start: Path) -> str | None:

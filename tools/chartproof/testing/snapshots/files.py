@@ -20,11 +20,6 @@ class Text:
     text: str
     templates: Sequence[str]
 
-    @property
-    def origin(self) -> str:
-        """The distinct templates, separated by commas."""
-        return ", ".join(dict.fromkeys(self.templates))
-
 
 Texts = Mapping[str, Text]
 """The snapshots of a case, by the names of their files."""

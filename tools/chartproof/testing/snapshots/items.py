@@ -13,12 +13,13 @@ from typing import Any
 import pytest
 
 from chartproof.terminal import sanitize
-from chartproof.testing.snapshots.suite import UPDATE, Policy, Result, Suite
-from chartproof.testing.snapshots.summary import color_of
+from chartproof.testing.snapshots.report import Change, Result, color_of, describe
+from chartproof.testing.snapshots.suite import UPDATE, Policy, Suite
 
 TEST = "snapshot"
 """The name of a test whose file already names the case."""
 _RESULT = "chartproof"
+_SHOWN = pytest.StashKey[dict[tuple[Suite, Change], str]]()
 
 
 class SnapshotTest(pytest.Item):
@@ -37,19 +38,19 @@ class SnapshotTest(pytest.Item):
         self.suite.select(test.case for test in tests if test.suite is self.suite)
 
         result = self.suite.check(self.case, self._policy)
-        # As text, which xdist can send. The summary needs no more of a failure than its first line.
-        brief = replace(result, failure=result.failure[:1])
+        # As text, which xdist can send. The summary needs no changes.
+        brief = replace(result, changes=())
         self.user_properties.append((_RESULT, json.dumps(asdict(brief))))
         if result.skip_reason:
             pytest.skip(result.skip_reason)
         if not result.failure:
             return
 
-        lines = [*map(self._colorize, result.failure)]
-        if result.is_fixed_by_update:
+        lines = [*result.failure.splitlines(), *describe(map(self._once, result.changes))]
+        if result.changes:
             command = f"pytest {shlex.quote(self._selector)} --snapshot-update"
-            lines.append(sanitize(f"If the chart is right, run: {command}"))
-        pytest.fail("\n".join(lines), pytrace=False)
+            lines.append(f"If the chart is right, run: {command}")
+        pytest.fail("\n".join(map(self._colorize, lines)), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:
         """Report the case's file instead of this module."""
@@ -76,6 +77,13 @@ class SnapshotTest(pytest.Item):
             return os.path.relpath(self.suite.folder, start)
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
+
+    def _once(self, change: Change) -> Change:
+        """Replace a diff that an earlier test has shown with a reference to that test."""
+        first = self.config.stash.setdefault(_SHOWN, {}).setdefault((self.suite, change), self.case)
+        if first == self.case or not change.lines:
+            return change
+        return Change(f"changed as in case {first}", (), change.file)
 
     def _colorize(self, line: str) -> str:
         color = color_of(line)

@@ -5,7 +5,8 @@ from dataclasses import replace
 from os.path import commonprefix
 from typing import Any
 
-from chartproof.chart.config.cases import Mask
+from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import EARLY, LATE, Draw, render_pinned
 from chartproof.chart.rendering.release import Release
@@ -15,17 +16,17 @@ from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.masks import NAME, masked
 
 
-def random_fields(release: Release, masks: Sequence[Mask], draw: Draw | None = None) -> list[Mask]:
-    """Return masks for the random fields of a release that `masks` don't cover.
+def random_fields(chart: Chart, case: Case, draw: Draw | None = None) -> list[Mask]:
+    """Return masks for the random fields of a case that its own masks don't cover.
 
     It renders twice, with opposite results for every random function, the clock and the order of
     maps, so the answer doesn't depend on luck. If a random name has no stable prefix that ends in
     a dash, its mask has no paths. With a `draw`, return only what that fails to pin. Raises the
     same errors as `render`.
     """
-    early = render_pinned(release.chart, release.values, release.options, draw or EARLY)
-    late = render_pinned(release.chart, release.values, release.options, draw or LATE)
-    return _missing_masks(early, late, masks)
+    early = render_pinned(chart, case.values, case.options, draw or EARLY)
+    late = render_pinned(chart, case.values, case.options, draw or LATE)
+    return _missing_masks(early, late, case.masks)
 
 
 def _missing_masks(early: Release, late: Release, masks: Sequence[Mask]) -> list[Mask]:

@@ -7,7 +7,8 @@ from chartproof.chart.chart import check_chart_path
 from chartproof.chart.config.file import load_case
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.location import snapshot_folder
-from chartproof.testing.snapshots.suite import DEFAULT, UPDATE, Policy, Result, Suite
+from chartproof.testing.snapshots.report import Result
+from chartproof.testing.snapshots.suite import DEFAULT, UPDATE, Policy, Suite
 
 
 def run(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -17,14 +17,14 @@ from chartproof.chart.rendering.pinning import FIXED, Draw
 from chartproof.chart.source.loader import would_load
 from chartproof.errors import ChartproofError, InputError
 from chartproof.testing.snapshots import files
-from chartproof.testing.snapshots.compare import Comparison, compare, shared_names
+from chartproof.testing.snapshots.compare import Comparison, compare
 from chartproof.testing.snapshots.explain import Explanation
 from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.location import read_pins
-from chartproof.testing.snapshots.nondeterminism import suggest_masks
+from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
+from chartproof.testing.snapshots.report import Change, Result
 from chartproof.testing.snapshots.texts import render_case
 from chartproof.testing.snapshots.versions import with_pinned_version
-from chartproof.text_diff import difference
 from chartproof.threads import THREADS
 from chartproof.workspace import SETTINGS_FILE
 
@@ -44,20 +44,6 @@ class Policy:
 
 
 UPDATE = Policy(writes_missing=True, writes_changed=True)
-
-
-@dataclass(frozen=True)
-class Result:
-    """A case's result. `failure` has the lines of the message, and is empty if the case passes."""
-
-    case: str
-    failure: Sequence[str] = ()
-    is_fixed_by_update: bool = False
-    skip_reason: str = ""
-    unchanged: int = 0
-    written: int = 0
-    deleted: Sequence[str] = ()
-    kept_unused: Sequence[str] = ()
 
 
 class Suite:
@@ -81,7 +67,6 @@ class Suite:
         self._pins = read_pins(folder)
         self._renders: dict[str, Future[Texts]] = {}
         self._selected: set[str] = set()
-        self._explanation: Explanation | None = None
 
     def deleted_cases(self) -> list[str]:
         """Return the names of the snapshot folders that have no case."""
@@ -97,7 +82,7 @@ class Suite:
         try:
             return self._check(name, policy)
         except ChartproofError as error:
-            return Result(name, self._lines_of(error))
+            return Result(name, self._message(error))
 
     def _check(self, name: str, policy: Policy) -> Result:
         stored = self._read_stored(name)
@@ -110,14 +95,13 @@ class Suite:
                 advice = f"If the chart now needs values, delete {self.snapshots / name} and update"
                 raise ChartproofError(f"{error}\n{advice}") from error
             reason = f"the defaults of {self._relative(self.folder)} don't render"
-            return Result(name, skip_reason=f"{reason}: {self._lines_of(error)[0]}")
+            return Result(name, skip_reason=f"{reason}: {self._message(error).splitlines()[0]}")
 
         default_stored = self._read_stored(DEFAULT) if SHARED in stored else {}
         mismatches = compare(rendered, stored, default_stored)
 
-        if rendered and mismatches and (masks := self._explain(name).random_values):
-            lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
-            return Result(name, lines if self._draw(name) else [*lines, _PIN_RANDOM])
+        if rendered and mismatches:
+            self._check_not_random(name)
 
         result = Result(
             name, unchanged=len(rendered) - len(mismatches.changed) - len(mismatches.missing)
@@ -136,8 +120,9 @@ class Suite:
         if not mismatches:
             return result
 
-        failure = [*self._describe(name, mismatches, rendered, shared_names(stored))]
-        return replace(result, failure=failure, is_fixed_by_update=True)
+        failure = f"{mismatches} in {self._relative(self.snapshots / name)}"
+        changes = [*self._changes(name, mismatches, rendered)]
+        return replace(result, failure=failure, changes=changes)
 
     def _is_optional(self, case: Case) -> bool:
         """Return whether a case is the implicit defaults, and a written one must render."""
@@ -166,6 +151,13 @@ class Suite:
                 f" add the line /{relative}/"
             )
 
+    def _check_not_random(self, name: str) -> None:
+        """Raise ChartproofError, with masks to copy, if two renders of a case differ."""
+        draw = self._draw(name)
+        if masks := random_fields(self._chart, self.cases[name], draw):
+            lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
+            raise ChartproofError("\n".join(lines if draw else [*lines, _PIN_RANDOM]))
+
     def _render(self, name: str) -> Texts:
         """Return a case's snapshots. The first call renders all selected cases in parallel."""
         if name not in self._renders:
@@ -178,11 +170,6 @@ class Suite:
                         render_case, self._chart, case, app_version, self._draw(other)
                     )
         return self._renders[name].result()
-
-    def _explain(self, name: str) -> Explanation:
-        if self._explanation is None or self._explanation.case.name != name:
-            self._explanation = Explanation(self._chart, self.cases[name], self._draw(name))
-        return self._explanation
 
     def _read_stored(self, name: str) -> dict[str, bytes]:
         folder = self.snapshots / name
@@ -219,33 +206,19 @@ class Suite:
         files.delete(self.snapshots / name, stored.keys() - own.keys() - set(kept))
         return written
 
-    def _describe(
-        self, name: str, mismatches: Comparison, rendered: Texts, shared: Iterable[str]
-    ) -> Iterator[str]:
-        """Yield the lines of a failure: each mismatched file, its changes and their templates."""
-        yield f"{mismatches} in {self._relative(self.snapshots / name)}"
-
-        shown_elsewhere = set[str]()
-        if DEFAULT in self._selected:
-            shown_elsewhere = set(shared).intersection(self._same_as_default(name, rendered))
-        if repeated := sorted(mismatches.changed.keys() & shown_elsewhere):
-            yield f"changed as in case {DEFAULT}: {', '.join(repeated)}"
-
-        for file, approved in mismatches.changed.items():
-            if file not in repeated:
-                text = rendered[file].text
-                causes = self._explain(name).causes(file, approved, text, self._start)
-                yield f"changed: {file}, from {rendered[file].origin}"
-                yield from (f"  {line}" for line in difference(approved, text))
-                yield from (f"  {cause}" for cause in causes)
+    def _changes(self, name: str, mismatches: Comparison, rendered: Texts) -> Iterator[Change]:
+        if mismatches.changed:
+            explanation = Explanation(self._chart, self.cases[name])
+            for file, approved in mismatches.changed.items():
+                yield from explanation.changes(file, approved, rendered[file], self._start)
 
         for file in mismatches.missing:
-            yield f"no snapshot yet: {file}, from {rendered[file].origin}"
+            yield Change("no snapshot yet", (file,), file, rendered[file].templates)
         for file in mismatches.unused:
-            yield f"no longer rendered: {file}"
+            yield Change("no longer rendered", (file,), file)
 
-    def _lines_of(self, error: ChartproofError) -> list[str]:
-        return str(error).replace(f"{self._start}{os.sep}", "").splitlines()
+    def _message(self, error: ChartproofError) -> str:
+        return str(error).replace(f"{self._start}{os.sep}", "")
 
     def _relative(self, path: Path) -> str:
         return os.path.relpath(path, self._start)

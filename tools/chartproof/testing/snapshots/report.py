@@ -1,0 +1,103 @@
+"""The results of snapshot tests, and their text. Each distinct change is shown once."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+
+from chartproof.terminal import pluralize
+from chartproof.text_diff import NEW, OLD
+
+_COLORS = {f"  {OLD}": "red", f"  {NEW}": "green"}
+_MAX_NAMES = 4
+
+
+@dataclass(frozen=True)
+class Change:
+    """A difference from a snapshot. It equals the same `edit` in any file and case."""
+
+    label: str
+    edit: tuple[str, ...]
+    file: str = field(compare=False)
+    templates: Sequence[str] = field(default=(), compare=False)
+    lines: Sequence[str] = field(default=(), compare=False)
+
+
+@dataclass(frozen=True)
+class Result:
+    """A case's result. `failure` is an error or a count of the `changes`, or empty if it passes."""
+
+    case: str
+    failure: str = ""
+    changes: Sequence[Change] = ()
+    skip_reason: str = ""
+    unchanged: int = 0
+    written: int = 0
+    deleted: Sequence[str] = ()
+    kept_unused: Sequence[str] = ()
+
+
+def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterable[str]]]:
+    """Yield groups of cases, each with the lines of an error or of the changes that they share."""
+    cases_by_error = defaultdict(list)
+    cases_by_change = defaultdict(list)
+    for result in results:
+        for change in set(result.changes):
+            cases_by_change[change].append(result.case)
+        if result.failure and not result.changes:
+            cases_by_error[result.failure].append(result.case)
+
+    changes_by_cases = defaultdict(list)
+    for result in results:
+        for change in result.changes:
+            changes_by_cases[tuple(cases_by_change[change])].append(change)
+
+    yield from ((cases, error.splitlines()) for error, cases in cases_by_error.items())
+    yield from ((cases, describe(changes)) for cases, changes in changes_by_cases.items())
+
+
+def describe(changes: Iterable[Change]) -> Iterator[str]:
+    """Yield the lines of each distinct change, below the names of its files."""
+    occurrences = defaultdict(list)
+    for change in changes:
+        occurrences[change].append(change)
+
+    previous = ""
+    for change, same in occurrences.items():
+        heading = f"{change.label}: {_abridge(other.file for other in same)}"
+        if templates := _abridge(name for other in same for name in other.templates):
+            heading += f", from {templates}"
+
+        if heading != previous:
+            yield heading
+        yield from (f"  {line}" for line in change.lines)
+        previous = heading
+
+
+def _abridge(names: Iterable[str]) -> str:
+    distinct = [*dict.fromkeys(names)]
+    more = f" and {len(distinct) - _MAX_NAMES} more" if len(distinct) > _MAX_NAMES else ""
+    return ", ".join(distinct[:_MAX_NAMES]) + more
+
+
+def color_of(line: str) -> str | None:
+    """Return the color of a line of a failure, or None."""
+    return _COLORS.get(line[:3])
+
+
+def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
+    """List the skipped cases and the unused snapshots, then count the others."""
+    for result in results:
+        if result.skip_reason:
+            yield f"skipped: {result.skip_reason}"
+        yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
+        yield from (f"unused snapshot: {file}" for file in result.kept_unused)
+
+    counts = [pluralize(charts, "chart")] if charts > 1 else []
+    counts.append(pluralize(sum(not result.skip_reason for result in results), "case"))
+    if failed := sum(bool(result.failure) for result in results):
+        counts.append(f"{failed:,} failed")
+    counts.append(f"{pluralize(sum(result.unchanged for result in results), 'snapshot')} unchanged")
+    if written := sum(result.written for result in results):
+        counts.append(f"{written:,} written")
+
+    yield f"chartproof: {', '.join(counts)}"
