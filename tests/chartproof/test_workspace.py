@@ -104,7 +104,7 @@ def test_dependency_outside_the_clone_comes_from_charts_with_a_note(run: Run) ->
     for command in ("render c", "package c", "diff HEAD:c HEAD:c"):
         assert run(*command.split()).code == 2
     run("package", "sub", "--destination", "c/charts")
-    assert "sub is read from its copy in charts/" in run("lint", "c").out
+    assert "sub is read from its copy in charts/" in run("lint", "c", "--all").out
 
 
 def test_dependency_of_a_revision_cannot_link_out_of_it(run: Run) -> None:
