@@ -86,3 +86,12 @@ def test_removed_default_that_only_an_install_reads_is_not_called_ignored(tmp_pa
     new = write_chart(tmp_path / "new", files)
 
     assert [change.rule for change in compare_charts(old, new).changes] == ["default-removed"]
+
+
+def test_new_title_in_a_schema_with_a_go_pattern_is_no_change(tmp_path: Path) -> None:
+    files = CHARTS["pattern that only Go reads"]
+    schema = {**json.loads(files["values.schema.json"]), "title": "Shop"}
+    old = write_chart(tmp_path / "old", files)
+    new = write_chart(tmp_path / "new", {**files, "values.schema.json": json.dumps(schema)})
+
+    assert compare_charts(old, new).changes == []

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from jsonschema import Draft202012Validator
-from jsonschema.exceptions import SchemaError
+from jsonschema.exceptions import ValidationError
 from jsonschema.validators import validator_for
 
 from chartproof.chart.chart import Chart
@@ -68,8 +68,9 @@ def _load_schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
 
     validator = validator_for(schema, default=Draft202012Validator)
     try:
-        validator.check_schema(schema, format_checker=None)  # Patterns are Go's, not Python's.
-    except SchemaError as error:
+        # Unlike check_schema, this accepts a pattern that only Go can read.
+        validator(validator.META_SCHEMA).validate(schema)
+    except ValidationError as error:
         at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"
         raise InputError(f"{at}: {error.message}") from error
     return schema
