@@ -1,15 +1,16 @@
-"""Running work in child processes.
+"""Running work in child processes, so that a chart that crashes Helm stops no other.
 
-Each chart gets its own, so one that crashes Helm stops no other, and Helm's memory is freed.
+Starting a process costs more than testing a chart, so each one works until it crashes.
 """
 
 import os
-import pickle
 import subprocess
 import sys
+import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
 from typing import TypeVar
 
@@ -21,6 +22,37 @@ MAX_DEFAULT_JOBS = 3
 """Each job takes up to 300 MB."""
 
 
+class Child:
+    """A process that calls picklable functions. `env` extends its environment."""
+
+    def __init__(self, env: Mapping[str, str] | None = None) -> None:
+        self._connection, theirs = Pipe()
+        with theirs:
+            self._process = subprocess.Popen(
+                # -P keeps the current folder, which may be a stranger's, out of the import path.
+                [sys.executable, "-P", "-m", __name__, str(theirs.fileno())],
+                env={**os.environ, **(env or {})},
+                pass_fds=[theirs.fileno()],
+                stdout=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+            )
+
+    def call(self, work: Callable[[], Result]) -> Result | ChartproofError:
+        """Return a function's result or error. Raises CalledProcessError if the child crashes."""
+        try:
+            self._connection.send(work)
+            result: Result | ChartproofError = self._connection.recv()
+        except (EOFError, OSError) as error:
+            raise subprocess.CalledProcessError(self._process.wait(), __name__) from error
+        return result
+
+    def close(self) -> None:
+        """End the process."""
+        self._process.kill()
+        self._process.wait()
+        self._connection.close()
+
+
 def map_charts(
     work: Callable[[Path], Result], charts: Sequence[Path], jobs: int | None = None
 ) -> Iterator[tuple[Path, Result | ChartproofError]]:
@@ -29,11 +61,15 @@ def map_charts(
         yield charts[0], _attempt(partial(work, charts[0]))
         return
 
+    children: dict[int, Child] = {}
     pool = ThreadPoolExecutor(jobs or min(os.cpu_count() or 1, MAX_DEFAULT_JOBS))
     try:
-        yield from zip(charts, pool.map(partial(_run_for_chart, work), charts), strict=True)
+        results = pool.map(partial(_call_in_child, children, work), charts)
+        yield from zip(charts, results, strict=True)
     finally:
         pool.shutdown(cancel_futures=True)
+        for child in children.values():
+            child.close()
 
 
 def _attempt(work: Callable[[], Result]) -> Result | ChartproofError:
@@ -44,38 +80,28 @@ def _attempt(work: Callable[[], Result]) -> Result | ChartproofError:
         return error
 
 
-def _run_for_chart(work: Callable[[Path], Result], chart: Path) -> Result | ChartproofError:
+def _call_in_child(
+    children: dict[int, Child], work: Callable[[Path], Result], chart: Path
+) -> Result | ChartproofError:
+    thread = threading.get_ident()
+    if thread not in children:
+        children[thread] = Child()
+
     try:
-        return run_in_child(partial(work, chart))
+        return children[thread].call(partial(work, chart))
     except subprocess.CalledProcessError as crash:
+        children.pop(thread).close()
         return ChartproofError(
             f"{chart}: chartproof crashed with exit code {crash.returncode};"
             " to see why, run the command for this chart alone"
         )
 
 
-def run_in_child(
-    work: Callable[[], Result], env: Mapping[str, str] | None = None
-) -> Result | ChartproofError:
-    """Call a picklable function in a child process, and return its result or error.
-
-    `env` extends the environment. Raises CalledProcessError if the child crashes.
-    """
-    child = subprocess.run(
-        # -P keeps the current folder, which may be a stranger's, out of the import path.
-        [sys.executable, "-P", "-m", __name__],
-        input=pickle.dumps(work),  # not as arguments: it may hold a password
-        env={**os.environ, **(env or {})},
-        capture_output=True,
-        check=True,
-    )
-    result: Result | ChartproofError = pickle.loads(child.stdout)  # noqa: S301 - from `_main`
-    return result
-
-
 def _main() -> None:
-    work = pickle.load(sys.stdin.buffer)  # noqa: S301 - from `run_in_child`
-    pickle.dump(_attempt(work), sys.stdout.buffer)
+    parent = Connection(int(sys.argv[1]))
+    os.set_inheritable(parent.fileno(), False)  # or a helper of Helm's could hide our crash
+    while True:
+        parent.send(_attempt(parent.recv()))
 
 
 if __name__ == "__main__":

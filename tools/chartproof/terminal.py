@@ -8,8 +8,6 @@ _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _COMMAND_START = re.compile(r"^[^\S\n]*::(?=[a-z])|##(?:vso)?\[", re.I | re.M)
 """GitHub Actions obeys `::name` after any indentation, and `##[` anywhere (ActionCommand.cs in
 its runner). Azure Pipelines obeys `##vso[`."""
-NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-"""The characters that XML 1.0 forbids."""
 
 
 def sanitize(text: str) -> str:

@@ -192,17 +192,31 @@ def test_broken_chart_stops_no_other_and_is_named_at_the_end(run: Run) -> None:
     assert err.endswith("1 chart could not be checked: other/alone\n")
 
 
-def crash_on_first(chart: Path) -> str:
-    if chart.name == "first":
+def process_of(chart: Path) -> int:
+    if chart.name == "killed":
         os.kill(os.getpid(), signal.SIGKILL)
-    return chart.name
+    if chart.name == "bug":
+        raise ValueError
+    return os.getpid()
 
 
-def test_chart_that_kills_its_process_stops_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("crash", ["killed", "bug"])
+def test_charts_share_a_process_until_one_crashes_it(
+    monkeypatch: pytest.MonkeyPatch, crash: str
+) -> None:
     monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parents[3]))
-    (_, first), (_, second) = map_charts(crash_on_first, [Path("first"), Path("second")])
-    assert isinstance(first, ChartproofError)
-    assert second == "second"
+    charts = [*map(Path, ("a", "b", crash, "c", "d"))]
+    a, b, error, c, d = dict(map_charts(process_of, charts, jobs=1)).values()
+    assert isinstance(error, ChartproofError)
+    assert a == b != c == d
+
+
+def test_equal_charts_in_one_process_are_reported_at_their_own_files(run: Run) -> None:
+    crd = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nspce: {}"
+    for folder in ("twins/a", "twins/b"):
+        write_chart(Path(folder), {"crds/a.yaml": crd})
+    out = run("lint", "twins", "--jobs", "1").out
+    assert out.count("twins/a/crds") == out.count("twins/b/crds") > 0
 
 
 def test_shared_waiver_is_unused_only_if_no_chart_needs_it(run: Run) -> None:

@@ -27,7 +27,7 @@ def test(
     update: Update = False,
     snapshots: Snapshots = None,
     changed_since: ChangedSince = None,
-    jobs: Jobs = None,
+    jobs: Jobs = 1,
 ) -> None:
     """Compare every case with its snapshots, as the pytest plugin does."""
     from chartproof.cli.selection import select

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from pathlib import Path
 from typing import Any
 
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
@@ -47,12 +48,14 @@ def definition_of(release: Release, resource: Manifest) -> Definition | None:
     return definition_in((*release.of_kind(CRD), *release.crds, *extra), resource)
 
 
-@lru_cache(maxsize=256)
 def parsed_objects(document: Manifest) -> list[Manifest]:
-    """Parse a document. Cached, because each case has its own copy of crds/.
+    """Parse a document. Raises ManifestError."""
+    return _parse(document, document.chart.path)
 
-    Raises ManifestError.
-    """
+
+@lru_cache(maxsize=256)
+def _parse(document: Manifest, _chart: Path) -> list[Manifest]:
+    """Each case has its own copy of crds/. Another chart's equal document is in another file."""
     return [manifest for manifest in document.objects() if manifest.body]
 
 

@@ -1,6 +1,7 @@
 """Machine-readable lint reports."""
 
 import json
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path
@@ -11,7 +12,10 @@ from xml.etree import ElementTree as Xml
 from chartproof.lint.explanations import EXPLAINED
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.waivers import Waived
-from chartproof.terminal import NOT_XML, sanitize
+from chartproof.terminal import sanitize
+
+_NOT_XML = r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]"
+"""The characters that XML 1.0 forbids."""
 
 _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
@@ -86,7 +90,7 @@ def as_junit(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
         Xml.SubElement(test, "skipped", {"message": f"waived: {reason}"}).text = finding.message
 
     xml = Xml.tostring(suite, encoding="unicode", xml_declaration=True)
-    return NOT_XML.sub("\N{REPLACEMENT CHARACTER}", xml)
+    return re.sub(_NOT_XML, "\N{REPLACEMENT CHARACTER}", xml)
 
 
 def _junit_test(suite: Xml.Element, finding: Finding) -> Xml.Element:

@@ -3,11 +3,12 @@
 import resource
 import sys
 from collections.abc import Callable
+from contextlib import closing
 from functools import partial
 from subprocess import CalledProcessError
 
 from chartproof.chart.helm.helm_sdk import SdkError
-from chartproof.isolation import run_in_child
+from chartproof.isolation import Child
 
 ARCHIVE_MIB = 512
 INDEX_MIB = 2048
@@ -20,7 +21,8 @@ _GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
 def download(fetch: Callable[[], None], limit_mib: int) -> None:
     """Call a picklable function in a child process; on Linux, limit its memory. Raises SdkError."""
     try:
-        error = run_in_child(partial(_fetch_within_limit, fetch, limit_mib), _GO_SETTINGS)
+        with closing(Child(_GO_SETTINGS)) as child:
+            error = child.call(partial(_fetch_within_limit, fetch, limit_mib))
     except CalledProcessError as crash:
         raise SdkError(
             f"the download crashed, probably on reaching its memory limit of {limit_mib} MiB"
