@@ -2,13 +2,14 @@
 
 from pathlib import Path
 
-from chartproof import Chart
+from chartproof import Chart, render
 from chartproof.chart.helm import helm_sdk
 from chartproof.lint.findings import Severity
+from chartproof.lint.rules import RULES
 from tests.chartproof.lint.rules.objects import pod
 from tests.support.charts import CHARTS
 from tests.support.findings import found, location_of
-from tests.support.inline import found_in, found_with
+from tests.support.inline import found_in, found_with, write_chart
 
 ITEM_RULE = "item-is-listed-once"
 KEY_RULE = "yaml-key-is-unique"
@@ -134,3 +135,15 @@ def test_duplicate_key_check_accepts_packaged_chart(tmp_path: Path) -> None:
     packed = tmp_path / "chart.tgz"
     packed.write_bytes(helm_sdk.pack(CHARTS / "rules" / "yaml-key-is-unique" / "good"))
     assert found_with("yaml-key-is-unique", Chart.load(packed)) == []
+
+
+def test_block_that_a_helper_includes_twice_is_one_warning(tmp_path: Path) -> None:
+    labels = '{ {{ include "labels" . }}, {{ include "labels" . }} }'
+    template = f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: {labels}"
+    files = {
+        "templates/_helpers.tpl": '{{ define "labels" }}team: a, tier: b{{ end }}',
+        "templates/a.yaml": template,
+        "templates/b.yaml": template.replace("name: a", "name: b"),
+    }
+    (finding,) = RULES[KEY_RULE].findings(render(write_chart(tmp_path, files)))
+    assert finding.field == "metadata.labels.team"

@@ -2,6 +2,9 @@
 
 Helm silently uses the last one, so editing the first has no effect. Other tools, such as Flux,
 reject the object at install time. Because Helm installs the chart, this is a warning.
+
+If the keys come from a helper or from values, the rule reports each map, such as `metadata.labels`,
+only for its first key and object.
 """
 
 from collections.abc import Iterator
@@ -11,7 +14,7 @@ from pathlib import Path
 from chartproof.chart.rendering.release import Release
 from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
-from chartproof.paths import format_path
+from chartproof.paths import FieldPath, format_path
 from chartproof.yamlio import DuplicateKey, decode, duplicate_keys, read_text
 
 SEVERITIES = (Severity.WARNING,)
@@ -21,10 +24,18 @@ _FILES = ("/values.yaml", "/Chart.yaml")
 
 def check(release: Release) -> Iterator[Finding]:
     """Find duplicate keys in rendered objects."""
+    reported_maps: set[FieldPath] = set()
+
     for manifest in release.manifests:
-        for duplicate in _duplicates_in_output(manifest.text):
-            message = _message(duplicate.path[-1])
-            yield Finding.at(manifest, duplicate.path, message, severity=Severity.WARNING)
+        for path, *_ in _duplicates_in_output(manifest.text):
+            # A block that is included twice repeats all its keys, in many objects.
+            template = release.chart.files.get(release.chart.stored(manifest.source), "")
+            if f"{path[-1]}:" not in template:
+                if path[:-1] in reported_maps:
+                    continue
+                reported_maps.add(path[:-1])
+
+            yield Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
