@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -27,23 +27,19 @@ class Trial:
     """
 
     chart: Chart
+    defaults: Mapping[str, Any]
     values: Mapping[str, Any]
     options: RenderOptions
 
     @cached_property
     def all_values(self) -> dict[str, Any]:
-        """The case's values, merged into values.yaml."""
-        return merge(self.chart.own_values, self.values)
+        """The case's values, merged into the defaults."""
+        return merge(self.defaults, self.values)
 
     @cached_property
     def lines(self) -> list[str] | None:
         """The unchanged output, or None if the render fails."""
         return self._render(self.values)
-
-    @property
-    def is_random(self) -> bool:
-        """Whether two unchanged renders differ. A random line hides changes to that line."""
-        return self.lines != self._second_render
 
     def markers(self, paths: Iterable[FieldPath]) -> Changes:
         """Return a replacement for each value that can be recognized in the output."""
@@ -56,25 +52,29 @@ class Trial:
         """Return a replacement of the same type for each value."""
         return {path: self._alternative(path) for path in paths}
 
-    def effective(self, changes: Changes) -> set[FieldPath]:
-        """Return the paths whose change breaks the render, or alters a line that isn't random."""
-        if not changes or self.lines is None:
-            return set()
+    def without_effect(self, groups: Sequence[Changes]) -> list[Changes]:
+        """Return the groups that neither break the render, nor alter a line that isn't random."""
+        if not groups or self.lines is None:
+            return list(groups)
 
         values = self.values
-        for path, value in changes.items():
-            values = with_value(values, path, value)
-        lines = self._render(values)
-        if lines is not None and not self._differs(lines):
-            return set()
-        if len(changes) == 1:
-            return set(changes)
+        for group in groups:
+            for path, value in group.items():
+                values = with_value(values, path, value)
 
+        lines = self._render(values)
         shown = set(_MARKER.findall("\n".join(lines or ())))
-        printed = {path for path, it in changes.items() if shown & set(_MARKER.findall(str(it)))}
-        rest = [item for item in changes.items() if item[0] not in printed]
-        groups = [rest] if printed else [rest[: len(rest) // 2], rest[len(rest) // 2 :]]
-        return printed.union(*(self.effective(dict(group)) for group in groups))
+        rest = [group for group in groups if shown.isdisjoint(_MARKER.findall(str(group)))]
+        if len(rest) < len(groups):
+            return self.without_effect(rest)
+
+        if lines is not None and not self._differs(lines):
+            return list(groups)
+        if len(groups) == 1:
+            return []
+
+        half = len(groups) // 2
+        return self.without_effect(groups[:half]) + self.without_effect(groups[half:])
 
     def _alternative(self, path: FieldPath) -> Any:
         value = dig(self.all_values, *path)

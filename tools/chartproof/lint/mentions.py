@@ -1,47 +1,63 @@
 """Which values a chart's templates mention, read from their source."""
 
 import re
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
 
+from chartproof import yamlio
 from chartproof.chart.chart import Chart
+from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.templates.lexer import actions
-from chartproof.paths import FieldPath, each
+from chartproof.paths import FieldPath, dig, each
 
+_SHARED_WITH_SUBCHARTS = ("global", "tags")
+
+_SUBCHART_VALUES = re.compile(r"\.Subcharts\.(\w+)\.Values")
+_SUBCHART_INCLUDE = re.compile(r'"[^"\s]+" +(?:\(index +)?[$\w.]*\.Subcharts\b')
 _ALIAS = re.compile(r"(\$\w+)\s*:?=\s*[$\w.]*\.Values\s*-?\}\}")
 _WITH_VALUES = re.compile(r"\bwith\s+[$\w.]*\.Values\s*-?\}\}")
-_INDEX = re.compile(r'\b(?:index|get)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
+_INDEX = re.compile(r'\b(?:index|get|hasKey)\s+[$\w.]*(\.Values[\w.]*(?:\s+"[^"]+")+)')
 _NAME = re.compile(r"\.Values\.([\w./-]+)")
 _FIELDS = re.compile(r"(?<![\w.$])(?!\$?\.Values\.)[\w$]*((?:\.\w+)+)")
 _QUOTED = re.compile(r'(?=["`]([\w./-]+)["`])')
 _COMMENT_LINE = re.compile(r"^[ \t]*#.*", re.MULTILINE)
+_SERIALIZED = (
+    re.compile(r"\bto[A-Z]\w+ [$\w.]*\.Values\.([\w.]+)"),
+    re.compile(r"(?:\{\{-?|\() *[$\w.]*\.Values\.([\w.]+) *\| *to[A-Z]\w+"),
+    re.compile(r"\bwith [$\w.]*\.Values\.([\w.]+) *-?\}\}\n.*\bto[A-Z]\w+ \.(?!\w)"),
+)
 
 
-@dataclass
+@dataclass(frozen=True)
 class _Words:
-    """What some templates mention."""
+    """What one chart mentions."""
 
-    names: set[str] = field(default_factory=set)
+    names: set[str]
     """`a.b` for `.Values.a.b`."""
-    parents: set[str] = field(default_factory=set)
+    parents: set[str]
     """`a` for `.Values.a.b`."""
-    keys: set[str] = field(default_factory=set)
+    keys: set[str]
     """Fields of variables, and strings."""
+    copied: set[str]
+    """The maps that are read with all their keys, as by `toYaml`."""
 
 
 class Mentions:
-    """The values that a chart and its subcharts mention."""
+    """The values that a chart and its subcharts mention.
+
+    `folders` has the folder of each of these charts, by the path to its values.
+    """
 
     def __init__(self, chart: Chart) -> None:
-        self._chart = chart
-        self._code = dict(_code_by_file(chart))
-        self._conditions = set(_conditions(chart))
-        self._words: dict[str, _Words] = {}
-        self._subcharts: dict[tuple[str, str], str] = {}
+        self.folders = dict(_folders(chart, chart.name))
+        self._words = {folder: _read_words(chart, folder) for folder in {*self.folders.values()}}
 
     def has_value(self, path: FieldPath) -> bool:
         """Return whether a template names a value or a part of it, or its key and a parent."""
-        if _dotted(path) in self._conditions:
+        if path == ("enabled",) or path[0] == "exports":  # for a parent chart
+            return True
+        if path == ("global",) or path in self.folders:  # for a subchart
             return True
 
         for local, words in self._scopes(path):
@@ -49,6 +65,8 @@ class Mentions:
                 return True
 
             for depth in _named_depths(local, words):
+                if _dotted(local[:depth]) in words.copied:
+                    return True
                 # The map may be merged into the top-level values.
                 if str(local[-1]) in words.keys or _dotted(local[depth:]) in words.names:
                     return True
@@ -58,58 +76,76 @@ class Mentions:
         """Return whether a template takes a whole map that contains a value."""
         return any(_named_depths(local, words) for local, words in self._scopes(path))
 
-    def keys_in(self, parent: FieldPath) -> set[str]:
-        """Return the keys of a map that templates name."""
-        keys = set()
-        for local, words in self._scopes((*parent, "")):
-            prefix = _dotted(local)
-            below = (name.removeprefix(prefix) for name in words.names if name.startswith(prefix))
-            keys |= {name.partition(".")[0] for name in below}
-        return keys
+    def paths(self) -> Iterator[FieldPath]:
+        """Yield the values that templates name, and the maps around them."""
+        for prefix, folder in self.folders.items():
+            for name in self._words[folder].names | self._words[folder].parents:
+                path = tuple(name.split("."))
+                yield path if path[0] in _SHARED_WITH_SUBCHARTS else (*prefix, *path)
 
     def _scopes(self, path: FieldPath) -> Iterator[tuple[FieldPath, _Words]]:
-        """Yield a path as the chart sees it, and as each subchart on it does, with their words."""
-        folder = self._chart.name
-        while path:
-            if folder not in self._words:
-                inside = (
-                    code for name, code in self._code.items() if name.startswith(f"{folder}/")
-                )
-                self._words[folder] = _read_words(inside)
-            yield path, self._words[folder]
-
-            folder = self._subchart_folder(folder, str(path[0]))
-            path = path[1:] if folder else ()
-
-    def _subchart_folder(self, folder: str, key: str) -> str:
-        """Return the folder of the subchart whose values are under `key`, if there is one."""
-        if (folder, key) not in self._subcharts:
-            file = self._chart.stored(f"{folder}/charts/{key}/Chart.yaml")
-            is_chart = file in self._chart.files
-            self._subcharts[folder, key] = file.removesuffix("/Chart.yaml") if is_chart else ""
-        return self._subcharts[folder, key]
+        """Yield a value's path in each chart that gets it, with that chart's words."""
+        for prefix, folder in self.folders.items():
+            for depth, key in enumerate(path):
+                is_passed_on = depth == len(prefix) or key in _SHARED_WITH_SUBCHARTS
+                if is_passed_on and path[:depth] == prefix[:depth]:
+                    yield path[depth:], self._words[folder]
 
 
-def _conditions(chart: Chart) -> Iterator[str]:
-    """Yield the values that Helm itself reads, to switch subcharts."""
-    yield "enabled"  # by convention, a parent's condition for this chart
-    for _, dependency in each(chart.metadata, "dependencies"):
-        yield from str(dependency.get("condition", "")).replace(" ", "").split(",")
+def _folders(chart: Chart, folder: str, prefix: FieldPath = ()) -> Iterator[tuple[FieldPath, str]]:
+    yield prefix, folder
+
+    pattern = re.compile(rf"{re.escape(folder)}/charts/[^/]+/Chart\.yaml")
+    for file in filter(pattern.fullmatch, chart.files):
+        subchart = yamlio.load(chart.files[file])
+        keys = [
+            key
+            for key, entry in _dependencies(chart, folder)
+            if entry.get("name") == subchart["name"]
+            and fits(entry.get("version"), subchart["version"])
+        ]
+        for key in keys or [subchart["name"]]:
+            yield from _folders(chart, file.removesuffix("/Chart.yaml"), (*prefix, key))
+
+
+def _dependencies(chart: Chart, folder: str) -> Iterator[tuple[str, dict[str, Any]]]:
+    """Yield a chart's dependencies, each with its key in the values."""
+    for name in ("Chart.yaml", "requirements.yaml"):
+        metadata = yamlio.load(chart.files.get(f"{folder}/{name}", ""))
+        for _, entry in each(metadata, "dependencies"):
+            yield str(entry.get("alias") or entry.get("name")), entry
+
+
+def _read_by_helm(chart: Chart, folder: str) -> Iterator[str]:
+    """Yield the values that switch a chart's subcharts, and those that it imports from them."""
+    for key, dependency in _dependencies(chart, folder):
+        yield from re.findall(r"[^,\s]+", str(dependency.get("condition", "")))
         yield from (f"tags.{tag}" for tag in dependency.get("tags") or ())
+        for entry in dependency.get("import-values") or ():
+            child = dig(entry, "child") or f"exports.{entry}"
+            yield f"{key}.{child}"
 
 
-def _code_by_file(chart: Chart) -> Iterator[tuple[str, str]]:
-    """Yield the actions of the templates, and of values and files that `tpl` may run."""
+def _sources(chart: Chart, folder: str) -> Iterator[str]:
+    """Yield a chart's own templates, and the values and files that `tpl` may run."""
     for name, text in chart.files.items():
-        if name not in chart.templates:
-            if ".Values" not in text or name.endswith((".md", ".gotmpl", ".json")):
-                continue
+        if not name.startswith(f"{folder}/") or name.startswith(f"{folder}/charts/"):
+            continue
+        if name in chart.templates:
+            yield text
+        elif ".Values" in text and not name.endswith((".md", ".gotmpl", ".json")):
             text = _COMMENT_LINE.sub("", text)
-        yield name, _with_full_paths("\n".join(action.text for action in actions(text)))
+            # A template in a subchart's block of values runs in that subchart.
+            for key, _ in _dependencies(chart, folder):
+                text = re.sub(rf"^{re.escape(key)}:.*(?:\n+ .*)*", "", text, flags=re.MULTILINE)
+            yield text
 
 
-def _with_full_paths(code: str) -> str:
-    """Append a copy that has `.Values.a` for what is read through a variable, `with` or `index`."""
+def _code(source: str) -> str:
+    """Return the actions, and a copy with `.Values.a` for a variable, `with` or `index`."""
+    code = "\n".join(action.text for action in actions(source))
+    code = _SUBCHART_VALUES.sub(r".Values.\1", code)
+
     text = code
     for alias in _ALIAS.findall(text):
         text = re.sub(rf"{re.escape(alias)}\b", ".Values", text)
@@ -119,14 +155,21 @@ def _with_full_paths(code: str) -> str:
     return "\n".join(dict.fromkeys([code, text]))
 
 
-def _read_words(sources: Iterable[str]) -> _Words:
-    code = "\n".join(sources)
-    words = _Words(names=set(_NAME.findall(code)), keys=set(_QUOTED.findall(code)))
-    for name in words.names:
-        words.parents |= {name[: dot.start()] for dot in re.finditer(r"\.", name)}
+def _read_words(chart: Chart, folder: str) -> _Words:
+    own = "\n".join(map(_code, _sources(chart, folder)))
+    # Any chart can include another's definitions, which then read the caller's values.
+    included = chart.includes.definitions(_SUBCHART_INCLUDE.sub("", own))
+    code = "\n".join([own, *(_code(body) for _, body in included)])
+
+    copied = {name for pattern in _SERIALIZED for name in pattern.findall(code)}
+    copied.update(_read_by_helm(chart, folder))
+    names = {*_NAME.findall(code), *copied}
+    parents = {name[: dot.start()] for name in names for dot in re.finditer(r"\.", name)}
+
+    keys = set(_QUOTED.findall(code))
     for chain in set(_FIELDS.findall(code)):
-        words.keys.update(chain.split(".")[1:])
-    return words
+        keys.update(chain.split(".")[1:])
+    return _Words(names, parents, keys, copied)
 
 
 def _named_depths(path: FieldPath, words: _Words) -> list[int]:

@@ -77,3 +77,8 @@ def test_values_that_other_charts_share_are_checked_only_for_typos(tmp_path: Pat
     (tmp_path / "chartproof.yaml").write_text("environments: {files: ../e-*.yaml, set: all=1}")
     (tmp_path / "e-prod.yaml").write_text("{forOthers: 1, replcias: 3}")
     assert [finding.field for finding in found(tmp_path / "shop", {})] == ["replcias"]
+
+
+def test_key_in_a_map_that_is_itself_unread_is_left_to_value_is_read(tmp_path: Path) -> None:
+    files = {"values.yaml": "{image: {}, dead: {}}", "values-prod.yaml": "{dead: {a: 1}, xyz: 1}"}
+    assert [finding.field for finding in found(tmp_path, files)] == ["xyz"]

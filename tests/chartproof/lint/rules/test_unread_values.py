@@ -18,17 +18,15 @@ from tests.support.inline import CHART_YAML, found_with, messages, write_chart
 UNREAD_RULE = "value-is-read"
 
 
-def test_unread_value_is_a_warning() -> None:
+def test_unread_value_or_wholly_unread_map_is_one_warning() -> None:
     findings = found(UNREAD_RULE, f"{UNREAD_RULE}/bad")
     assert [(finding.line, finding.severity, finding.message) for finding in findings] == [
         (line, Severity.WARNING, f"no template reads {name}: changing it changes no output")
         for line, name in (
             (3, "service.prot"),
-            (5, "legacy.enabled"),
-            (6, "legacy.hosts"),
-            (7, "legacy.labels"),
-            (8, "legacy.timeout"),
+            (4, "legacy"),
             (15, "ingress.hots"),
+            (20, "timeout"),
         )
     ]
 
@@ -239,5 +237,49 @@ def test_trial_ignores_random_lines_but_not_their_neighbors(
     chart = write_chart(
         tmp_path, {"templates/a.yaml": template, "values.yaml": "{count: 3, name: shop}"}
     )
-    trial = Trial(chart, {}, RenderOptions())
-    assert bool(trial.effective(trial.alternatives([(path,)]))) is has_effect
+    trial = Trial(chart, chart.own_values, {}, RenderOptions())
+    assert bool(trial.without_effect([trial.alternatives([(path,)])])) is not has_effect
+
+
+def test_value_that_a_template_misspells_is_a_warning_with_that_spelling(tmp_path: Path) -> None:
+    files = {"values.yaml": "clusterIp: a", "templates/a.yaml": "# {{ .Values.clusterIP }}"}
+    (finding,) = found_with(UNREAD_RULE, write_chart(tmp_path, files))
+    assert (finding.field, finding.hint) == ("clusterIp", "clusterIP")
+
+
+def test_value_with_a_comment_that_it_is_deprecated_passes(tmp_path: Path) -> None:
+    files = {"values.yaml": "# Deprecated.\n# See the README.\nold: 1\ndead: 1"}
+    (finding,) = found_with(UNREAD_RULE, write_chart(tmp_path, files))
+    assert finding.field == "dead"
+
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        "{{ toYaml .Values.limits }}",
+        "{{- $.Values.limits | toJson }}",
+        "{{ with .Values.limits }}limits: {{ toYaml . }}{{ end }}",
+    ],
+)
+def test_keys_of_a_serialized_map_are_read_without_a_render(
+    tmp_path: Path, template: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    chart = write_chart(tmp_path, {"values.yaml": "limits: {cpu: 1}", "templates/a.yaml": template})
+    render = Mock(wraps=helm_sdk.render_templates)
+    monkeypatch.setattr(helm_sdk, "render_templates", render)
+
+    assert found_with(UNREAD_RULE, chart) == []
+    render.assert_not_called()
+
+
+def test_value_that_only_a_later_case_selects_is_read(tmp_path: Path) -> None:
+    template = "# {{ index .Values .Values.size }}"
+    files = {"values.yaml": "{size: small, small: 1, large: 2}", "templates/a.yaml": template}
+    assert found_with(UNREAD_RULE, write_chart(tmp_path, files), {}, {"size": "large"}) == []
+
+
+def test_typo_in_a_map_that_only_a_later_case_uses_is_a_warning(tmp_path: Path) -> None:
+    template = "{{ if .Values.tls }}{{ with .Values.web }}{{ .port }}{{ .hots }}{{ end }}{{ end }}"
+    files = {"values.yaml": "web: {port: 1, host: a}", "templates/a.yaml": template}
+    (finding,) = found_with(UNREAD_RULE, write_chart(tmp_path, files), {}, {"tls": True})
+    assert finding.field == "web.host"

@@ -25,14 +25,18 @@ class Includes:
     def partials(self, template: str) -> set[str]:
         """Return the files such as `_helpers.tpl` that a template may include, at any depth."""
         if template not in self._partials:
-            names = self._reachable_definitions(template)
-            files = {file for name in names for file, _ in self._definitions[name]}
+            files = {file for file, _ in self.definitions(self._templates.get(template, ""))}
             self._partials[template] = {file for file in files if file.rpartition("/")[2][0] == "_"}
         return self._partials[template]
 
-    def _reachable_definitions(self, template: str) -> set[str]:
+    def definitions(self, source: str) -> list[tuple[str, str]]:
+        """Return the file and body of each definition that `source` may include, at any depth."""
+        names = self._reachable_definitions(source)
+        return [definition for name in names for definition in self._definitions[name]]
+
+    def _reachable_definitions(self, source: str) -> set[str]:
         reached: set[str] = set()
-        pending = [self._templates.get(template, "")]
+        pending = [source]
         while pending:
             for name in set(self._included_names(pending.pop())) - reached:
                 reached.add(name)

@@ -3,24 +3,52 @@
 An unused value is usually a typo or a leftover from a deleted template. The rule takes each value
 that no template mentions, changes it, renders the cases again and compares all output, including
 the notes but not random lines. It retries with the neighboring flags enabled.
+
+If it suggests a similar key, the typo may be in the template. A map that is wholly unread is one
+warning. The rule skips a value whose comment says "deprecated" or "not used by".
 """
 
+import re
 from collections.abc import Iterator
+from itertools import takewhile
 
+from chartproof import yamlio
+from chartproof.chart.values import paths
 from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.unread_values import find_unread, is_anchored, leaf_paths
+from chartproof.lint.stray_keys import known_paths, stray_keys
+from chartproof.lint.unread_values import find_unread, leaf_paths
 from chartproof.paths import format_path
 
 SEVERITIES = (Severity.WARNING,)
 
+_KEPT_ON_PURPOSE = re.compile(r"deprecated|not used by", re.IGNORECASE)
+
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values without an effect."""
-    leaves = leaf_paths(context.chart.own_values)
-    unread = find_unread(context, context.cases, leaves)
+    chart = context.chart
+    text = chart.files.get(f"{chart.name}/values.yaml", "")
+    unread = find_unread(context, context.cases, leaf_paths(chart.own_values))
+    known = known_paths(context)
+    unset = known - {path for path, _ in paths(chart.own_values)}
 
-    for path in leaves:
-        if path in unread and not is_anchored(context.values_text, path):
-            message = f"no template reads {format_path(path)}: changing it changes no output"
-            yield context.finding(path, message, Severity.WARNING)
+    for key in stray_keys(chart.own_values, text, unread, known):
+        line = yamlio.line_of(text, key.path)
+        likely = key.respelled(unset) if key.is_typo(unset) else key.in_subcharts(context, known)
+        if not likely and _KEPT_ON_PURPOSE.search(_comment_above(text, line)):
+            continue
+
+        yield Finding(
+            f"no template reads {format_path(key.path)}: changing it changes no output",
+            Severity.WARNING,
+            field=format_path(key.path),
+            template=str(chart.path / "values.yaml"),
+            line=line,
+            hint=" or ".join(map(format_path, likely)) or None,
+        )
+
+
+def _comment_above(text: str, line: int) -> str:
+    above = reversed(text.split("\n")[: line - 1])
+    return "\n".join(takewhile(lambda source: source.lstrip().startswith("#"), above))

@@ -17,3 +17,4 @@ proxy:
   url: ""
   headers:
     forwarded: "yes"
+timeout: null
