@@ -75,9 +75,10 @@ def _match_context(patterns: Sequence[_Pattern | None], rendered: Sequence[str])
     """Match lines from the bottom up. Return the count and the index of the topmost match."""
     matched, above = 0, len(patterns)
     for line in reversed(rendered):
-        indices = [index for index in range(above) if _matches(patterns[index], line)]
-        if indices:
-            matched, above = matched + 1, indices[-1]
+        for index in reversed(range(above)):
+            if _matches(patterns[index], line):
+                matched, above = matched + 1, index
+                break
     return matched, above
 
 
