@@ -127,16 +127,6 @@ def known_keys(schema: Schema, path: FieldPath) -> list[str]:
     return list(fields(node_at(schema, path), "properties"))
 
 
-def is_known(schema: Schema, path: FieldPath) -> bool:
-    """Return whether the schema declares the key at `path` or allows arbitrary keys there."""
-    parent = node_at(schema, path[:-1])
-    others = parent.get("additionalProperties"), parent.get("patternProperties")
-    properties = fields(parent, "properties")
-    return (
-        not properties or path[-1] in properties or any(isinstance(other, dict) for other in others)
-    )
-
-
 def node_at(schema: Schema, path: FieldPath) -> Schema:
     """Return the subschema for `path`, or {} if there is none."""
     node = resolve(schema, schema)
