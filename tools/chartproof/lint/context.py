@@ -5,10 +5,13 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
+from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.values import parse, with_value
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.mentions import Mentions
+from chartproof.paths import FieldPath, format_path
 
 
 @dataclass(frozen=True)
@@ -36,3 +39,21 @@ class LintContext:
                 text = self.chart.files.get(f"{folder}/values.yaml", "")
                 values = with_value(values, prefix, parse(text))
         return values
+
+    @property
+    def values_text(self) -> str:
+        """The source of values.yaml."""
+        return self.chart.files.get(f"{self.chart.name}/values.yaml", "")
+
+    def finding(
+        self, path: FieldPath, message: str, severity: Severity, hint: str | None = None
+    ) -> Finding:
+        """Create a finding for a value in values.yaml."""
+        return Finding(
+            message,
+            severity,
+            field=format_path(path),
+            template=str(self.chart.path / "values.yaml"),
+            line=yamlio.line_of(self.values_text, path),
+            hint=hint,
+        )

@@ -28,7 +28,7 @@ _KEPT_ON_PURPOSE = re.compile(r"deprecated|not used by", re.IGNORECASE)
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find values without an effect."""
     chart = context.chart
-    text = chart.files.get(f"{chart.name}/values.yaml", "")
+    text = context.values_text
     unread = find_unread(context, context.cases, leaf_paths(chart.own_values))
     known = known_paths(context)
     unset = known - {path for path, _ in paths(chart.own_values)}
@@ -39,14 +39,9 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         if not likely and _KEPT_ON_PURPOSE.search(_comment_above(text, line)):
             continue
 
-        yield Finding(
-            f"no template reads {format_path(key.path)}: changing it changes no output",
-            Severity.WARNING,
-            field=format_path(key.path),
-            template=str(chart.path / "values.yaml"),
-            line=line,
-            hint=" or ".join(map(format_path, likely)) or None,
-        )
+        message = f"no template reads {format_path(key.path)}: changing it changes no output"
+        hint = " or ".join(map(format_path, likely))
+        yield context.finding(key.path, message, Severity.WARNING, hint or None)
 
 
 def _comment_above(text: str, line: int) -> str:
