@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from difflib import Match, SequenceMatcher
+from difflib import Match, SequenceMatcher, unified_diff
 from itertools import pairwise
 from os.path import commonprefix
 
@@ -26,25 +26,10 @@ class Line:
 
 
 def difference(old: str, new: str) -> Iterator[Line]:
-    """Diff two snapshots, starting each hunk with the paths that changed."""
-    old_lines, new_lines = old.splitlines(), new.splitlines()
-    old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
-    matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
-
-    for hunk in matcher.get_grouped_opcodes(CONTEXT_LINES):
-        changes = [change for change in hunk if change[0] != "equal"]
-        paths = [
-            common_path(old_paths[old_start:old_end] + new_paths[new_start:new_end])
-            for _, old_start, old_end, new_start, new_end in changes
-        ]
-        yield Line(PATH, ", ".join(filter(None, map(format_path, paths))))
-
-        for tag, old_start, old_end, new_start, new_end in hunk:
-            if tag == "equal":
-                yield from (Line(CONTEXT, text) for text in old_lines[old_start:old_end])
-            else:
-                yield from (Line(OLD, text) for text in old_lines[old_start:old_end])
-                yield from (Line(NEW, text) for text in new_lines[new_start:new_end])
+    """Diff two plain texts."""
+    lines = [*unified_diff(old.splitlines(), new.splitlines(), n=CONTEXT_LINES)]
+    hunks = lines[2:]  # after the names of the files
+    return (Line(line[0], line[1:]) for line in hunks if not line.startswith("@@"))
 
 
 def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:

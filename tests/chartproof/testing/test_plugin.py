@@ -97,13 +97,13 @@ def test_case_without_snapshots_fails_until_an_update_writes_them(
     result.stdout.fnmatch_lines(
         [
             "*_ chart/ci/ha-values.yaml _*",
-            "3 without a snapshot in tests/chart/snapshots/ha",
+            "3 files to update in tests/chart/snapshots/ha",
             "no snapshot yet: web-service.yaml, from templates/service.yaml",
             "no snapshot yet: web-deployment.yaml, from templates/deployment.yaml",
             "no snapshot yet: notes.txt, from NOTES.txt",
             "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
             "chartproof: 1 case, 1 failed, 0 snapshots unchanged",
-            "FAILED chart/ci/ha-values.yaml::snapshot - Failed: 3 without a snapshot*",
+            "FAILED chart/ci/ha-values.yaml::snapshot - Failed: 3 files to update*",
         ],
         consecutive=False,
     )
@@ -137,7 +137,7 @@ def test_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pyte
     result.assert_outcomes(passed=2, failed=1)
     result.stdout.fnmatch_lines(
         [
-            "1 changed in tests/chart/snapshots/ha",
+            "1 file to update in tests/chart/snapshots/ha",
             "changed: web-deployment.yaml, from templates/deployment.yaml",
             "  @ spec.replicas",
             "    metadata:",
@@ -167,7 +167,7 @@ def test_update_writes_only_changed_snapshots(pytester: pytest.Pytester) -> None
     long_ago = 1_000_000_000
     os.utime(service, (long_ago, long_ago))
     write("chart/ci/ha-values.yaml", "replicas: 5")
-    coloured = pytester.runpytest("chart", "--snapshot-update-new-only", "--color=yes")
+    coloured = pytester.runpytest("chart", "--color=yes")
     coloured.stdout.fnmatch_lines(["*\x1b[[]32m  +   replicas: 5\x1b[[]0m*"])
     result = pytester.runpytest("--snapshot-update")
     result.stdout.fnmatch_lines(["chartproof: 2 cases, 5 snapshots unchanged, 1 written"])
@@ -186,17 +186,13 @@ def test_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
     result.assert_outcomes(passed=2, failed=1)
     result.stdout.fnmatch_lines(
         [
-            "1 no longer rendered in tests/chart/snapshots/ha",
+            "1 file to update in tests/chart/snapshots/ha",
             "no longer rendered: web-service.yaml",
             "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
         ],
         consecutive=True,
     )
     unused = "unused snapshot: tests/chart/snapshots/ha/web-service.yaml"
-    for options in (["--snapshot-warn-unused"], ["--snapshot-update", "--snapshot-no-cleanup"]):
-        kept = pytester.runpytest("chart", *options)
-        kept.assert_outcomes(passed=2)
-        kept.stdout.fnmatch_lines([unused])
     mended = pytester.runpytest("-n2", "--snapshot-update")
     mended.assert_outcomes(passed=3)
     mended.stdout.fnmatch_lines([f"deleted {unused}", "chartproof: 2 cases, 4 snapshots unchanged"])
@@ -237,12 +233,12 @@ def test_snapshots_of_a_deleted_case_fail_until_an_update(
     result.assert_outcomes(passed=2, failed=1)
     result.stdout.fnmatch_lines(
         [
-            "3 no longer rendered in tests/chart/snapshots/ha",
-            "If the chart is right, run: pytest chart --snapshot-update",
-            "FAILED tests/chart/snapshots/ha::snapshot*",
+            "3 files to update in tests/chart/snapshots/ha",
+            "If the chart is right, run: pytest chart/Chart.yaml::ha --snapshot-update",
+            "FAILED chart/Chart.yaml::ha*",
         ]
     )
-    pytester.runpytest("chart/ci", "--snapshot-update").assert_outcomes(passed=2)
+    pytester.runpytest("chart/Chart.yaml::ha", "--snapshot-update").assert_outcomes(passed=1)
     assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
 
 

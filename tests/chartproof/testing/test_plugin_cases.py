@@ -88,7 +88,7 @@ def test_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
     cases("cases: {two: {values: {password: known}}}")
     result = pytester.runpytest()
     result.assert_outcomes(passed=1, failed=2)
-    result.stdout.fnmatch_lines(["1 no longer rendered in tests/chart/snapshots/one"])
+    result.stdout.fnmatch_lines(["1 file to update in tests/chart/snapshots/one"])
 
 
 def test_config_mistake_is_reported_in_one_message(pytester: pytest.Pytester) -> None:
@@ -137,7 +137,7 @@ def test_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester)
     result.stdout.fnmatch_lines(
         [
             "*_ chart/chartproof.yaml::nobody _*",
-            "1 no longer rendered in tests/chart/snapshots/nobody",
+            "1 file to update in tests/chart/snapshots/nobody",
             "no longer rendered: login-secret.yaml",
             "If the chart is right, run: pytest chart/chartproof.yaml::nobody --snapshot-update",
         ],

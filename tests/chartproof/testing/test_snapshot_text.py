@@ -92,7 +92,7 @@ def test_duplicate_objects_share_one_file(folder: Path) -> None:
     first, second = files["migrate-job.yaml"].text.split("---\n")
     assert "parallelism" not in first
     assert "parallelism: 2" in second
-    assert files["migrate-job.yaml"].origin == "templates/0.yaml, templates/1.yaml"
+    assert files["migrate-job.yaml"].templates == ["templates/0.yaml", "templates/1.yaml"]
 
 
 def test_unsafe_characters_in_file_names_are_replaced(folder: Path) -> None:

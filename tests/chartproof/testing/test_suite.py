@@ -151,6 +151,7 @@ def test_different_checksums_are_one_change_only_in_annotations(
 
 
 def test_error_of_several_cases_is_shown_once(test: Run) -> None:
+    Path("chart/ci/default-values.yaml").unlink()
     Path("chart/templates/map.yaml").write_text("{{ nonsense }}")
     assert test("chart").out.count("not defined") == 1
 

@@ -12,7 +12,7 @@ from chartproof.diff.failures import REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
 from chartproof.terminal import pluralize, sanitize
-from chartproof.text_diff import NEW, OLD, PATH, Line, difference
+from chartproof.text_diff import NEW, OLD, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
 _MAX_RUNS = 8
@@ -117,7 +117,7 @@ def _line_diff(field: FieldChange) -> list[Line]:
     """Diff multi-line strings or lists. Return [] for anything else."""
     old, new = field.old, field.new
     if isinstance(old, str) and isinstance(new, str) and "\n" in old + new:
-        return [line for line in difference(old, new) if line.mark != PATH]
+        return [*difference(old, new)]
     if isinstance(old, list) and isinstance(new, list):
         before, after = ("\n".join(map(_format_value, side)) for side in (old, new))
         return [line for line in difference(before, after) if line.mark in (OLD, NEW)]

@@ -20,13 +20,12 @@ class CasesFolder(pytest.Directory):
     """The ci/ folder of a chart."""
 
     def collect(self) -> Iterable[pytest.Collector]:
-        """Collect the case files and the snapshots of deleted cases."""
+        """Collect the case files."""
         suite = _load_suite(self, self.path.parent)
         for file in sorted({_file_of(case, suite) for case in suite.cases.values()}):
             ignored = self.ihook.pytest_ignore_collect(collection_path=file, config=self.config)
             if file.parent == self.path and not ignored:
                 yield CaseFile.from_parent(self, path=file, folder=suite.folder)
-        yield from _deleted_cases(self, suite)
 
 
 class CaseFile(pytest.File):
@@ -36,28 +35,17 @@ class CaseFile(pytest.File):
         super().__init__(**node)
         self.folder = folder
 
-    def collect(self) -> Iterable[pytest.Collector | pytest.Item]:
-        """Collect a test per case, plus the deleted cases if the chart has no ci/."""
+    def collect(self) -> Iterable[pytest.Item]:
+        """Collect a test per case. Chart.yaml also gets the deleted cases."""
         suite = _load_suite(self, self.folder)
         for case in suite.cases.values():
             if _file_of(case, suite) == self.path:
                 name = TEST if self.path.name == f"{case.name}-values.yaml" else case.name
                 yield SnapshotTest.from_parent(self, name=name, suite=suite, case=case.name)
 
-        if self.path.name == "Chart.yaml" and not (self.folder / settings.CASES).is_dir():
-            yield from _deleted_cases(self, suite)
-
-
-class DeletedCase(pytest.File):
-    """The snapshots of a deleted case."""
-
-    def __init__(self, *, suite: Suite, **node: Any) -> None:
-        super().__init__(**node)
-        self.suite = suite
-
-    def collect(self) -> Iterable[pytest.Item]:
-        """Collect the one test."""
-        yield SnapshotTest.from_parent(self, name=TEST, suite=self.suite, case=self.path.name)
+        if self.path.name == "Chart.yaml":
+            for name in suite.deleted_cases():
+                yield SnapshotTest.from_parent(self, name=name, suite=suite, case=name)
 
 
 def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
@@ -73,11 +61,6 @@ def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
 def _file_of(case: Case, suite: Suite) -> Path:
     """Return the file that collects a case. An environment's own may be outside the chart."""
     return case.home if case.home and not case.is_environment else suite.folder / "Chart.yaml"
-
-
-def _deleted_cases(node: pytest.Collector, suite: Suite) -> Iterable[DeletedCase]:
-    for name in suite.deleted_cases():
-        yield DeletedCase.from_parent(node, path=suite.snapshots / name, suite=suite)
 
 
 def _load_suite(node: pytest.Collector, folder: Path) -> Suite:

@@ -2,8 +2,6 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
 from itertools import pairwise
 from os.path import relpath
 from pathlib import Path
@@ -13,7 +11,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, format_path, indexed
-from chartproof.testing.snapshots.files import Text
+from chartproof.testing.snapshots.files import Texts
 from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.report import Change
 from chartproof.text_diff import NEW, OLD, Line, edits
@@ -23,31 +21,29 @@ _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
 
-@dataclass(frozen=True)
-class Explanation:
-    """Renders a failed case again to find the cause."""
+def explain(
+    chart: Chart, case: Case, approved: Mapping[str, bytes], rendered: Texts, start: Path
+) -> Iterator[Change]:
+    """Yield each edit of the `rendered` files, the first few with their template lines."""
+    release = render(chart, case.values, case.options)
+    manifests = by_file_name([*release.crds, *release.manifests], case.masks)
 
-    chart: Chart
-    case: Case
-
-    def changes(self, file: str, old: str, new: Text, start: Path) -> Iterator[Change]:
-        """Yield each edit of a snapshot, the first few with the template line that causes them."""
+    for file, new in rendered.items():
+        old = approved.get(file, b"").decode(errors="replace")
+        if not old:
+            yield Change("no snapshot yet", (file,), file, new.templates)
+            continue
         if old.splitlines() == new.text.splitlines():
             yield Change("changed line endings", (), file)
 
-        manifests = self._manifests.get(file.removesuffix(".yaml"), ())
+        objects = manifests.get(file.removesuffix(".yaml"), ())
         for number, (path, diff) in enumerate(edits(old, new.text)):
             lines = [*map(str, diff)]
             adds_lines = any(line.mark == NEW for line in diff)
-            is_traced = adds_lines and len(manifests) == 1 and number < _MAX_CAUSES
-            if is_traced and (source := cause(manifests[0], path, start)):
+            is_traced = adds_lines and len(objects) == 1 and number < _MAX_CAUSES
+            if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
             yield Change("changed", _identify(path, diff), file, new.templates, lines)
-
-    @cached_property
-    def _manifests(self) -> Mapping[str, Sequence[Manifest]]:
-        release = render(self.chart, self.case.values, self.case.options)
-        return by_file_name([*release.crds, *release.manifests], self.case.masks)
 
 
 def _identify(path: FieldPath, diff: Sequence[Line]) -> tuple[str, ...]:

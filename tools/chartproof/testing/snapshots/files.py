@@ -27,6 +27,9 @@ Texts = Mapping[str, Text]
 
 def read(folder: Path) -> dict[str, bytes]:
     """Read the snapshots in a folder, ignoring other files. Raises InputError."""
+    if folder.is_symlink():
+        raise InputError(f"{folder}: expected a folder, found a link")
+
     contents = {}
     for file in folder.glob("*"):
         if not is_snapshot(file.name):
@@ -38,8 +41,9 @@ def read(folder: Path) -> dict[str, bytes]:
     return contents
 
 
-def store(folder: Path, contents: Mapping[str, bytes], stored: Mapping[str, bytes]) -> int:
-    """Write the files that differ from those `stored`, and return their number."""
+def store(folder: Path, contents: Mapping[str, bytes]) -> int:
+    """Write the files that differ from those in a folder, and return their number."""
+    stored = read(folder)
     changed = {name: content for name, content in contents.items() if stored.get(name) != content}
     for name, content in changed.items():
         folder.mkdir(parents=True, exist_ok=True)
@@ -47,9 +51,9 @@ def store(folder: Path, contents: Mapping[str, bytes], stored: Mapping[str, byte
     return len(changed.keys() - {SHARED})
 
 
-def delete(folder: Path, names: Iterable[str]) -> None:
-    """Delete files of a folder, and the folder once it is empty."""
-    for name in names:
+def prune(folder: Path, keep: Iterable[str]) -> None:
+    """Delete a folder's other snapshots, and the folder once it is empty."""
+    for name in read(folder).keys() - keep:
         (folder / name).unlink()
     if folder.is_dir() and not any(folder.iterdir()):
         folder.rmdir()
@@ -57,7 +61,7 @@ def delete(folder: Path, names: Iterable[str]) -> None:
 
 def holds_any(folder: Path) -> bool:
     """Return whether there are snapshots in a folder."""
-    return any(is_snapshot(path.name) for path in folder.iterdir())
+    return any(is_snapshot(path.name) for path in folder.glob("*"))
 
 
 def is_snapshot(name: str) -> bool:

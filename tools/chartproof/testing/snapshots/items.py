@@ -14,7 +14,7 @@ import pytest
 
 from chartproof.terminal import sanitize
 from chartproof.testing.snapshots.report import Change, Result, color_of, describe
-from chartproof.testing.snapshots.suite import UPDATE, Policy, Suite
+from chartproof.testing.snapshots.suite import Suite
 
 TEST = "snapshot"
 """The name of a test whose file already names the case."""
@@ -32,12 +32,7 @@ class SnapshotTest(pytest.Item):
 
     def runtest(self) -> None:
         """Compare the output with the snapshots, or update them with --snapshot-update."""
-        # An xdist worker collects every test but runs only some.
-        items = [] if hasattr(self.config, "workerinput") else self.session.items
-        tests = (item for item in items if isinstance(item, SnapshotTest))
-        self.suite.select(test.case for test in tests if test.suite is self.suite)
-
-        result = self.suite.check(self.case, self._policy)
+        result = self.suite.check(self.case, update=self.config.getoption("--snapshot-update"))
         # As text, which xdist can send. The summary needs no changes.
         brief = replace(result, changes=())
         self.user_properties.append((_RESULT, json.dumps(asdict(brief))))
@@ -48,33 +43,16 @@ class SnapshotTest(pytest.Item):
 
         lines = [*result.failure.splitlines(), *describe(map(self._once, result.changes))]
         if result.changes:
-            command = f"pytest {shlex.quote(self._selector)} --snapshot-update"
-            lines.append(f"If the chart is right, run: {command}")
+            selector = shlex.quote(self._selector(self.config.invocation_params.dir))
+            lines.append(f"If the chart is right, run: pytest {selector} --snapshot-update")
         pytest.fail("\n".join(map(self._colorize, lines)), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:
         """Report the case's file instead of this module."""
-        file = os.path.relpath(self.path, self.config.rootpath)
-        return self.path, None, file if self.name == TEST else f"{file}::{self.name}"
+        return self.path, None, self._selector(self.config.rootpath)
 
-    @property
-    def _policy(self) -> Policy:
-        """What syrupy's options ask for, so that one command updates all snapshots of a project."""
-        option = self.config.getoption
-        keeps_unused = option("--snapshot-warn-unused")
-        if option("--snapshot-update-new-only", False):
-            return Policy(writes_missing=True, keeps_unused=True)
-        if option("--snapshot-update"):
-            keeps_unused = keeps_unused or option("--snapshot-no-cleanup", False)
-            return replace(UPDATE, keeps_unused=keeps_unused)
-        return Policy(keeps_unused=keeps_unused)
-
-    @property
-    def _selector(self) -> str:
-        """The pytest argument that selects this test."""
-        start = self.config.invocation_params.dir
-        if self.case not in self.suite.cases:
-            return os.path.relpath(self.suite.folder, start)
+    def _selector(self, start: Path) -> str:
+        """Return the pytest argument that selects this test from a folder."""
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
 

@@ -33,7 +33,6 @@ class Result:
     unchanged: int = 0
     written: int = 0
     deleted: Sequence[str] = ()
-    kept_unused: Sequence[str] = ()
 
 
 def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterable[str]]]:
@@ -85,12 +84,11 @@ def color_of(line: str) -> str | None:
 
 
 def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
-    """List the skipped cases and the unused snapshots, then count the others."""
+    """List the skipped cases and the deleted snapshots, then count the others."""
     for result in results:
         if result.skip_reason:
             yield f"skipped: {result.skip_reason}"
         yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
-        yield from (f"unused snapshot: {file}" for file in result.kept_unused)
 
     counts = [pluralize(charts, "chart")] if charts > 1 else []
     counts.append(pluralize(sum(not result.skip_reason for result in results), "case"))

@@ -8,7 +8,7 @@ from chartproof.chart.config.file import load_case
 from chartproof.errors import InputError
 from chartproof.testing.snapshots.location import snapshot_folder
 from chartproof.testing.snapshots.report import Result
-from chartproof.testing.snapshots.suite import DEFAULT, UPDATE, Policy, Suite
+from chartproof.testing.snapshots.suite import DEFAULT, Suite
 
 
 def run(
@@ -26,8 +26,8 @@ def run(
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
     chosen = [name if name in suite.cases else DEFAULT for name in chosen]  # lint's `defaults`
     names = chosen or [*suite.cases, *suite.deleted_cases()]
-    suite.select(names)
+    suite.prerender(names)
 
     # The other cases refer to the default one.
     names.sort(key=lambda name: name != DEFAULT)
-    return [suite.check(name, UPDATE if update else Policy()) for name in names]
+    return [suite.check(name, update=update) for name in names]
