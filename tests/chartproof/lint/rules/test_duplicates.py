@@ -137,7 +137,7 @@ def test_duplicate_key_check_accepts_packaged_chart(tmp_path: Path) -> None:
     assert found_with("yaml-key-is-unique", Chart.load(packed)) == []
 
 
-def test_block_that_a_helper_includes_twice_is_one_warning(tmp_path: Path) -> None:
+def test_block_that_a_helper_includes_twice_is_one_warning_for_each_object(tmp_path: Path) -> None:
     labels = '{ {{ include "labels" . }}, {{ include "labels" . }} }'
     template = f"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: {labels}"
     files = {
@@ -145,5 +145,5 @@ def test_block_that_a_helper_includes_twice_is_one_warning(tmp_path: Path) -> No
         "templates/a.yaml": template,
         "templates/b.yaml": template.replace("name: a", "name: b"),
     }
-    (finding,) = RULES[KEY_RULE].findings(render(write_chart(tmp_path, files)))
-    assert finding.field == "metadata.labels.team"
+    findings = RULES[KEY_RULE].findings(render(write_chart(tmp_path, files)))
+    assert [finding.field for finding in findings] == ["metadata.labels.team"] * 2

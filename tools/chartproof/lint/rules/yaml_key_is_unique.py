@@ -2,9 +2,6 @@
 
 Helm silently uses the last one, so editing the first has no effect. Other tools, such as Flux,
 reject the object at install time. Because Helm installs the chart, this is a warning.
-
-If the keys come from a helper or from values, the rule reports each map, such as `metadata.labels`,
-only for its first key and object.
 """
 
 from collections.abc import Iterator
@@ -24,17 +21,13 @@ _FILES = ("/values.yaml", "/Chart.yaml")
 
 def check(release: Release) -> Iterator[Finding]:
     """Find duplicate keys in rendered objects."""
-    reported_maps: set[FieldPath] = set()
-
     for manifest in release.manifests:
-        for path, *_ in _duplicates_in_output(manifest.text):
-            # A block that is included twice repeats all its keys, in many objects.
-            template = release.chart.files.get(release.chart.stored(manifest.source), "")
-            if f"{path[-1]}:" not in template:
-                if path[:-1] in reported_maps:
-                    continue
-                reported_maps.add(path[:-1])
+        # A block that is included twice repeats all its keys, but is one mistake.
+        by_origin: dict[tuple[Path, int | None], FieldPath] = {}
+        for duplicate in _duplicates_in_output(manifest.text):
+            by_origin.setdefault(manifest.origin(duplicate.path), duplicate.path)
 
+        for path in by_origin.values():
             yield Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)
 
 
