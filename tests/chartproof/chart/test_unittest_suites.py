@@ -14,8 +14,8 @@ from chartproof.chart.rendering.template_selection import is_selected
 from chartproof.cli.main import app
 from chartproof.errors import InputError
 from chartproof.lint.findings import Severity
+from chartproof.lint.made_up import RULES_OF_WHOLE_RELEASES
 from chartproof.lint.options import LintOptions
-from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES
 from chartproof.lint.rules import RULES
 from chartproof.lint.run import lint
 from chartproof.testing.coverage import measure
@@ -48,7 +48,7 @@ spec:
 """
 ACCOUNT = """\
 {{- if .Values.needsHost }}{{ required "host is needed" .Values.host }}{{ end }}
-{{- if not .Values.noAccount }}
+{{- if not (or .Values.noAccount (eq .Values.create false)) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -216,22 +216,31 @@ def test_templates_are_selected_by_pattern(tmp_path: Path, pattern: str, expecte
     ("block", "rule", "severity"),
     [
         ({"capabilities": {"drop": ["ALL"]}}, "object-fits-its-schema", Severity.ERROR),
-        ({"port": "8080"}, "object-fits-its-schema", Severity.ERROR),
-        ({"port": 8080, "needsHost": True}, "object-fits-its-schema", Severity.ERROR),
+        ({"typo": True}, "object-fits-its-schema", Severity.ERROR),
         ({"crash": True}, "templates-render", Severity.ERROR),
-        ({"affinity": {"foo": "bar"}}, "object-fits-its-schema", Severity.NOTE),
-        ({"team": "a placeholder"}, "name-fits-its-limits", Severity.NOTE),
-        ({"noAccount": True}, "reference-names-an-object", Severity.NOTE),
-        ({"typo": True}, "object-fits-its-schema", Severity.NOTE),
+        ({"port": "8080"}, "object-fits-its-schema", Severity.WARNING),
+        ({"port": 8080, "needsHost": True}, "object-fits-its-schema", Severity.WARNING),
+        ({"noAccount": True}, "reference-names-an-object", Severity.WARNING),
     ],
 )
-def test_lint_reports_error_only_if_a_template_of_the_suite_is_to_blame(
+def test_lint_rates_only_a_crash_or_an_unknown_field_of_a_test_as_an_error(
     tmp_path: Path, block: dict[str, Any], rule: str, severity: Severity
 ) -> None:
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: pod_suite(block)})
     findings = lint(chart, [Case("defaults"), *suite_cases(tmp_path)])
     added = [finding for finding in findings if finding.cases == ("pod/test",)]
     assert [(finding.rule, finding.severity) for finding in added] == [(rule, severity)]
+
+
+@pytest.mark.parametrize(
+    "block", [{"affinity": {"foo": "bar"}}, {"team": "a placeholder"}, {"create": False}]
+)
+def test_lint_ignores_placeholders_and_objects_that_a_test_turns_off(
+    tmp_path: Path, block: dict[str, Any]
+) -> None:
+    chart = write_chart(tmp_path, {**TEMPLATES, SUITE: pod_suite(block)})
+    findings = lint(chart, [Case("defaults"), *suite_cases(tmp_path)])
+    assert [finding for finding in findings if finding.cases == ("pod/test",)] == []
 
 
 def test_lint_reports_a_problem_once_whatever_the_release_is_called(tmp_path: Path) -> None:
@@ -288,6 +297,6 @@ def test_commands_use_suites_but_snapshots_do_not(tmp_path: Path) -> None:
 
     assert "value: 8080" in run("render", "--case", "pod/test")
     assert "], in pod/test" in run("lint")
-    assert "1 error" in run("lint", "--case", "pod/test")
+    assert "1 warning" in run("lint", "--case", "pod/test")
     assert "%" in run("coverage", "--case", "pod/test")
     assert chart.cases() == []

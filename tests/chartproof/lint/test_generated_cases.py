@@ -63,11 +63,11 @@ def of_generated(findings: list[Finding]) -> list[Finding]:
         ),
     ],
 )
-def test_error_behind_a_switch_is_reported_once_with_the_fewest_options(
+def test_problem_behind_a_switch_is_one_warning_with_the_fewest_options(
     tmp_path: Path, values: str, condition: str, options: str
 ) -> None:
     (finding,) = generated(tmp_path, values, when(condition, BAD_MOUNT))
-    assert (finding.rule, finding.severity) == ("mount-names-a-volume", Severity.ERROR)
+    assert (finding.rule, finding.severity) == ("mount-names-a-volume", Severity.WARNING)
     assert finding.cases == (options,)
 
 
@@ -91,38 +91,73 @@ def test_refused_switch_is_no_finding(tmp_path: Path, body: str, schema: object)
     assert generated(tmp_path, "a: false", when(".Values.a", body), schema) == []
 
 
-@pytest.mark.parametrize("values", ["{a: false, b: null}", "{a: false}"])
-@pytest.mark.parametrize(
-    "body",
-    [
-        config_map("{{ .Values.b | b64enc }}"),
-        "{{ $value := .Values.b }}\n" + config_map("{{ $value | b64enc }}"),
-        config_map('{{ printf "http://%s/" .Values.b }}'),
-        config_map("{{ .Values.b }}@example.com"),
-        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Values.b }}-settings",
-    ],
-)
-def test_switch_that_needs_another_value_is_a_note(tmp_path: Path, values: str, body: str) -> None:
-    (finding,) = generated(tmp_path, values, when(".Values.a", body))
-    assert finding.severity is Severity.NOTE
-    assert finding.message.startswith("b needs a value")
+NEED_B = [
+    config_map("{{ .Values.b | b64enc }}"),
+    "{{ $value := .Values.b }}\n" + config_map("{{ $value | b64enc }}"),
+    config_map('{{ printf "http://%s/" .Values.b }}'),
+    config_map("{{ .Values.b }}@example.com"),
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Values.b }}-settings",
+    pod("env:\n    - name: {{ .Values.b }}\n      value: c"),
+]
+
+
+@pytest.mark.parametrize("values", ["a: false\nb: null", "a: false\n# b: shop"])
+@pytest.mark.parametrize("body", NEED_B)
+def test_switch_that_needs_another_value_is_no_finding(
+    tmp_path: Path, values: str, body: str
+) -> None:
+    assert generated(tmp_path, values, when(".Values.a", body)) == []
+
+
+@pytest.mark.parametrize("body", NEED_B)
+def test_switch_that_needs_an_undocumented_value_is_reported(tmp_path: Path, body: str) -> None:
+    (finding,) = generated(tmp_path, "a: false", when(".Values.a", body))
+    assert finding.severity is not Severity.NOTE
+    assert finding.cases == ("--set a=true",)
 
 
 @pytest.mark.parametrize(
-    "body",
+    ("body", "severity"),
     [
-        pod('envFrom: [{configMapRef: {name: {{ .Values.b | default "release-name-typo" }} }}]'),
-        config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'),
-        when("not .Values.b", CRASH),
-        when("not .Values.b", "{{ .Values.no.such }}"),
+        (pod('envFrom: [{secretRef: {name: {{ .Values.b | default "typo" }} }}]'), "warning"),
+        (config_map('"user: {{ .Values.b }}\\nurl: http://release-name-typo/"'), "warning"),
+        (pod("env: [{value: {{ .Values.b | quote }} }]"), "warning"),
+        (when("not .Values.b", CRASH), "error"),
+        (when("not .Values.b", "{{ .Values.no.such }}"), "error"),
+        (config_map("{{ .Values.b }}: c: d"), "error"),
     ],
 )
-def test_error_that_another_value_only_avoids_stays_an_error(tmp_path: Path, body: str) -> None:
+def test_mistake_beside_an_empty_value_is_reported(
+    tmp_path: Path, body: str, severity: str
+) -> None:
     (finding,) = generated(tmp_path, '{a: false, b: ""}', when(".Values.a", body))
-    assert finding.severity is Severity.ERROR
+    assert finding.severity == severity
 
 
-def test_switch_that_needs_items_in_a_nested_list_is_a_note(tmp_path: Path) -> None:
+def test_account_that_is_turned_off_needs_no_default_name(tmp_path: Path) -> None:
+    binding = """\
+{{- define "account" }}{{ if .Values.create }}default{{ else }}{{ .Values.name }}{{ end }}{{ end }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: a}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
+subjects:
+- kind: ServiceAccount
+  name: {{ include "account" . }}"""
+    assert generated(tmp_path, "create: true", binding) == []
+
+
+@pytest.mark.parametrize(("function", "severities"), [("toJson", []), ("print", ["warning"])])
+def test_sample_that_needs_another_service_type_is_reported_only_if_it_is_garbled(
+    tmp_path: Path, function: str, severities: list[str]
+) -> None:
+    service = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec:\n  ports: [{port: 80}]\n"
+    ranges = f"  loadBalancerSourceRanges: {{{{ {function} .Values.sourceRanges }}}}"
+    findings = generated(tmp_path, "sourceRanges: []", service + ranges)
+    assert [finding.severity for finding in findings] == severities
+
+
+def test_switch_that_needs_items_in_a_nested_list_is_no_finding(tmp_path: Path) -> None:
     ingress = """\
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -134,9 +169,7 @@ spec:
       {{- range (first .Values.hosts).paths }}
       - path: {{ . }}
       {{- end }}"""
-    (finding,) = generated(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress))
-    assert finding.severity is Severity.NOTE
-    assert finding.message.startswith("hosts[0].paths needs a value")
+    assert generated(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress)) == []
 
 
 def test_nil_argument_of_a_certificate_is_no_missing_value(tmp_path: Path) -> None:
@@ -288,17 +321,24 @@ def test_duplicate_key_behind_a_switch_is_a_warning(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "body",
-    [
-        "apiVersion: policy/v1beta1\nkind: PodSecurityPolicy\nmetadata: {name: a}",
-        pod("envFrom: [{secretRef: {name: release-name}}]"),
-        "{{ tpl .Values.text . }}",
-    ],
+    ("kind", "severities"), [("PodDisruptionBudget", ["warning"]), ("PodSecurityPolicy", [])]
 )
-def test_switch_that_may_be_for_other_setups_is_only_a_warning(tmp_path: Path, body: str) -> None:
-    values = json.dumps({"a": False, "text": CRASH})
-    (finding,) = generated(tmp_path, values, when(".Values.a", body))
-    assert finding.severity is Severity.WARNING
+def test_removed_api_behind_a_switch_is_a_warning_if_it_has_a_successor(
+    tmp_path: Path, kind: str, severities: list[str]
+) -> None:
+    body = f"apiVersion: policy/v1beta1\nkind: {kind}\nmetadata: {{name: a}}"
+    findings = generated(tmp_path, "a: false", when(".Values.a", body))
+    assert [it.severity for it in findings if it.rule == "api-is-served"] == severities
+
+
+@pytest.mark.parametrize(("values", "severity"), [("a: false", "warning"), ("a: true", "error")])
+def test_missing_secret_is_an_error_only_with_written_values(
+    tmp_path: Path, values: str, severity: str
+) -> None:
+    template = when(".Values.a", pod("envFrom: [{secretRef: {name: release-name}}]"))
+    chart = write_chart(tmp_path, {"values.yaml": values, "templates/a.yaml": template})
+    findings = [it for it in lint(chart, [DEFAULTS]) if it.rule == "reference-names-an-object"]
+    assert [finding.severity for finding in findings] == [severity]
 
 
 def test_invalid_yaml_behind_two_switches_of_one_template_is_two_errors(tmp_path: Path) -> None:

@@ -50,11 +50,11 @@ def pod(name: str, image: str, more: str = "") -> str:
     ("name", "port", "options"),
     [(NAME, "80", "--set-json service.port=10080"), ("web", PORT, "--set service.name=wex")],
 )
-def test_reference_that_does_not_follow_a_name_or_port_is_an_error(
+def test_reference_that_does_not_follow_a_name_or_port_is_a_warning(
     tmp_path: Path, name: str, port: str, options: str
 ) -> None:
     (finding,) = problems(tmp_path, SERVICE, SERVICE_AND_INGRESS % (name, port))
-    assert (finding.severity, finding.object) == (Severity.ERROR, "Ingress/a")
+    assert (finding.severity, finding.object) == (Severity.WARNING, "Ingress/a")
     assert finding.cases == (options,)
 
 

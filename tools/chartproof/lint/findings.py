@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from typing import Any
 
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.paths import FieldPath
+from chartproof.paths import FieldPath, dig
 
 
 class Severity(StrEnum):
@@ -24,7 +26,7 @@ class Finding:
     """A problem in a chart. `object` (`Kind/name`) and `field` are empty if they don't apply.
 
     `template` and `line` are its source, if known. `hint` is a suggested name, and `cases` names
-    the affected cases.
+    the affected cases. `manifest` and `path` are the object and the field themselves.
     """
 
     message: str
@@ -36,6 +38,8 @@ class Finding:
     line: int | None = None
     hint: str | None = None
     cases: tuple[str, ...] = ()
+    manifest: Manifest | None = dataclasses.field(default=None, compare=False, repr=False)
+    path: FieldPath = dataclasses.field(default=(), compare=False, repr=False)
 
     @classmethod
     def at(
@@ -57,7 +61,14 @@ class Finding:
             template=str(template),
             line=line,
             hint=hint,
+            manifest=manifest,
+            path=path,
         )
+
+    @property
+    def value(self) -> Any:
+        """What the field holds, or None."""
+        return dig(self.manifest.body, *self.path) if self.manifest else None
 
 
 def sort_key(finding: Finding) -> tuple[int, str, int, str, str]:

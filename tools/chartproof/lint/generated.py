@@ -19,11 +19,16 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.partial_cases import RULES_OF_WHOLE_RELEASES, is_key_in_template, path_of
+from chartproof.lint.made_up import (
+    RULES_OF_WHOLE_RELEASES,
+    MissingInput,
+    is_key_in_template,
+    is_unknown_field,
+    rate,
+    turns_off,
+)
 from chartproof.lint.partly_honored import find_partly_honored
 from chartproof.lint.rules import RULES, Rule
-from chartproof.lint.unset_values import UnsetValues
-from chartproof.paths import format_path
 
 _Key = tuple[str, str, int | None, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
@@ -35,15 +40,11 @@ _RULES_THAT_WARN = (
     "yaml-key-is-unique",
 )
 """Their warnings count as errors do, because they are about a template, and not about a sample."""
-_CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
 _RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
     "target-port-is-a-container-port",
 }
-_NEARBY_LINES = range(-2, 4)
-_RULES_OF_PAIRS = ("mount-names-a-volume", "path-names-a-mounted-file")
-"""Rules that a sample breaks, because users set it together with another value."""
 _FAILS_WITH_ANY_VALUE = re.compile(
     r"no template '[^']*' is defined|wrong number of args"
     r"|(?:evaluate field |evaluating interface \{\}\.)(?:Values|Release|Chart|Capabilities|Files)\b"
@@ -74,14 +75,18 @@ def check_generated(
             templates |= _templates(result)
 
     search = generate(chart, [case for case, _ in outcomes], reach)
-    errors = filter(_counts, known)
-    reported = {key for error in errors for key in _keys(error)}
-    findings = [*_crashes(search, reported), *_broken_rules(search, reported, templates)]
-    findings += find_partly_honored(search)
+    alarms = (finding for finding in known if finding.severity is not Severity.NOTE)
+    reported = {key for alarm in alarms for key in _keys(alarm)}
+    missing_input = MissingInput(chart)
+    findings = [
+        *_crashes(search, missing_input, reported),
+        *_broken_rules(search, missing_input, reported, templates),
+        *find_partly_honored(search),
+    ]
     return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
 
 
-def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
+def _crashes(search: Search, missing_input: MissingInput, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
         key = _place(crash.error)
@@ -89,6 +94,7 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
             isinstance(crash.error, InputError)
             or key in seen
             or _is_our_mistake(crash, [crash.culprit])
+            or missing_input.explains(Finding(str(crash.error)), search.case(crash.changes).values)
         ):
             continue
 
@@ -100,9 +106,9 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
 
         is_new = _place(error) not in seen
         seen |= {key, _place(error)}
-        finding = Finding(str(error), rule=TEMPLATES_RENDER.id)
+        finding = Finding(str(error), rule=TEMPLATES_RENDER.id, cases=(case.name,))
         if is_new and reported.isdisjoint(_keys(finding)):
-            yield _describe(search, changes, finding)
+            yield finding
 
 
 def _place(error: ChartproofError) -> str:
@@ -130,7 +136,9 @@ def _templates(release: Release) -> set[str]:
     return {manifest.source for manifest in release.manifests}
 
 
-def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
+def _broken_rules(
+    search: Search, missing_input: MissingInput, reported: set[_Key], templates: set[str]
+) -> Iterator[Finding]:
     rules = [
         rule
         for rule in RULES.values()
@@ -144,8 +152,10 @@ def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> I
         for error in chain.from_iterable(found):
             if reported & _keys(error) or _is_in_subchart(search.chart, error):
                 continue
+            if _is_half_a_pair(error, changes) or missing_input.explains(error, release.values):
+                continue
 
-            if finding := _reproduce(search, _without_doubts(changes, error, release), error):
+            if finding := _reproduce(search, _without_doubts(changes, error), error):
                 reported |= _keys(error) | _keys(finding)
                 yield finding
 
@@ -155,35 +165,30 @@ def _counts(finding: Finding) -> bool:
 
 
 def _errors(rule: Rule, release: Release) -> Iterator[Finding]:
-    for finding in rule.findings(release):
-        is_half_a_pair = rule.id in _RULES_OF_PAIRS and MARKER.search(finding.message)
-        if _counts(finding) and not is_half_a_pair:
-            yield finding
+    return filter(_counts, rule.findings(release))
 
 
-def _without_doubts(changes: Changes, error: Finding, release: Release) -> Changes:
+def _is_half_a_pair(error: Finding, changes: Changes) -> bool:
+    """Return whether users set a value only together with something else."""
+    if error.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
+        return MARKER.search(error.message) is not None  # a mount, with its volume
+    if error.rule == "api-is-served":
+        return error.object.startswith("PodSecurityPolicy/")  # its switch, with an old cluster
+
+    # Such as `loadBalancerSourceRanges`, with `type: LoadBalancer`.
+    samples = (change.value for change in changes if change.kind is Kind.SAMPLE)
+    return error.rule == "object-is-valid" and error.value in samples
+
+
+def _without_doubts(changes: Changes, error: Finding) -> Changes:
     """Leave out the changes that would make an error our own mistake."""
-    if error.rule in RULES_OF_WHOLE_RELEASES:  # Who turns an object off brings their own.
-        changes = tuple(change for change in changes if not _turns_off(change))
+    if error.rule in RULES_OF_WHOLE_RELEASES:
+        changes = tuple(change for change in changes if not turns_off(change.path, change.value))
 
-    if _is_misspelled(error, release) and not MARKER.search(error.message + error.field):
+    is_about_key = is_unknown_field(error) or error.rule == "yaml-key-is-unique"
+    if is_about_key and is_key_in_template(error) and not MARKER.search(error.field):
         return changes
     return without_guesses(changes)
-
-
-def _turns_off(change: Change) -> bool:
-    return change.value is False and _CREATES.search(change.path[-1]) is not None
-
-
-def _is_misspelled(error: Finding, release: Release) -> bool:
-    """Return whether an error is about a key that the template itself writes."""
-    if not error.message.startswith("unknown field") and error.rule != "yaml-key-is-unique":
-        return False
-    return any(
-        is_key_in_template(manifest, path_of(manifest, error.field))
-        for manifest in release.manifests
-        if f"{manifest.kind}/{manifest.name}" == error.object
-    )
 
 
 def _reproduce(search: Search, changes: Changes, error: Finding) -> Finding | None:
@@ -204,63 +209,29 @@ def _reproduce(search: Search, changes: Changes, error: Finding) -> Finding | No
         return None
 
     finding = same_error(smallest) or error
-    if not all(_is_left_behind(finding, search.result(smallest), one) for one in smallest):
+    if not all(_is_left_behind(finding, change) for change in smallest):
         return None
-    return _describe(search, smallest, finding)
+    return replace(rate(finding), cases=(case.name,))
 
 
-def _is_left_behind(error: Finding, release: Release | ChartproofError, change: Change) -> bool:
+def _is_left_behind(error: Finding, change: Change) -> bool:
     """Return False if a change renames the reference itself, instead of what it refers to."""
     if change.kind is not Kind.RENAME:
         return True
-    if error.rule not in _RULES_OF_REFERENCES or not isinstance(release, Release):
+    if error.rule not in _RULES_OF_REFERENCES or error.manifest is None:
         return False
-
-    return not any(
-        str(change.value) in text_at(manifest, path_of(manifest, error.field))
-        for manifest in release.manifests
-        if f"{manifest.kind}/{manifest.name}" == error.object
-    )
+    return str(change.value) not in text_at(error.manifest, error.path)
 
 
 def _is_in_subchart(chart: Chart, error: Finding) -> bool:
     return error.template.startswith(f"{chart.path / 'charts'}/")
 
 
-def _describe(search: Search, changes: Changes, error: Finding) -> Finding:
-    """Name the changes in an error. Make it a note if the user only has to supply something."""
-    case = search.case(changes)
-    error = replace(error, cases=(case.name,))
-
-    if error.rule in RULES_OF_WHOLE_RELEASES:
-        if any(change.value is False for change in changes):
-            return _as_note(error, "you must replace what you turn off")
-        if error.object.startswith("Ingress/") and error.field.endswith(".secretName"):
-            return _as_note(error, "you must supply the certificate")
-
-    lines = ((error.line or 0) + offset for offset in _NEARBY_LINES)
-    nearby = {path for line in lines for path in search.paths_at(error.template, line)}
-    chart = with_fake_keys(search.chart).without_schema
-    if path := UnsetValues(chart, case.values, case.options, nearby).cause_of(error):
-        return _as_note(error, f"{format_path(path)} needs a value")
-    if error.rule == "object-is-valid" and " is empty" in error.message:
-        return _as_note(error, "a list needs items")
-    return replace(error, severity=Severity.WARNING) if _may_be_meant(search, error) else error
-
-
-def _may_be_meant(search: Search, error: Finding) -> bool:
-    """Return whether a switch may be for old clusters, or for users who bring a Secret or text."""
-    if undefined := re.search(r"no template '([^']+)' is defined", error.message):
-        return undefined[1] in str(search.choices.values)
-    return error.rule == "api-is-served" or "renders no Secret" in error.message
-
-
-def _as_note(error: Finding, reason: str) -> Finding:
-    return replace(error, severity=Severity.NOTE, message=f"{reason}, or else: {error.message}")
-
-
 def _keys(finding: Finding) -> set[_Key]:
     """Identify a problem by its line or by its field, because other values change either."""
+    if sample := MARKER.search(finding.field):  # One helper puts it into many objects.
+        return {(finding.rule, sample[0], None, "")}
+
     place = finding.template or finding.message.partition(": ")[0]
     by_line = finding.rule, place, finding.line, re.sub(r"\[[^\]]*\]", "", finding.field)
     return {by_line, (finding.rule, place, None, finding.field)} if finding.field else {by_line}

@@ -1,12 +1,10 @@
 """Linting the cases of helm-unittest suites.
 
-A test's values only have to suit the templates of its suite. They may switch off what other objects
-need, or be placeholders. So an error stays one only if a template of the suite is to blame.
-Other errors become notes. Warnings and notes aren't reported, because they would be about the
-placeholders.
+A test's values only have to suit the templates of its suite. They may be placeholders, leave fields
+out, or switch off what other objects need. None of that is reported.
 """
 
-from collections.abc import Collection, Iterator, Mapping, MutableMapping, Sequence
+from collections.abc import Iterator, Mapping, MutableMapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -14,31 +12,27 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import TemplateError, ValuesError, render
-from chartproof.chart.rendering.template_selection import is_selected, with_selected_templates
+from chartproof.chart.rendering.render import TemplateError, render
+from chartproof.chart.rendering.template_selection import with_selected_templates
 from chartproof.errors import ChartproofError
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.made_up import (
+    RULES_OF_WHOLE_RELEASES,
+    MissingInput,
+    is_key_in_template,
+    is_unknown_field,
+    rate,
+    turns_off,
+)
 from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
 
-RULES_OF_WHOLE_RELEASES = frozenset(
-    {
-        "api-is-served",  # suites pin old versions on purpose, and list only some APIs
-        "hook-finds-what-it-needs",
-        "monitor-finds-its-targets",
-        "policy-peer-selects-pods",
-        "policy-selects-pods",
-        "reference-names-an-object",
-        "role-names-an-object",
-        "route-finds-its-listener",
-        "service-selects-pods",
-        "url-names-a-service",
-    }
-)
-"""Rules that report something as absent, which a test is free to leave out."""
+_SKIPPED_RULES = frozenset({"api-is-served", "release-fits-its-secret"})
+"""Suites pin old versions on purpose, and their values hardly change a release's size."""
 _SHORTEST_PLACEHOLDER = 3
 """A shorter string is part of another by chance."""
 
@@ -56,7 +50,8 @@ def with_partial_cases(
     if not checked:
         return list(findings)
 
-    fast_chart = with_fake_keys(chart)
+    missing_input = MissingInput(chart)
+    fast_chart = with_fake_keys(chart).without_schema  # helm-unittest checks the schema itself
     documents: Documents = {}
     results = parallel_map(lambda case: list(_check(fast_chart, case, documents)), checked)
 
@@ -64,9 +59,10 @@ def with_partial_cases(
     added: dict[object, Finding] = {}
     for case, result in zip(checked, results, strict=True):
         for finding in result:
-            if _location(finding) in known:
+            key = _location(finding)
+            if key in known or missing_input.explains(finding, case.values):
                 continue
-            key = _location(finding), finding.severity
+
             first = added.setdefault(key, finding)
             if case.name not in first.cases:
                 added[key] = replace(first, cases=(*first.cases, case.name))
@@ -80,96 +76,54 @@ def _location(finding: Finding) -> tuple[object, ...]:
 
 def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
     try:
-        release = _render_case(chart, case, documents)
+        release, is_whole = _render_case(chart, case)
+        release = release.sharing(documents)
+        release.parse()
+    except (TemplateError, ManifestError) as error:
+        yield Finding(str(error), rule=TEMPLATES_RENDER.id)
+        return
     except ChartproofError as error:
         if chart.missing_dependencies:
             raise
-        yield from _check_selected(chart, case, documents, error)
-        return
-    yield from _run_rules(release, case, skipped=())
-
-
-def _check_selected(
-    chart: Chart, case: Case, documents: Documents, whole_error: ChartproofError
-) -> Iterator[Finding]:
-    """Check only the suite's templates, because the whole chart failed with `whole_error`."""
-    try:
-        release = _render_case(with_selected_templates(chart, case), case, documents)
-    except (TemplateError, ManifestError) as error:
-        is_certain = str(error) == str(whole_error)
-        yield _render_failure(case, error, Severity.ERROR if is_certain else Severity.NOTE)
-        return
-    except ChartproofError as error:
-        yield _render_failure(case, error, Severity.NOTE)
+        yield Finding(str(error), Severity.NOTE, VALUES_ARE_ACCEPTED.id, template=str(case.home))
         return
 
-    if not isinstance(whole_error, ValuesError):
-        yield _render_failure(case, whole_error, Severity.NOTE)
-    yield from _run_rules(release, case, skipped=RULES_OF_WHOLE_RELEASES)
+    skipped = _SKIPPED_RULES
+    if not is_whole or _turns_anything_off(chart, case):
+        skipped |= RULES_OF_WHOLE_RELEASES
 
-
-def _run_rules(release: Release, case: Case, skipped: Collection[str]) -> Iterator[Finding]:
     for rule in RULES.values():
         if rule.id in skipped or Severity.ERROR not in rule.severities:
             continue
         for finding in rule.findings(release):
-            if finding.severity is Severity.ERROR:
-                yield _downgrade_unless_template_error(finding, release, case)
+            if finding.severity is Severity.ERROR and not _is_placeholder(finding, case.values):
+                yield rate(finding)
 
 
-def _render_case(chart: Chart, case: Case, documents: Documents) -> Release:
-    release = render(chart, case.values, case.options).sharing(documents)
-    release.parse()
-    return release
+def _render_case(chart: Chart, case: Case) -> tuple[Release, bool]:
+    """Render all templates, or else the suite's. Also return whether the release is whole."""
+    try:
+        return render_pinned(chart, case.values, case.options, FIXED), True
+    except ChartproofError:
+        return render(with_selected_templates(chart, case), case.values, case.options), False
 
 
-def _render_failure(case: Case, error: ChartproofError, severity: Severity) -> Finding:
-    rule = VALUES_ARE_ACCEPTED if isinstance(error, ValuesError) else TEMPLATES_RENDER
-    return Finding(str(error), severity, rule.id, template=str(case.home or ""))
+def _turns_anything_off(chart: Chart, case: Case) -> bool:
+    return any(
+        turns_off(path, value) and dig(chart.values, *path) is not False
+        for path, value in _walk(case.values)
+    )
 
 
-def _downgrade_unless_template_error(finding: Finding, release: Release, case: Case) -> Finding:
-    if _is_template_error(finding, release, case):
-        return finding
-    return replace(finding, severity=Severity.NOTE)
+def _is_placeholder(finding: Finding, values: Mapping[str, Any]) -> bool:
+    """Return whether a test leaves a field out, or supplies its text, key and value, or block."""
+    if " lacks " in finding.message:
+        return True
 
-
-def _is_template_error(finding: Finding, release: Release, case: Case) -> bool:
-    if finding.rule in RULES_OF_WHOLE_RELEASES:
+    manifest, path, value = finding.manifest, finding.path, finding.value
+    if not (manifest and path) or (is_unknown_field(finding) and is_key_in_template(finding)):
         return False
 
-    for manifest in release.manifests:
-        is_named = finding.object == f"{manifest.kind}/{manifest.name}"
-        if is_named and is_selected(release.chart, case, manifest.source):
-            path = path_of(manifest, finding.field)
-            if finding.message.startswith("unknown field") and is_key_in_template(manifest, path):
-                return True
-            return not _comes_from_values(manifest, path, case.values)
-    return False
-
-
-def is_key_in_template(manifest: Manifest, path: FieldPath) -> bool:
-    """Return whether the template spells out the last key of `path`."""
-    source = manifest.chart.files.get(manifest.chart.stored(manifest.source), "")
-    file, line = manifest.origin(path)
-    if not (path and line and file == manifest.chart.locate(manifest.source)):
-        return False
-    return source.split("\n")[line - 1].lstrip(" -").startswith(f"{path[-1]}:")
-
-
-def path_of(manifest: Manifest, field: str) -> FieldPath:
-    """Return the path of a finding's field, or that of its closest parent that exists."""
-    names = ((manifest.field_name(path), path) for path, _ in _walk(manifest.body))
-    prefixes = (path for name, path in names if f"{field}.".startswith((f"{name}.", f"{name}[")))
-    return max(prefixes, key=len, default=())
-
-
-def _comes_from_values(manifest: Manifest, path: FieldPath, values: Mapping[str, Any]) -> bool:
-    """Return whether the test's values supply a field: its text, key and value, or block."""
-    if not path:
-        return False
-
-    value = dig(manifest.body, *path)
     blocks = [dig(manifest.body, *path[:depth]) for depth in range(1, len(path))]
     for supplied_path, supplied in _walk(values):
         is_same_key = supplied_path[-1] == path[-1] or isinstance(path[-1], int)

@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import asdict
+from dataclasses import fields
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -23,8 +23,8 @@ _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 def as_json(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
     """Write a list of objects with the fields of `Finding`, and `waived`, the reason or null."""
     objects = [
-        *({**asdict(finding), "waived": None} for finding in findings),
-        *({**asdict(finding), "waived": reason} for finding, reason in waived),
+        *({**_public_fields(finding), "waived": None} for finding in findings),
+        *({**_public_fields(finding), "waived": reason} for finding, reason in waived),
     ]
     return json.dumps(objects, indent=2)
 
@@ -126,3 +126,7 @@ FORMATS: Mapping[str, Callable[[Sequence[Finding], Sequence[Waived]], str]] = {
     "junit": as_junit,
     "github": as_github,
 }
+
+
+def _public_fields(finding: Finding) -> dict[str, object]:
+    return {field.name: getattr(finding, field.name) for field in fields(finding) if field.repr}

@@ -118,6 +118,9 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
         from chartproof.lint.dry_run import dry_run  # httpx is slow to import
 
         findings += dry_run(options.server, releases)
+
+    # A report goes to another process, and a manifest would take its whole chart along.
+    findings = [replace(finding, manifest=None) for finding in findings]
     return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)), reached)
 
 

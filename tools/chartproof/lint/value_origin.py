@@ -1,116 +1,84 @@
 """Finding out whether a name comes from the values or from the chart.
 
 A name from the values, such as an existing Secret, may refer to something outside the release.
-To trace it, we append a marker to each candidate value, render again, and look at the field.
-A default that builds a name from the release name with `tpl` counts as the chart's own.
+A name that a case spells out is the user's. But a default may contain a name by chance, or build it
+with `tpl`. So we mark those values, render once more, and look at the field.
 """
 
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
+from zlib import crc32
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.chart.rendering.release import Release, cached_per_release
+from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import render
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.texts import text_at
-from chartproof.paths import FieldPath, dig, format_path, leaves
+from chartproof.paths import FieldPath, format_path, leaves
 
 Mention = tuple[Manifest, FieldPath, str]
 """An object, one of its fields, and a name in that field."""
-Changes = Mapping[FieldPath, str]
-
-_MARKER = re.compile(r"-given(\d+)z")
 
 
 def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
-    """Return the path of the value behind each name that comes from the values.
+    """Return the path of the value behind each name that comes from the values."""
+    paths = {mention: _spelled_out(release.values, mention[2]) for mention in mentions}
+    paths |= _trace(release, [mention for mention, path in paths.items() if not path])
+    return {mention: format_path(path) for mention, path in paths.items() if path}
 
-    One render usually traces them all. Otherwise, retry name by name, then value by value.
-    """
-    candidates = {mention: dict(_candidates(release, mention[2])) for mention in mentions}
-    all_changes = {at: text for changes in candidates.values() for at, text in changes.items()}
-    if not all_changes:
+
+def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath | None]:
+    marked: dict[FieldPath, str] = {}
+    for _, _, name in mentions:
+        for path, text in _strings(_possible_sources(release, name)):
+            if _has_word(text, name):
+                marked[path] = marked.get(path, text).replace(name, name + _marker(path))
+            elif name and "{{" in text and "\n" not in text.strip():
+                marked.setdefault(path, text + _marker(path))
+    if not marked:
         return {}
 
-    marked_release = _render(release, all_changes)
-    origins = {}
-    for mention, changes in candidates.items():
-        if not changes:
-            continue
-
-        path = _marked_path(release, _text_in(marked_release, mention))
-        if path not in changes:
-            path = _trace(release, mention, changes)
-        if not path:
-            continue
-
-        _, _, name = mention
-        is_default = dig(release.values, *path) is None
-        if not (is_default and release.options.release in name):
-            origins[mention] = format_path(path)
-    return origins
-
-
-def _trace(release: Release, mention: Mention, changes: Changes) -> FieldPath | None:
-    """Mark all of one name's candidates at once, and then each one alone."""
-    manifest, field, _ = mention
-    text = _text_in(_render(release, changes), mention)
-    if path := _marked_path(release, text):
-        return path
-    if text == text_at(manifest, field):
-        return None
-
-    for at, marked in changes.items():
-        text = _text_in(_render(release, {at: marked}), mention)
-        if path := _marked_path(release, text):
-            return path
-    return None
-
-
-@cached_per_release
-def _strings(release: Release) -> list[tuple[FieldPath, str]]:
-    return [(at, text) for at, text in leaves(release.all_values) if isinstance(text, str)]
-
-
-def _candidates(release: Release, name: str) -> Iterator[tuple[FieldPath, str]]:
-    """Yield a marked copy of each value that contains the name or is a one-line template."""
-    for index, (at, text) in enumerate(_strings(release) if name else ()):
-        if name in text:
-            yield at, text.replace(name, f"{name}-given{index}z")
-        elif "{{" in text and "\n" not in text.strip():
-            yield at, f"{text}-given{index}z"
-
-
-def _marked_path(release: Release, text: str) -> FieldPath | None:
-    """Return the path of the value whose marker is in `text`."""
-    marker = _MARKER.search(text)
-    if marker is None:
-        return None
-    paths = [path for path, _ in _strings(release)]
-    index = int(marker[1])
-    return paths[index] if index < len(paths) else None
-
-
-def _render(release: Release, changes: Changes) -> Release | None:
-    values = _with_changes(merge(release.all_values, release.values), changes)
-    with suppress(ChartproofError):
-        return render(release.chart.without_schema, values, release.options)
-    return None
-
-
-def _text_in(release: Release | None, mention: Mention) -> str:
-    if release is None:
-        return ""
-    manifest, path, _ = mention
+    # If the chart refuses a mark, the text of the values has to do.
+    paths = {it: _spelled_out(_possible_sources(release, it[2]), it[2]) for it in mentions}
     with suppress(ChartproofError, LookupError):
-        return text_at(release.get(manifest.kind, manifest.name), path)
-    return ""
+        values = _with_changes(merge(release.all_values, release.values), marked)
+        changed = render(release.chart.without_schema, values, release.options)
+        for manifest, field, name in mentions:
+            text = text_at(changed.get(manifest.kind, manifest.name), field)
+            sources = dict(_strings(_possible_sources(release, name)))
+            shown = (path for path in marked if path in sources and _marker(path) in text)
+            paths[manifest, field, name] = next(shown, None)
+    return paths
 
 
-def _with_changes(values: Any, changes: Changes, path: FieldPath = ()) -> Any:
+def _possible_sources(release: Release, name: str) -> Mapping[str, Any]:
+    """Return the values to search. A default with the release's name is the chart's own."""
+    return release.values if release.options.release in name else release.all_values
+
+
+def _spelled_out(values: Mapping[str, Any], name: str) -> FieldPath | None:
+    return next((path for path, text in _strings(values) if _has_word(text, name)), None)
+
+
+def _strings(values: Mapping[str, Any]) -> Iterator[tuple[FieldPath, str]]:
+    """Yield the strings, except those that name the chart's own objects."""
+    for path, text in leaves(values):
+        if isinstance(text, str) and path != ("nameOverride",) and path[-1] != "fullnameOverride":
+            yield path, text
+
+
+def _has_word(text: str, name: str) -> bool:
+    return bool(name and name in text and re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text))
+
+
+def _marker(path: FieldPath) -> str:
+    return f"-given{crc32(format_path(path).encode()):08x}"
+
+
+def _with_changes(values: Any, changes: Mapping[FieldPath, str], path: FieldPath = ()) -> Any:
     """Return a copy of `values` with the changes applied."""
     if isinstance(values, dict):
         return {key: _with_changes(value, changes, (*path, key)) for key, value in values.items()}

@@ -190,9 +190,9 @@ def test_empty_name_has_no_origin(values: str) -> None:
     assert finding.message == "the chart renders no Secret ''"
 
 
-def test_value_that_cannot_change_is_not_an_origin() -> None:
-    guard = '{{ if ne .Values.login "theirs" }}{{ fail "no other" }}{{ end }}'
-    (finding,) = check_secret_reference(f"{guard}theirs", "login: theirs")
+@pytest.mark.parametrize("key", ["nameOverride", "fullnameOverride"])
+def test_name_of_the_charts_own_objects_is_no_origin(key: str) -> None:
+    (finding,) = check_secret_reference(f"{{{{ .Values.{key} }}}}", f"{key}: ours")
     assert finding.severity is Severity.ERROR
 
 

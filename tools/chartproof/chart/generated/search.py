@@ -25,6 +25,7 @@ from chartproof.chart.generated.goals import Goal, changes_for, combine, goal_fo
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import ValuesError, render
@@ -135,11 +136,11 @@ class Search:
         """Return the changes that a message names, or that the lines that it names depend on."""
         found = [change for change in reversed(changes) if _names(message, change)]
         for place in _PLACE.finditer(message):
-            for path in self.paths_at(place["file"], int(place["line"] or 0)):
+            for path in self._paths_at(place["file"], int(place["line"] or 0)):
                 found += (change for change in changes if _overlap(change.path, path))
         return [*dict.fromkeys(found)]
 
-    def paths_at(self, file: str, line: int) -> Iterator[tuple[str, ...]]:
+    def _paths_at(self, file: str, line: int) -> Iterator[tuple[str, ...]]:
         """Yield the values that a line of a template on disk depends on."""
         return filter(None, self.choices.usage.paths_at(self._files.get(file, ""), line))
 
@@ -256,7 +257,9 @@ class Search:
 
         values = apply(self.base.values, changes)
         try:
-            release = render(self._fast_chart, values, self.base.options).sharing(self.documents)
+            # A random checksum would make each case parse and check its workloads again.
+            release = render_pinned(self._fast_chart, values, self.base.options, FIXED)
+            release = release.sharing(self.documents)
             release.parse()
         except ChartproofError as error:
             return error.with_traceback(None)

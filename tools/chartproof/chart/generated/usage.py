@@ -65,7 +65,7 @@ class Usage:
     """What leads to each branch, by its file and start. A branch that calls `fail` has no entry."""
     refusals: list[Conditions] = field(default_factory=list)
     """What leads to each `fail`."""
-    _lines: dict[tuple[str, int], list[Expression]] = field(default_factory=dict)
+    _lines: dict[tuple[str, int], list[tuple[Expression, Conditions]]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, chart: Chart) -> "Usage":
@@ -82,10 +82,20 @@ class Usage:
         below = (other for other in self.uses if other[: len(path)] == path and other != path)
         return list(dict.fromkeys(other[len(path)] for other in below))
 
+    def read_at(self, file: str, line: int) -> Iterator[Path]:
+        """Yield the values that a line reads."""
+        for statement, _ in self._lines.get((file, line), ()):
+            yield from _paths_in(statement)
+
     def paths_at(self, file: str, line: int) -> Iterator[Path]:
         """Yield the values that a line reads, and then those that lead to it, innermost first."""
-        for expression in self._lines.get((file, line), ()):
-            yield from _paths_in(expression)
+        yield from self.read_at(file, line)
+
+        while line > 1 and (file, line) not in self._lines:  # a line without actions
+            line -= 1
+        for _, conditions in self._lines.get((file, line), ()):
+            for condition in reversed(conditions):
+                yield from _paths_in(condition.expression)
 
     def _read(self, file: str, text: str) -> None:
         blocks = [_Block({})]
@@ -93,9 +103,7 @@ class Usage:
         for action in actions(text):
             line, offset = line + text.count("\n", offset, action.start), action.start
             statement = self._read_action(file, action, blocks)
-
-            conditions = (condition.expression for condition in reversed(blocks[-1].conditions))
-            self._lines.setdefault((file, line), []).extend([statement, *conditions])
+            self._lines.setdefault((file, line), []).append((statement, blocks[-1].conditions))
 
     def _read_action(self, file: str, action: Action, blocks: list[_Block]) -> Expression:
         """Update the open `blocks`, or return the expression of an action that opens none."""

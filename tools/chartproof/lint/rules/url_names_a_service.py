@@ -32,7 +32,7 @@ from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
 from chartproof.kubernetes.texts import name_of, text_at
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import origins_of
+from chartproof.lint.value_origin import Mention, origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
@@ -45,6 +45,7 @@ def check(release: Release) -> Iterator[Finding]:
         (service.namespace, service.name): service for service in release.of_kind("Service")
     }
     noted = set()
+    missing: list[tuple[Address, Mention]] = []
     for address in addresses(release):
         target = service_of(release, address)
         if target is None or target in noted or exists_in_every_cluster("Service", *target):
@@ -58,7 +59,11 @@ def check(release: Release) -> Iterator[Finding]:
                 noted.add(target)
                 yield _note(address, f"host {address.host} must come from another release")
         elif address.is_certain or has_release_prefix(release, name) or ".svc" in address.host:
-            yield _missing_service(release, address, name)
+            missing.append((address, (address.manifest, address.path, name)))
+
+    origins = origins_of(release, *(mention for _, mention in missing))
+    for address, mention in missing:
+        yield _missing_service(release, address, mention[2], origins.get(mention))
 
 
 def _belongs_to_release(release: Release, name: str) -> bool:
@@ -69,9 +74,8 @@ def _belongs_to_release(release: Release, name: str) -> bool:
     return has_release_prefix(release, name) or name in unprefixed or is_typo(name, names)
 
 
-def _missing_service(release: Release, address: Address, name: str) -> Finding:
-    mention = address.manifest, address.path, name
-    if value := origins_of(release, mention).get(mention):
+def _missing_service(release: Release, address: Address, name: str, value: str | None) -> Finding:
+    if value:
         origin = f"comes from the values ({value})"
         return _note(address, f"host {address.host} {origin} and is not in the release")
     if resource := operator_resource_for(release, address.host.partition(".")[0]):

@@ -1,0 +1,124 @@
+"""Findings under made-up values: those of generated cases and of helm-unittest's tests.
+
+Nobody may ever install these values. So only a crash or an unknown field is an error, and the rest
+are warnings. A problem that only means that the values are incomplete isn't reported.
+"""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from chartproof.chart.chart import Chart
+from chartproof.chart.generated.expressions import ITEM
+from chartproof.chart.generated.usage import Path, Usage
+from chartproof.chart.values import merge
+from chartproof.lint.explanations import TEMPLATES_RENDER
+from chartproof.lint.findings import Finding, Severity
+from chartproof.paths import FieldPath, dig, fields
+
+RULES_OF_WHOLE_RELEASES = frozenset(
+    {
+        "hook-finds-what-it-needs",
+        "monitor-finds-its-targets",
+        "policy-peer-selects-pods",
+        "policy-selects-pods",
+        "reference-names-an-object",
+        "role-names-an-object",
+        "route-finds-its-listener",
+        "service-selects-pods",
+        "url-names-a-service",
+    }
+)
+"""Rules that report an object as absent."""
+
+_CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
+_EMPTY = (None, "", [])
+_NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
+"""What text/template says when a function gets nil."""
+_SHOWS_A_GAP = re.compile(r"<nil>|<no value>|'[-.:/]|[-.:/]'|invalid YAML")
+_PLACE = re.compile(r"(?P<file>[^\n:]+):(?P<line>\d+)")
+
+
+def rate(finding: Finding) -> Finding:
+    """Give a finding the severity that it has under made-up values."""
+    is_error = finding.rule == TEMPLATES_RENDER.id or is_unknown_field(finding)
+    return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
+
+
+def is_unknown_field(finding: Finding) -> bool:
+    """Return whether a finding is about a field that its kind doesn't have."""
+    return finding.message.startswith("unknown field")
+
+
+def is_key_in_template(finding: Finding) -> bool:
+    """Return whether a template spells out the last key of a finding's field."""
+    manifest = finding.manifest
+    if not (manifest and finding.path and finding.line):
+        return False
+
+    source = manifest.chart.files.get(_template_name(manifest.chart, finding.template), "")
+    lines = source.split("\n")[finding.line - 1 : finding.line]
+    return any(line.lstrip(" -").startswith(f"{finding.path[-1]}:") for line in lines)
+
+
+def turns_off(path: FieldPath, value: Any) -> bool:
+    """Return whether a value turns an object off. Users who do that bring their own."""
+    return value is False and _CREATES.search(str(path[-1])) is not None
+
+
+@dataclass(frozen=True)
+class MissingInput:
+    """Recognizes what a user would supply, such as the host that `ingress.enabled` needs."""
+
+    chart: Chart
+
+    def explains(self, finding: Finding, values: Mapping[str, Any]) -> bool:
+        """Return whether a finding only means that a case's `values` are incomplete."""
+        is_certificate = finding.object.startswith("Ingress/") and "secretName" in finding.path
+        if is_certificate and finding.rule in RULES_OF_WHOLE_RELEASES:
+            return True
+
+        summary = finding.message.partition("\n")[0]
+        is_empty = _is_field_empty(finding) or _NIL_ARGUMENT.search(summary)
+        if not (is_empty or _SHOWS_A_GAP.search(summary)):
+            return False
+
+        all_values = merge(self.chart.own_values, values)
+        unset = [path for path in self._read_by(finding) if dig(all_values, *path) in (None, "")]
+        return bool(is_empty or unset) and all(map(self._is_documented, unset))
+
+    def _read_by(self, finding: Finding) -> list[Path]:
+        """Return the values that a finding's line reads. A crash has its line in its message."""
+        file, line = finding.template, finding.line or 0
+        if not file and (place := _PLACE.match(finding.message)):
+            file, line = place["file"], int(place["line"])
+
+        paths = self._usage.read_at(_template_name(self.chart, file), line)
+        return [path for path in paths if path and ITEM not in path]
+
+    def _is_documented(self, path: Path) -> bool:
+        """Return whether values.yaml has a key, if only in a comment. Otherwise it is a typo."""
+        text = self.chart.files.get(f"{self.chart.name}/values.yaml", "")
+        is_in_comment = re.search(rf"#\s*{re.escape(path[-1])}:", text) is not None
+        return is_in_comment or path[-1] in fields(self.chart.own_values, *path[:-1])
+
+    @cached_property
+    def _usage(self) -> Usage:
+        return Usage.of(self.chart)
+
+
+def _is_field_empty(finding: Finding) -> bool:
+    """Return whether a template writes the faulty or lacking field, but with nothing in it."""
+    lacking = re.findall(r" lacks (\w+)$", finding.message)
+    path = (*finding.path, *lacking)
+    if not (finding.manifest and path) or is_unknown_field(finding):
+        return False
+
+    is_written = isinstance(path[-1], int) or path[-1] in fields(finding.manifest.body, *path[:-1])
+    return is_written and dig(finding.manifest.body, *path) in _EMPTY
+
+
+def _template_name(chart: Chart, file: str) -> str:
+    return next((name for name in chart.templates if str(chart.locate(name)) == file), "")
