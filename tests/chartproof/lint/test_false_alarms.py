@@ -57,7 +57,8 @@ def test_helm_create_chart_passes_strict(version: str, tmp_path: Path) -> None:
         ("http://web.default.svc/", "error"),
         ("http://relaese-name-web.default.svc/", "error"),
         ("http://{{ .Release.Name }}-{{ .Values.host }}.default.svc/", "error"),
-        ("release-name-db.default.svc.cluster.local:5432", "error"),
+        ("release-name-db.default.svc.cluster.local:80", "error"),
+        ("release-name-db.default.svc.cluster.local:5432", "warning"),
         ("if [ $HA ]; then\n  nc -z release-name-web 81\nfi", "note"),
         ("join() {\n  curl http://release-name-db/\n}", "note"),
         ("if [ $HA ]; then\n  true\nelif true; then\n  :\nfi\nnc -z release-name-web 81", "error"),
@@ -248,3 +249,26 @@ def test_missing_pod_dns_is_a_warning_only_if_it_may_be_needed(
         f"spec: {{replicas: {replicas}, serviceName: release-name-web, template: {{spec: {{}}}}}}"
     )
     assert severities(rule, service + config_map("a", text) + stateful_set) == [expected]
+
+
+@pytest.mark.parametrize(("volume", "expected"), [("data", []), ("other", ["error"])])
+def test_volume_that_a_claim_template_replaces_needs_no_claim(
+    volume: str, expected: list[str]
+) -> None:
+    volumes = [{"name": volume, "persistentVolumeClaim": {"claimName": "data"}}]
+    spec = {
+        "template": {"spec": {"containers": [], "volumes": volumes}},
+        "volumeClaimTemplates": [{"metadata": {"name": "data"}}],
+    }
+    header = "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\n"
+    assert severities("reference-names-an-object", f"{header}spec: {json.dumps(spec)}") == expected
+
+
+@pytest.mark.parametrize(("verb", "expected"), [("create", "warning"), ("get", "error")])
+def test_missing_secret_is_a_warning_if_the_release_may_create_it(verb: str, expected: str) -> None:
+    role = (
+        "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: a}\n"
+        f"rules: [{{apiGroups: [''], resources: [secrets], verbs: [{verb}]}}]"
+    )
+    user = pod("{containers: [{name: a, envFrom: [{secretRef: {name: release-name-tls}}]}]}")
+    assert severities("reference-names-an-object", user + role) == [expected]

@@ -345,3 +345,11 @@ def test_invalid_yaml_behind_two_switches_of_one_template_is_two_errors(tmp_path
     lines = when(".Values.a", "  b: c: d") + when(".Values.b", "  e: f: g")
     findings = generated(tmp_path, "{a: false, b: false}", f"{config_map('a')}\n{lines}")
     assert sorted(finding.cases for finding in findings) == [("--set a=true",), ("--set b=true",)]
+
+
+def test_labels_that_a_helper_repeats_in_every_object_are_one_warning(tmp_path: Path) -> None:
+    labels = "{{ with .Values.labels }}{{ toYaml . | nindent 4 }}{{ end }}" * 2
+    header = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  labels:\n    a: b"
+    files = {f"templates/{name}.yaml": f"{header}{labels}\n  name: {name}" for name in "ab"}
+    chart = write_chart(tmp_path, {"values.yaml": "labels: {}", **files})
+    assert [it.rule for it in of_generated(lint(chart, [DEFAULTS]))] == ["yaml-key-is-unique"]

@@ -52,7 +52,6 @@ def _named_in_jobs(release: Release) -> Iterator[Target]:
 
 
 def _operator_secrets(release: Release) -> Iterator[Target]:
-
     for certificate in release.of_kind("Certificate"):
         name = dig(certificate.body, "spec", "secretName")
         yield SECRET, certificate.namespace, str(name)
@@ -74,6 +73,12 @@ def _stateful_set_claims(release: Release) -> Iterator[Target]:
     for workload in release.of_kind("StatefulSet"):
         for at, _ in each(workload.body, "spec", "volumeClaimTemplates"):
             claim = dig(workload.body, *at, "metadata", "name")
+            # The claim template also replaces a volume of its name, which charts often spell out.
+            for _, volume in each(workload.body, "spec", "template", "spec", "volumes"):
+                if volume.get("name") == claim:
+                    name = str(dig(volume, "persistentVolumeClaim", "claimName"))
+                    yield "PersistentVolumeClaim", workload.namespace, name
+
             replicas = dig(workload.body, "spec", "replicas")
             for ordinal in range(replicas if isinstance(replicas, int) else 1):
                 name = f"{claim}-{workload.name}-{ordinal}"

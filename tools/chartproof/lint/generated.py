@@ -1,4 +1,4 @@
-"""Linting the generated cases: the errors that only other values than the written ones cause."""
+"""Linting the generated cases: the problems that only other values than the written ones cause."""
 
 import re
 from collections.abc import Collection, Iterator, Sequence
@@ -21,9 +21,9 @@ from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.made_up import (
     RULES_OF_WHOLE_RELEASES,
-    MissingInput,
     is_key_in_template,
     is_unknown_field,
+    lacks_input,
     rate,
     turns_off,
 )
@@ -33,13 +33,8 @@ from chartproof.lint.rules import RULES, Rule
 _Key = tuple[str, str, int | None, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
 """These render or compress a release again, so they only get those with a new template."""
-_RULES_THAT_WARN = (
-    "autoscaled-workload-sets-no-replicas",
-    "namespace-is-set-everywhere",
-    "secret-data-is-base64",
-    "yaml-key-is-unique",
-)
-"""Their warnings count as errors do, because they are about a template, and not about a sample."""
+_SKIPPED_RULES = ("config-map-holds-no-secret", "stateful-set-service-is-headless")
+"""They would warn about our own samples and replicas."""
 _RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
@@ -62,7 +57,7 @@ class Reached(NamedTuple):
 def check_generated(
     chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]], known: Collection[Finding]
 ) -> tuple[list[Finding], Reached]:
-    """Return the errors that only generated cases show, each once, and what all cases reached.
+    """Return the problems that only generated cases show, each once, and what all cases reached.
 
     `outcomes` are the written cases, and `known` their findings. A new finding's case is the
     fewest options that reproduce it.
@@ -77,16 +72,15 @@ def check_generated(
     search = generate(chart, [case for case, _ in outcomes], reach)
     alarms = (finding for finding in known if finding.severity is not Severity.NOTE)
     reported = {key for alarm in alarms for key in _keys(alarm)}
-    missing_input = MissingInput(chart)
     findings = [
-        *_crashes(search, missing_input, reported),
-        *_broken_rules(search, missing_input, reported, templates),
+        *_crashes(search, reported),
+        *_broken_rules(search, reported, templates),
         *find_partly_honored(search),
     ]
     return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
 
 
-def _crashes(search: Search, missing_input: MissingInput, reported: set[_Key]) -> Iterator[Finding]:
+def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
         key = _place(crash.error)
@@ -94,7 +88,9 @@ def _crashes(search: Search, missing_input: MissingInput, reported: set[_Key]) -
             isinstance(crash.error, InputError)
             or key in seen
             or _is_our_mistake(crash, [crash.culprit])
-            or missing_input.explains(Finding(str(crash.error)), search.case(crash.changes).values)
+            or lacks_input(
+                search.chart, search.case(crash.changes).values, Finding(str(crash.error))
+            )
         ):
             continue
 
@@ -136,100 +132,93 @@ def _templates(release: Release) -> set[str]:
     return {manifest.source for manifest in release.manifests}
 
 
-def _broken_rules(
-    search: Search, missing_input: MissingInput, reported: set[_Key], templates: set[str]
-) -> Iterator[Finding]:
-    rules = [
-        rule
-        for rule in RULES.values()
-        if Severity.ERROR in rule.severities or rule.id in _RULES_THAT_WARN
-    ]
+def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
     for changes, release in search.accepted.items():
-        skipped = _SLOW_RULES if _templates(release) <= templates else ()
+        skipped = _SKIPPED_RULES + (_SLOW_RULES if _templates(release) <= templates else ())
         templates |= _templates(release)
 
-        found = (_errors(rule, release) for rule in rules if rule.id not in skipped)
-        for error in chain.from_iterable(found):
-            if reported & _keys(error) or _is_in_subchart(search.chart, error):
+        found = (_findings(rule, release) for rule in RULES.values() if rule.id not in skipped)
+        for finding in chain.from_iterable(found):
+            if reported & _keys(finding) or _is_in_subchart(search.chart, finding):
                 continue
-            if _is_half_a_pair(error, changes) or missing_input.explains(error, release.values):
+            if _is_half_a_pair(finding, changes):
                 continue
 
-            if finding := _reproduce(search, _without_doubts(changes, error), error):
-                reported |= _keys(error) | _keys(finding)
-                yield finding
+            if reproduced := _reproduce(search, _without_doubts(changes, finding), finding):
+                reported |= _keys(finding) | _keys(reproduced)
+                yield reproduced
 
 
-def _counts(finding: Finding) -> bool:
-    return finding.severity is Severity.ERROR or finding.rule in _RULES_THAT_WARN
+def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
+    for finding in rule.findings(release):
+        is_note = finding.severity is Severity.NOTE
+        if not is_note and not lacks_input(release.chart, release.values, finding):
+            yield finding
 
 
-def _errors(rule: Rule, release: Release) -> Iterator[Finding]:
-    return filter(_counts, rule.findings(release))
-
-
-def _is_half_a_pair(error: Finding, changes: Changes) -> bool:
+def _is_half_a_pair(finding: Finding, changes: Changes) -> bool:
     """Return whether users set a value only together with something else."""
-    if error.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
-        return MARKER.search(error.message) is not None  # a mount, with its volume
-    if error.rule == "api-is-served":
-        return error.object.startswith("PodSecurityPolicy/")  # its switch, with an old cluster
+    if finding.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
+        return MARKER.search(finding.message) is not None  # a mount, with its volume
+    if finding.rule == "api-is-served":
+        return finding.object.startswith("PodSecurityPolicy/")  # its switch, with an old cluster
 
     # Such as `loadBalancerSourceRanges`, with `type: LoadBalancer`.
     samples = (change.value for change in changes if change.kind is Kind.SAMPLE)
-    return error.rule == "object-is-valid" and error.value in samples
+    return finding.rule == "object-is-valid" and finding.value in samples
 
 
-def _without_doubts(changes: Changes, error: Finding) -> Changes:
-    """Leave out the changes that would make an error our own mistake."""
-    if error.rule in RULES_OF_WHOLE_RELEASES:
+def _without_doubts(changes: Changes, finding: Finding) -> Changes:
+    """Leave out the changes that would make a finding our own mistake."""
+    if finding.rule in RULES_OF_WHOLE_RELEASES:
         changes = tuple(change for change in changes if not turns_off(change.path, change.value))
 
-    is_about_key = is_unknown_field(error) or error.rule == "yaml-key-is-unique"
-    if is_about_key and is_key_in_template(error) and not MARKER.search(error.field):
+    is_about_key = is_unknown_field(finding) or finding.rule == "yaml-key-is-unique"
+    if is_about_key and is_key_in_template(finding) and not MARKER.search(finding.field):
         return changes
     return without_guesses(changes)
 
 
-def _reproduce(search: Search, changes: Changes, error: Finding) -> Finding | None:
-    """Return an error as the fewest of the changes cause it, or None if they don't."""
+def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | None:
+    """Return a finding as the fewest of the changes cause it, or None if they don't."""
 
-    def same_error(subset: Changes) -> Finding | None:
+    def same_finding(subset: Changes) -> Finding | None:
         release = search.result(subset)
-        errors = _errors(RULES[error.rule], release) if isinstance(release, Release) else ()
-        return next((finding for finding in errors if _keys(finding) & _keys(error)), None)
+        others = _findings(RULES[finding.rule], release) if isinstance(release, Release) else ()
+        return next((other for other in others if _keys(other) & _keys(finding)), None)
 
-    if same_error(changes) is None:
+    if same_finding(changes) is None:
         return None
 
-    suspects = search.suspects(changes, f"{error.template}:{error.line or 0}")
-    smallest = fewest(changes, suspects, lambda subset: same_error(subset) is not None)
+    suspects = search.suspects(changes, f"{finding.template}:{finding.line or 0}")
+    smallest = fewest(changes, suspects, lambda subset: same_finding(subset) is not None)
     case = search.case(smallest)
     if render_error(with_fake_keys(search.chart), case.values, case.options):
         return None
 
-    finding = same_error(smallest) or error
+    finding = same_finding(smallest) or finding
     if not all(_is_left_behind(finding, change) for change in smallest):
         return None
     return replace(rate(finding), cases=(case.name,))
 
 
-def _is_left_behind(error: Finding, change: Change) -> bool:
+def _is_left_behind(finding: Finding, change: Change) -> bool:
     """Return False if a change renames the reference itself, instead of what it refers to."""
     if change.kind is not Kind.RENAME:
         return True
-    if error.rule not in _RULES_OF_REFERENCES or error.manifest is None:
+    if finding.rule not in _RULES_OF_REFERENCES or finding.manifest is None:
         return False
-    return str(change.value) not in text_at(error.manifest, error.path)
+    return str(change.value) not in text_at(finding.manifest, finding.path)
 
 
-def _is_in_subchart(chart: Chart, error: Finding) -> bool:
-    return error.template.startswith(f"{chart.path / 'charts'}/")
+def _is_in_subchart(chart: Chart, finding: Finding) -> bool:
+    return finding.template.startswith(f"{chart.path / 'charts'}/")
 
 
 def _keys(finding: Finding) -> set[_Key]:
     """Identify a problem by its line or by its field, because other values change either."""
-    if sample := MARKER.search(finding.field):  # One helper puts it into many objects.
+    sample = MARKER.search(finding.message)
+    if sample and finding.rule == "yaml-key-is-unique":  # One helper repeats it in many objects.
         return {(finding.rule, sample[0], None, "")}
 
     place = finding.template or finding.message.partition(": ")[0]

@@ -6,8 +6,7 @@ are warnings. A problem that only means that the values are incomplete isn't rep
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
-from functools import cached_property
+from dataclasses import replace
 from typing import Any
 
 from chartproof.chart.chart import Chart
@@ -58,7 +57,7 @@ def is_key_in_template(finding: Finding) -> bool:
     if not (manifest and finding.path and finding.line):
         return False
 
-    source = manifest.chart.files.get(_template_name(manifest.chart, finding.template), "")
+    source = _source(manifest.chart, finding.template)
     lines = source.split("\n")[finding.line - 1 : finding.line]
     return any(line.lstrip(" -").startswith(f"{finding.path[-1]}:") for line in lines)
 
@@ -68,50 +67,46 @@ def turns_off(path: FieldPath, value: Any) -> bool:
     return value is False and _CREATES.search(str(path[-1])) is not None
 
 
-@dataclass(frozen=True)
-class MissingInput:
-    """Recognizes what a user would supply, such as the host that `ingress.enabled` needs."""
+def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bool:
+    """Return whether a finding only means that `values` lack what a user would supply.
 
-    chart: Chart
+    For example, `ingress.enabled` needs a host and a certificate.
+    """
+    is_certificate = finding.object.startswith("Ingress/") and "secretName" in finding.path
+    if is_certificate and finding.rule in RULES_OF_WHOLE_RELEASES:
+        return True
 
-    def explains(self, finding: Finding, values: Mapping[str, Any]) -> bool:
-        """Return whether a finding only means that a case's `values` are incomplete."""
-        is_certificate = finding.object.startswith("Ingress/") and "secretName" in finding.path
-        if is_certificate and finding.rule in RULES_OF_WHOLE_RELEASES:
-            return True
+    summary = finding.message.partition("\n")[0]
+    is_empty = _is_field_empty(finding) or _NIL_ARGUMENT.search(summary)
+    if not (is_empty or _SHOWS_A_GAP.search(summary)):
+        return False
 
-        summary = finding.message.partition("\n")[0]
-        is_empty = _is_field_empty(finding) or _NIL_ARGUMENT.search(summary)
-        if not (is_empty or _SHOWS_A_GAP.search(summary)):
-            return False
+    all_values = merge(chart.own_values, values)
+    unset = [path for path in _read_by(chart, finding) if dig(all_values, *path) in (None, "")]
+    return bool(is_empty or unset) and all(_is_documented(chart, path) for path in unset)
 
-        all_values = merge(self.chart.own_values, values)
-        unset = [path for path in self._read_by(finding) if dig(all_values, *path) in (None, "")]
-        return bool(is_empty or unset) and all(map(self._is_documented, unset))
 
-    def _read_by(self, finding: Finding) -> list[Path]:
-        """Return the values that a finding's line reads. A crash has its line in its message."""
-        file, line = finding.template, finding.line or 0
-        if not file and (place := _PLACE.match(finding.message)):
-            file, line = place["file"], int(place["line"])
+def _read_by(chart: Chart, finding: Finding) -> list[Path]:
+    """Return the values that a finding's line reads. A crash has its line in its message."""
+    file, line = finding.template, finding.line or 0
+    if not file and (place := _PLACE.match(finding.message)):
+        file, line = place["file"], int(place["line"])
 
-        paths = self._usage.read_at(_template_name(self.chart, file), line)
-        return [path for path in paths if path and ITEM not in path]
+    usage = Usage()
+    usage.add(file, _source(chart, file))
+    return [path for path in usage.read_at(file, line) if path and ITEM not in path]
 
-    def _is_documented(self, path: Path) -> bool:
-        """Return whether values.yaml has a key, if only in a comment. Otherwise it is a typo."""
-        text = self.chart.files.get(f"{self.chart.name}/values.yaml", "")
-        is_in_comment = re.search(rf"#\s*{re.escape(path[-1])}:", text) is not None
-        return is_in_comment or path[-1] in fields(self.chart.own_values, *path[:-1])
 
-    @cached_property
-    def _usage(self) -> Usage:
-        return Usage.of(self.chart)
+def _is_documented(chart: Chart, path: Path) -> bool:
+    """Return whether values.yaml has a key, if only in a comment. Otherwise it may be a typo."""
+    text = chart.files.get(f"{chart.name}/values.yaml", "")
+    is_in_comment = re.search(rf"#\s*{re.escape(path[-1])}:", text) is not None
+    return is_in_comment or path[-1] in fields(chart.own_values, *path[:-1])
 
 
 def _is_field_empty(finding: Finding) -> bool:
     """Return whether a template writes the faulty or lacking field, but with nothing in it."""
-    lacking = re.findall(r" lacks (\w+)$", finding.message)
+    lacking = re.findall(r" lacks (\w+)", finding.message)
     path = (*finding.path, *lacking)
     if not (finding.manifest and path) or is_unknown_field(finding):
         return False
@@ -120,5 +115,7 @@ def _is_field_empty(finding: Finding) -> bool:
     return is_written and dig(finding.manifest.body, *path) in _EMPTY
 
 
-def _template_name(chart: Chart, file: str) -> str:
-    return next((name for name in chart.templates if str(chart.locate(name)) == file), "")
+def _source(chart: Chart, file: str) -> str:
+    """Return the text of a template, by its path on disk."""
+    texts = (text for name, text in chart.templates.items() if str(chart.locate(name)) == file)
+    return next(texts, "")

@@ -21,9 +21,9 @@ from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.made_up import (
     RULES_OF_WHOLE_RELEASES,
-    MissingInput,
     is_key_in_template,
     is_unknown_field,
+    lacks_input,
     rate,
     turns_off,
 )
@@ -50,7 +50,6 @@ def with_partial_cases(
     if not checked:
         return list(findings)
 
-    missing_input = MissingInput(chart)
     fast_chart = with_fake_keys(chart).without_schema  # helm-unittest checks the schema itself
     documents: Documents = {}
     results = parallel_map(lambda case: list(_check(fast_chart, case, documents)), checked)
@@ -60,7 +59,7 @@ def with_partial_cases(
     for case, result in zip(checked, results, strict=True):
         for finding in result:
             key = _location(finding)
-            if key in known or missing_input.explains(finding, case.values):
+            if key in known or lacks_input(chart, case.values, finding):
                 continue
 
             first = added.setdefault(key, finding)
@@ -96,8 +95,15 @@ def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
         if rule.id in skipped or Severity.ERROR not in rule.severities:
             continue
         for finding in rule.findings(release):
-            if finding.severity is Severity.ERROR and not _is_placeholder(finding, case.values):
+            if _counts(finding) and not _is_placeholder(finding, case.values):
                 yield rate(finding)
+
+
+def _counts(finding: Finding) -> bool:
+    """Of the warnings, keep the absent objects. Others tend to be about a test's own ports."""
+    if finding.severity is Severity.WARNING:
+        return finding.rule in RULES_OF_WHOLE_RELEASES
+    return finding.severity is Severity.ERROR
 
 
 def _render_case(chart: Chart, case: Case) -> tuple[Release, bool]:

@@ -74,7 +74,7 @@ class Usage:
         folders = tuple(_template_folders(chart))
         for file, text in sorted(chart.templates.items()):
             if file.startswith(folders):
-                usage._read(file, text)
+                usage.add(file, text)
         return usage
 
     def keys_of(self, path: Path) -> list[str]:
@@ -97,7 +97,8 @@ class Usage:
             for condition in reversed(conditions):
                 yield from _paths_in(condition.expression)
 
-    def _read(self, file: str, text: str) -> None:
+    def add(self, file: str, text: str) -> None:
+        """Read one more template."""
         blocks = [_Block({})]
         line, offset = 1, 0
         for action in actions(text):

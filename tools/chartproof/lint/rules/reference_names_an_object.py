@@ -12,8 +12,8 @@ is never created, and an Ingress without its Service returns 503. The rule check
 
 If the chart generates a name, it must render the object. A StatefulSet's Service and a
 ServiceAccount's Secrets aren't essential, so those are warnings. So is a fixed name in a chart
-that doesn't name its objects after the release, because a sibling release may create it. You get
-only a note for:
+that doesn't name its objects after the release, because a sibling release may create it, and a
+Secret in a release that is allowed to create Secrets. You get only a note for:
 
 - the Service of a StatefulSet with one pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
@@ -38,6 +38,7 @@ from chartproof.chart.rendering.release import Release
 from chartproof.errors import is_typo, nearest
 from chartproof.kubernetes.generated import generated_objects
 from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.rbac import may_create
 from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
@@ -96,7 +97,8 @@ def _severity(release: Release, reference: Reference, known: list[str]) -> Sever
 
     # Charts that are installed side by side share objects through fixed names.
     may_be_shared = release.options.release not in reference.name and _has_fixed_names(release)
-    if may_be_shared and not is_typo(reference.name, known):
+    may_be_created = reference.kind == "Secret" and may_create(release, "secrets")
+    if (may_be_shared or may_be_created) and not is_typo(reference.name, known):
         return Severity.WARNING
     return Severity.ERROR
 

@@ -8,9 +8,9 @@ skips external hosts, unrelated Services in other namespaces, and names that a f
 such as an nginx `upstream`. Ambiguous text such as `web:8080` counts only if the name belongs to a
 Service or to the release.
 
-A missing Service is an error if its name starts with the release name, or looks like a mistake for
-one that is rendered. Any other bare name that the templates hard-code is a warning. You get only a
-note for:
+A missing Service is an error if a rendered one has its port, and its name starts with the release
+name or looks like a typo. Any other name that the templates hard-code is a warning, because a
+sibling chart may provide it. You get only a note for:
 
 - a name from the values, or a full name such as `db.namespace.svc`: another release may provide it
 - the bare release name, with a port that no rendered Service has
@@ -85,7 +85,8 @@ def _missing_service(release: Release, address: Address, name: str, value: str |
         # Such as the program that an exporter watches. No rendered Service could be the target.
         return _note(address, f"host {address.host} must come from another release")
 
-    severity = Severity.ERROR if _belongs_to_release(release, name) else Severity.WARNING
+    is_certain = _belongs_to_release(release, name) and _any_service_exposes(release, address.port)
+    severity = Severity.ERROR if is_certain else Severity.WARNING
     return Finding.at(
         address.manifest,
         address.path,
