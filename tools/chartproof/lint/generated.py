@@ -33,8 +33,12 @@ from chartproof.lint.rules import RULES, Rule
 _Key = tuple[str, str, int | None, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
 """These render or compress a release again, so they only get those with a new template."""
-_SKIPPED_RULES = ("config-map-holds-no-secret", "stateful-set-service-is-headless")
-"""They would warn about our own samples and replicas."""
+_SKIPPED_RULES = (
+    "config-map-holds-no-secret",
+    "spread-counts-its-own-pods",
+    "stateful-set-service-is-headless",
+)
+"""They would warn about our own samples and replicas, or about examples in values.yaml."""
 _RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
@@ -84,14 +88,12 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
         key = _place(crash.error)
-        if (
-            isinstance(crash.error, InputError)
-            or key in seen
-            or _is_our_mistake(crash, [crash.culprit])
-            or lacks_input(
-                search.chart, search.case(crash.changes).values, Finding(str(crash.error))
-            )
-        ):
+        if isinstance(crash.error, InputError) or key in seen:
+            continue
+
+        values = search.case(crash.changes).values
+        needs_value = lacks_input(search.chart, values, Finding(str(crash.error)))
+        if needs_value or _is_our_mistake(crash, [crash.culprit]):
             continue
 
         changes = _fewest_for_crash(search, crash)

@@ -33,7 +33,6 @@ RULES_OF_WHOLE_RELEASES = frozenset(
 """Rules that report an object as absent."""
 
 _CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
-_EMPTY = (None, "", [])
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
 """What text/template says when a function gets nil."""
 _SHOWS_A_GAP = re.compile(r"<nil>|<no value>|'[-.:/]|[-.:/]'|invalid YAML")
@@ -112,7 +111,7 @@ def _is_field_empty(finding: Finding) -> bool:
         return False
 
     is_written = isinstance(path[-1], int) or path[-1] in fields(finding.manifest.body, *path[:-1])
-    return is_written and dig(finding.manifest.body, *path) in _EMPTY
+    return is_written and dig(finding.manifest.body, *path) in (None, "", [])
 
 
 def _source(chart: Chart, file: str) -> str:

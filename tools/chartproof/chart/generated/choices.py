@@ -13,7 +13,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.generated.changes import FEATURE_SWITCHES, Change, Changes, Kind, apply
 from chartproof.chart.generated.expressions import ITEM
 from chartproof.chart.generated.samples import samples
-from chartproof.chart.generated.usage import Path, Usage
+from chartproof.chart.generated.usage import TESTED, Path, Usage
 from chartproof.chart.values import merge, paths
 from chartproof.chart.values_schema import node_at
 from chartproof.paths import dig, leaves
@@ -118,6 +118,8 @@ class Choices:
 
     def _is_boolean(self, path: Path) -> bool:
         current = self.current(path)
+        if path[-1].startswith("existing") and self.usage.uses.get(path, set()) - {TESTED}:
+            return False  # `existingSecret: false` is a name that isn't set
         if current is not None:
             return isinstance(current, bool)
         return self._node(path).get("type") in ("boolean", ["boolean", "null"])

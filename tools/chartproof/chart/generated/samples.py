@@ -64,7 +64,7 @@ _STANDARD: _Table = {
     "volume_mounts": lambda word: [{"name": word, "mountPath": f"/{word}"}],
     "containers|sidecars": lambda word: [{"name": word, "image": "example.com/sample:1"}],
     "host_aliases": lambda word: [{"ip": "192.0.2.1", "hostnames": [f"{word}.example.com"]}],
-    "dns_config": lambda word: {"searches": [f"{word}.example.com"]},
+    "dns_config": lambda word: {"nameservers": ["192.0.2.1"], "searches": [f"{word}.example.com"]},
     "lifecycle|lifecycle_hooks": lambda word: {"preStop": {"exec": {"command": [word]}}},
     "args|command": lambda word: [f"--{word}-a", f"--{word}-b"],
     "relabelings": lambda word: [{"action": "labeldrop", "regex": word}],
