@@ -353,3 +353,9 @@ def test_labels_that_a_helper_repeats_in_every_object_are_one_warning(tmp_path: 
     files = {f"templates/{name}.yaml": f"{header}{labels}\n  name: {name}" for name in "ab"}
     chart = write_chart(tmp_path, {"values.yaml": "labels: {}", **files})
     assert [it.rule for it in of_generated(lint(chart, [DEFAULTS]))] == ["yaml-key-is-unique"]
+
+
+def test_false_in_place_of_an_existing_name_is_no_switch(tmp_path: Path) -> None:
+    user = pod("envFrom: [{secretRef: {name: {{ .Values.existingSecret }} }}]")
+    template = when(".Values.existingSecret", user)
+    assert generated(tmp_path, "existingSecret: false", template) == []

@@ -152,6 +152,13 @@ def test_target_port_of_service_without_selector_is_ignored() -> None:
     assert found_in("target-port-is-a-container-port", RELEASE_POD + service) == []
 
 
+def test_undeclared_numbers_of_one_service_are_one_warning() -> None:
+    service = RELEASE_SERVICE.replace("{name: http, port: 80}", "{port: 81}, {port: 82}")
+    (finding,) = found_in("target-port-is-a-container-port", RELEASE_POD + service)
+    assert "port 81" in finding.message
+    assert finding.message.endswith("nor port 82")
+
+
 def test_backend_port_of_service_without_ports_is_reported() -> None:
     service = RELEASE_SERVICE.replace(", ports: [{name: http, port: 80}]", "")
     route = BACKEND_ROUTE.replace("BACKEND", "{name: release-name-web, port: 80}")

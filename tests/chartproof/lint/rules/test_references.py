@@ -210,6 +210,16 @@ def test_built_in_cluster_role_need_not_be_rendered(name: str) -> None:
     assert found_in(OBJECT_RULE, BINDING.replace("NAME", name)) == []
 
 
+@pytest.mark.parametrize(
+    ("name", "severity"), [("cluster-monitoring-view", "note"), ("shop-reader", "error")]
+)
+def test_missing_cluster_role_is_an_error_if_it_is_named_after_the_chart(
+    name: str, severity: str
+) -> None:
+    (finding,) = found_in(OBJECT_RULE, BINDING.replace("NAME", name))
+    assert finding.severity == severity
+
+
 WORKLOAD_WITH_ARGS = """
 ---
 apiVersion: KIND

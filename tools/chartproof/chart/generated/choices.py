@@ -61,7 +61,7 @@ class Choices:
         """A sample that the schema accepts for each other empty value, in the order of use."""
         found = {}
         for path in self.paths:
-            current = self.current(path)
+            current = None if self.current(path) is False else self.current(path)
             is_empty = current in (None, "", [], {})
             if not is_empty or self._is_boolean(path) or path in self.alternatives:
                 continue

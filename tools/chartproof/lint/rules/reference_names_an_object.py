@@ -17,8 +17,8 @@ Secret in a release that is allowed to create Secrets. You get only a note for:
 
 - the Service of a StatefulSet with one pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
-- cluster-wide objects (a StorageClass) and other namespaces, unless the name contains the release
-  name
+- cluster-wide objects (a StorageClass, a ClusterRole unlike the chart's own) and other namespaces,
+  unless the name contains the release name
 - objects that an operator may create: names that start with a rendered custom resource's name, and
   Secrets named in its `spec`
 
@@ -122,7 +122,15 @@ def _creator(release: Release, reference: Reference, value: str | None) -> str |
 
     rendered_namespaces = {manifest.namespace for manifest in release.manifests} - SYSTEM_NAMESPACES
     own_namespaces = rendered_namespaces | {release.options.namespace, ""}
-    if reference.kind in PROVIDED_BY_CLUSTER or reference.namespace not in own_namespaces:
+    if _is_provided_by_cluster(release, reference) or reference.namespace not in own_namespaces:
         owner = reference.namespace or "the cluster"
         return f"belongs to {owner}: it must exist before you install"
     return None
+
+
+def _is_provided_by_cluster(release: Release, reference: Reference) -> bool:
+    if reference.kind != "ClusterRole":
+        return reference.kind in PROVIDED_BY_CLUSTER
+
+    roles = [role.name for role in release.of_kind("ClusterRole", "Role")]
+    return not (release.chart.name in reference.name or nearest(reference.name, roles))
