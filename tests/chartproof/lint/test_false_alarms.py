@@ -272,3 +272,18 @@ def test_missing_secret_is_a_warning_if_the_release_may_create_it(verb: str, exp
     )
     user = pod("{containers: [{name: a, envFrom: [{secretRef: {name: release-name-tls}}]}]}")
     assert severities("reference-names-an-object", user + role) == [expected]
+
+
+@pytest.mark.parametrize(("name", "expected"), [("db", []), ("web", ["error"])])
+def test_monitor_may_select_the_pods_of_an_operator(name: str, expected: list[str]) -> None:
+    cluster = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: db}\n---\n"
+    monitor = (
+        "apiVersion: monitoring.coreos.com/v1\nkind: PodMonitor\nmetadata: {name: a}\n"
+        f"spec: {{selector: {{matchLabels: {{cnpg.io/cluster: {name}}}}}}}"
+    )
+    assert severities("monitor-finds-its-targets", cluster + monitor) == expected
+
+
+def test_knative_service_needs_no_ports() -> None:
+    service = "apiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: web}\n---\n"
+    assert severities("url-names-a-service", service + config_map("a", "http://web:80/")) == []

@@ -21,8 +21,9 @@ def is_headless(service: Manifest) -> bool:
 
 
 def is_alias(service: Manifest) -> bool:
-    """Return whether a Service is a DNS alias for another host."""
-    return bool(dig(service.body, "spec", "type") == "ExternalName")
+    """Return whether a Service is a DNS alias for another host. Knative's become one."""
+    is_knative = service.api_version.startswith("serving.knative.dev/")
+    return is_knative or dig(service.body, "spec", "type") == "ExternalName"
 
 
 def needs_pod_dns(release: Release, stateful_set: Manifest) -> bool:

@@ -2,7 +2,7 @@
 
 A monitor that matches nothing produces no error and no metrics. A ServiceMonitor matches the
 Service's labels, not its pods' labels, and refers to the port by name, not number. The rule skips
-monitors that watch Kubernetes itself or only other namespaces.
+monitors that watch Kubernetes itself, only other namespaces, or what an operator creates.
 """
 
 from collections.abc import Iterator, Sequence
@@ -11,6 +11,8 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.monitors import ENDPOINTS, Target, selected_targets, watched_targets
+from chartproof.kubernetes.operators import operator_resource_for
+from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, selects_cluster_component
 from chartproof.lint.findings import Finding
 from chartproof.paths import dig, each, fields, leaves
@@ -28,7 +30,7 @@ def check(release: Release) -> Iterator[Finding]:
         target_kind = monitor.kind.removesuffix("Monitor")
         if targets:
             yield from _check_ports(monitor, targets)
-        elif selects_cluster_component(fields(monitor.body, "spec", "selector", "matchLabels")):
+        elif _has_unrendered_targets(release, monitor):
             continue
         elif candidates or not namespace_selector:
             yield Finding.at(
@@ -36,6 +38,16 @@ def check(release: Release) -> Iterator[Finding]:
                 ("spec", "selector"),
                 f"no {target_kind} of the release has the labels it selects",
             )
+
+
+def _has_unrendered_targets(release: Release, monitor: Manifest) -> bool:
+    labels = fields(monitor.body, "spec", "selector", "matchLabels")
+    # A label that the chart's own pods have too is no sign of an operator.
+    own = {key for pod in pods(release) for key in pod.labels}
+    names = (str(value) for key, value in labels.items() if key not in own)
+
+    is_operated = any(operator_resource_for(release, name) for name in names)
+    return is_operated or selects_cluster_component(labels)
 
 
 def _check_ports(monitor: Manifest, targets: Sequence[Target]) -> Iterator[Finding]:
