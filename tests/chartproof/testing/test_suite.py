@@ -296,3 +296,15 @@ def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unappro
             if approved is not None:
                 passes = not any(result.failure for result in snapshots.run(chart))
                 assert passes == (cases == approved)
+
+
+def test_changed_secret_of_an_environment_is_not_printed(test: Run) -> None:
+    secret = "kind: Secret\nmetadata: {name: web}\nstringData: {password: {{ .Values.password }} }"
+    Path("chart/templates/secret.yaml").write_text(secret)
+    Path("chart/values-prod.yaml").write_text("password: hunter2")
+    test("chart", "--update")
+
+    edit("chart/values-prod.yaml", "hunter2", "hunter3")
+    code, out, _ = test("chart")
+
+    assert (code, "stringData.password" in out, "hunter" in out) == (1, True, False)

@@ -37,8 +37,10 @@ def explain(
             yield Change("changed line endings", (), file)
 
         objects = manifests.get(file.removesuffix(".yaml"), ())
+        # An environment's passwords may be real, and more people read a CI log than the snapshots.
+        is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         for number, (path, diff) in enumerate(edits(old, new.text)):
-            lines = [*map(str, diff)]
+            lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*map(str, diff)]
             adds_lines = any(line.mark == NEW for line in diff)
             is_traced = adds_lines and len(objects) == 1 and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
