@@ -120,6 +120,18 @@ def test_baseline_hides_no_finding_that_spreads_from_a_case_to_the_defaults(run:
     assert run("lint", "other/alone").code == 1
 
 
+def test_baseline_of_invalid_yaml_does_not_cover_another_value(run: Run) -> None:
+    block = "\n{{ with .Values.%s }}{{ print `x: ` (toYaml .) }}{{ end }}"
+    append("other/alone/values.yaml", "labels: {}\nannotations: {}")
+    append("other/alone/templates/new.yaml", block % "labels")
+    run("lint", "other/alone", "--update-baseline")
+    assert run("lint", "other/alone").code == 0
+
+    append("other/alone/templates/new.yaml", block % "annotations")
+    code, out, _ = run("lint", "other/alone")
+    assert (code, "'annotations=" in out, "'labels=" in out) == (1, True, False)
+
+
 def test_baseline_of_a_generated_case_does_not_cover_the_defaults(run: Run) -> None:
     append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
     append("other/alone/values.yaml", "a: false")

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from chartproof import yamlio
+from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.config.node import Node
 from chartproof.chart.generated.changes import is_generated
 from chartproof.files import write
@@ -18,7 +19,7 @@ from chartproof.workspace import Workspace
 
 BASELINE_FILE = "chartproof-baseline.yaml"
 _HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
-_DEFAULTS, _GENERATED = "defaults", "generated"
+_GENERATED = "generated"
 _LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
 _VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
 """Line numbers, versions and checksums."""
@@ -33,7 +34,7 @@ class Entry(NamedTuple):
     field: str
     message: str
     scope: str
-    """`defaults` if those are affected, `generated` if only such a case is, or else empty."""
+    """`defaults` if those are affected, `generated` or the options of such a case, or empty."""
 
 
 class Baseline:
@@ -57,7 +58,7 @@ class Baseline:
         for finding in findings:
             entry = self._to_entry(finding)
             # An entry for the defaults also covers a case, but not the other way round.
-            match = entry if unmatched[entry] else entry._replace(scope=_DEFAULTS)
+            match = entry if unmatched[entry] else entry._replace(scope=DEFAULTS)
             if finding.severity is not Severity.NOTE and unmatched[match]:
                 unmatched[match] -= 1
                 known.append(finding)
@@ -99,9 +100,13 @@ class Baseline:
 
 
 def _scope(finding: Finding) -> str:
-    if _DEFAULTS in finding.cases:
-        return _DEFAULTS
-    return _GENERATED if any(map(is_generated, finding.cases)) else ""
+    if DEFAULTS in finding.cases:
+        return DEFAULTS
+    if not any(map(is_generated, finding.cases)):
+        return ""
+
+    # All invalid YAML in a file has much the same message, so only the options tell it apart.
+    return finding.cases[0] if "invalid YAML" in finding.message else _GENERATED
 
 
 def _non_empty_fields(entry: Entry) -> dict[str, str]:

@@ -87,7 +87,7 @@ def check_generated(
 def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
-        key = _place(crash.error)
+        key = _place(crash.error, [crash.culprit])
         if isinstance(crash.error, InputError) or key in seen:
             continue
 
@@ -102,17 +102,21 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
         if error is None or isinstance(error, InputError) or _is_our_mistake(crash, changes):
             continue  # A subchart's schema may refuse it, which the search doesn't check.
 
-        is_new = _place(error) not in seen
-        seen |= {key, _place(error)}
+        is_new = _place(error, changes) not in seen
+        seen |= {key, _place(error, changes)}
         finding = Finding(str(error), rule=TEMPLATES_RENDER.id, cases=(case.name,))
         if is_new and reported.isdisjoint(_keys(finding)):
             yield finding
 
 
-def _place(error: ChartproofError) -> str:
-    """Identify a crash. Unlike `failure_key`, tell two invalid lines of a template apart."""
-    is_invalid_yaml = isinstance(error, ManifestError)
-    return str(error).partition(": ")[0] if is_invalid_yaml else failure_key(error)
+def _place(error: ChartproofError, changes: Sequence[Change]) -> str:
+    """Identify a crash. Tell invalid YAML in one template apart, by its line or else its values."""
+    if not isinstance(error, ManifestError):
+        return failure_key(error)
+
+    place = str(error).partition(": ")[0]
+    has_line = place.rpartition(":")[2].isdigit()
+    return place if has_line else f"{place} {sorted(change.path for change in changes)}"
 
 
 def _is_our_mistake(crash: Failure, changes: Sequence[Change]) -> bool:

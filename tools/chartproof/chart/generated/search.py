@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
+from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.generated.changes import (
     FEATURE_SWITCHES,
     Change,
@@ -274,7 +275,7 @@ def generate(chart: Chart, cases: Sequence[Case], reach: Reach) -> Search:
     whole = [case for case in cases if not case.is_partial and case.expected_failure is None]
     fast = with_fake_keys(chart)
     base = next((case for case in whole if not render_error(fast, case.values, case.options)), None)
-    search = Search(chart, base or next(iter(whole), Case("defaults")))
+    search = Search(chart, base or next(iter(whole), Case(DEFAULTS)))
     search.run(reach)
     return search
 
