@@ -67,8 +67,9 @@ def copy_own_chart(chart: Path) -> None:
 
 def own_cases() -> Iterator[dict[str, Any]]:
     """Take the chart's own cases in turn, each time at another scale."""
+    cases = [case for case in ci_cases(OWN_CHART).values() if case.name != "own-images"]  # no rate
     # By yamlio and not by Helm, for the reason that the scaffold has.
-    own = [yamlio.load(case.files[0].read_text()) for case in ci_cases(OWN_CHART).values()]
+    own = [yamlio.load(case.files[0].read_text()) for case in cases]
     for number, values in enumerate(cycle(own)):
         scale = {
             "producer": {"rate": number},

@@ -28,8 +28,8 @@ def cases_in(project: Path) -> list[Path]:
 
 
 def check(project: Path, *options: str) -> Command:
-    """Run the project's plain test and the snapshot check of every case."""
-    passed = f"{len(cases_in(project)) + 1} passed"
+    """Run the project's plain test and the snapshot check of the defaults and every case."""
+    passed = f"{len(cases_in(project)) + 2} passed"
     words = [*PYTEST, *WITH_CHARTPROOF, *options]
     return Command(words, project, passed, NO_OTHER_PLUGINS)
 
