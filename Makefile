@@ -8,7 +8,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format docs vendor site
-.PHONY: coverage screenshot faults drills chaos soak-workers bench-workers bench-bad-deploy bench-sizing bench-tools bench-recall
+.PHONY: coverage faults drills chaos soak-workers bench-workers bench-bad-deploy bench-sizing bench-tools bench-recall
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
 help:
@@ -136,9 +136,6 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage run -m pytest -k "not ($(UNTRACEABLE))" $(or $(ONLY),tests/rabbitmq_workers tests/chart/test_app.py tests/docs/test_workers_page.py)
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
-
-screenshot: .venv/ready ## run the README's service and draw its output
-	$(BIN)/python -m scripts.screenshot
 
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")

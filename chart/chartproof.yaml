@@ -44,7 +44,7 @@ masks:
 
 # Cases that need more than a values file, such as a profile or existing cluster objects.
 cases:
-  profile-dev: # the profiles from docs/chart/README.md, with generated passwords pinned
+  profile-dev: # the profiles from docs/getting-started/install.md, with generated passwords pinned
     values:
       - profiles/dev.yaml
       - broker:

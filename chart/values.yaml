@@ -65,7 +65,7 @@ broker:
 
   auth:
     # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
-    # see docs/chart/gitops.md. Password changes apply within two minutes
+    # see docs/guides/chart/gitops.md. Password changes apply within two minutes
     existingSecret: ""
     # -- Administrator username
     username: admin
@@ -392,7 +392,7 @@ workerDefaults:
     # -- When to pull: Always, IfNotPresent or Never
     pullPolicy: IfNotPresent
   # -- rabbitmq-workers, or none to run the image's own program with the variables MQ_URL, MQ_QUEUE
-  # and MQ_CH. See docs/chart/own-images.md
+  # and MQ_CH. See docs/getting-started/own-images.md
   framework: rabbitmq-workers
   # -- With framework none, the container's command; empty for the image's entrypoint
   command: []
@@ -609,7 +609,7 @@ externalBroker:
     # -- Key of the password
     password: password
   # With a login for the management API, the release declares its queues there, in the virtual host
-  # of the URL above. See docs/chart/shared-broker.md.
+  # of the URL above. See docs/guides/chart/shared-broker.md.
   management:
     # -- Secret with the login of a user that has the tag policymaker; empty to declare nothing
     existingSecret: ""
@@ -715,7 +715,7 @@ monitoring:
     # -- Metric relabeling rules, as in a PodMonitor
     metricRelabelings: []
   prometheusRule:
-    # -- Install alerts on the broker and the workers; docs/chart/alerts.md describes each
+    # -- Install alerts on the broker and the workers; docs/operations/alerts.md describes each
     enabled: false
     # -- Labels that Prometheus uses to select the PrometheusRule
     labels: {}
@@ -724,7 +724,7 @@ monitoring:
     # -- Labels added to every alert, for routing
     alertLabels: {}
     # -- Runbook URL; each alert appends its name as the anchor
-    runbookUrl: docs/chart/alerts.md
+    runbookUrl: docs/operations/alerts.md
     # -- Overrides by alert name: `enabled`, `severity`, `for`, `threshold`
     alerts: {}
     # -- Extra rule groups, as in a PrometheusRule

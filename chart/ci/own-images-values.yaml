@@ -1,4 +1,4 @@
-# Programs that don't use our framework: see docs/chart/own-images.md.
+# Programs that don't use our framework: see docs/getting-started/own-images.md.
 broker:
   auth:
     password: admin-password

@@ -1,4 +1,4 @@
-# Only the workers and their queues, on an external RabbitMQ: see docs/chart/shared-broker.md.
+# Only the workers and their queues, on an external RabbitMQ: see docs/guides/chart/shared-broker.md.
 broker:
   enabled: false
 externalBroker:

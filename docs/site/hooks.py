@@ -6,32 +6,28 @@ from pathlib import Path
 from mkdocs.structure.files import File
 
 ROOT = Path(__file__).resolve().parents[2]
-SECTIONS = {"Workers": "workers", "The chart": "chart", "chartproof": "chartproof"}
-PROJECT_PAGES = [
-    {"Changelog": "CHANGELOG.md"},
-    {"Security": "SECURITY.md"},
-    {"Contributing": "CONTRIBUTING.md"},
-    {"Tests": "tests/README.md"},
-    {"The local cluster": "tools/devcluster/README.md"},
-]
+INDEX = ROOT / "docs/README.md"
 LINK = re.compile(r"\[([^][]*)\]\(([^\s()#:]+)(?:[# ][^)]*)?\)")
 TABLE = re.compile(r"<table>.*?</table>", re.S)
-DOT_IN_CODE = re.compile(r"(?<=\w)\.(?=[A-Za-z][^<>]*</code>)")
+BREAK_IN_CODE = re.compile(r"(?<=\w)[._/](?=[A-Za-z][^<>]*</code>)")
 
 
 def on_config(config):
-    """Build the menu from the list under "Next" in each folder's README.md."""
-    config.nav = [{"Home": "README.md"}]
-    for title, name in SECTIONS.items():
-        folder = ROOT / "docs" / name
-        links = (folder / "README.md").read_text("utf-8").partition("\n## Next\n")[2]
+    """Build the menu from the headings and links of docs/README.md."""
+    config.nav = [{"Home": "README.md"}, {"Contents": "docs/README.md"}]
+    group, pages = [], []
 
-        pages = [{"Start": f"docs/{name}/README.md"}]
-        for text, target in LINK.findall(links):
-            pages.append({text: str((folder / target).resolve().relative_to(ROOT))})
-        config.nav.append({title: pages})
-
-    config.nav.append({"Project": PROJECT_PAGES})
+    for line in INDEX.read_text("utf-8").splitlines():
+        marker, _, title = line.partition(" ")
+        if marker == "##":
+            group = pages = []
+            config.nav.append({title: group})
+        elif marker == "###":
+            pages = []
+            group.append({title: pages})
+        elif link := LINK.search(line):
+            page = (INDEX.parent / link[2]).resolve()
+            pages.append({link[1]: str(page.relative_to(ROOT))})
 
 
 def on_files(files, config):
@@ -56,5 +52,5 @@ def on_page_markdown(markdown, page, **_):
 
 
 def on_page_content(html, **_):
-    """Let a long key in a table wrap after its dots. assets/tables.css allows no other break."""
-    return TABLE.sub(lambda table: DOT_IN_CODE.sub(".<wbr>", table[0]), html)
+    """Let code in a table wrap after . _ or /. assets/site.css allows no other break."""
+    return TABLE.sub(lambda table: BREAK_IN_CODE.sub(r"\g<0><wbr>", table[0]), html)

@@ -4,7 +4,7 @@ site_dir: ../../build/site
 hooks: [hooks.py]
 use_directory_urls: false
 exclude_docs: "!.github" # hidden folders are left out by default
-not_in_nav: apps/examples/*/README.md
+not_in_nav: apps/examples/**/README.md
 strict: true
 validation:
   links:
@@ -20,7 +20,7 @@ theme:
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }
-extra_css: [tables.css]
+extra_css: [site.css]
 plugins:
   - search
   - mkdocstrings:
@@ -28,6 +28,7 @@ plugins:
         python:
           paths: [../../apps]
           options:
+            docstring_section_style: list # tables are too wide for a phone
             filters: ["!^_"]
             merge_init_into_class: true
             members_order: source

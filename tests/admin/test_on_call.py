@@ -14,11 +14,10 @@ from pika.exceptions import ConnectionClosedByBroker, NackError
 from admin.common.findings import DELETED, EDITED, REFUSED
 from admin.common.management import Management
 from admin.reconciler import deletions
-from devcluster import REPOSITORY
 from tests.admin.deployment import AUTH, Deployment, Values
 from tests.admin.services import Service, consuming
 from tests.admin.test_commands import deploy, metric
-from tests.docs.guide import Command, section, steps
+from tests.docs.guide import Command, read_page, section, steps
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
@@ -139,7 +138,7 @@ def test_imported_export_brings_back_no_earlier_limit(deployment: Deployment) ->
 
 def test_full_queue_takes_messages_again_by_the_runbook(deployment: Deployment) -> None:
     deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
-    runbook = section((REPOSITORY / "docs/chart/runbooks.md").read_text(), "Full queue")
+    runbook = section(read_page("operations/runbooks.md"), "Full queue")
     for command in (it for it in steps(runbook) if isinstance(it, Command)):
         words = command.words.replace("\\\n", "").partition(" -- rabbitmqctl ")[2]
         output = deployment.broker.ctl(*shlex.split(words))
@@ -234,7 +233,7 @@ def test_leaked_password_stays_locked_out_by_the_runbook(deployment: Deployment)
         assert all(line in output for line in command.shows)
 
     broker, leaked = deployment.broker, AUTH["workerPassword"]
-    runbook = section((REPOSITORY / "docs/chart/runbooks.md").read_text(), "Leaked password")
+    runbook = section(read_page("operations/runbooks.md"), "Leaked password")
     pause, lock_out, upgrade, resume, _ = (it for it in steps(runbook) if isinstance(it, Command))
     deployment.pod.start()
     deployment.publish("test")

@@ -154,7 +154,7 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
 def test_login_of_the_guide_renames_its_queue_and_reads_no_other_services(
     deployment: Deployment, shop: Service
 ) -> None:
-    platform = yaml.safe_load(read_files("chart/shared-broker.md")["platform.yaml"])
+    platform = yaml.safe_load(read_files("guides/chart/shared-broker.md")["platform.yaml"])
     deployment.upgrade({name: platform[name] for name in ("vhosts", "exchanges", "queues")})
     rights = platform["users"]["shop-management"]["permissions"][VHOST]
     deployment.send("PUT", "permissions", VHOST, DEPLOYER, **rights)

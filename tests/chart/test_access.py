@@ -26,7 +26,8 @@ from tests.rabbitmq_workers import program
 
 Render = Callable[..., Release]
 
-WEB_USER = yaml.safe_load(read_files("workers/web-app.md")["values-web.yaml"])["users"]["web"]
+WEB_VALUES = read_files("guides/workers/web-app.md")["values-web.yaml"]
+WEB_USER = yaml.safe_load(WEB_VALUES)["users"]["web"]
 VALUES: dict[str, Any] = {
     "broker": {"auth": {"password": "admin", "workerPassword": "worker"}},
     "vhosts": ["shop"],

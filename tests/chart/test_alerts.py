@@ -23,7 +23,7 @@ from tests.support.words import Words
 Render = Callable[..., Release]
 Series = Mapping[str, str]
 
-RUNBOOK = Path(__file__).parents[2] / "docs/chart/alerts.md"
+RUNBOOK = Path(__file__).parents[2] / "docs/operations/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
     "queues": {"theirs.v1": {"arguments": {"x-delayed-retry-type": "all"}}},
@@ -466,4 +466,4 @@ def test_every_alert_links_to_its_runbook_section(monitored: Release) -> None:
     assert sorted(headings) == sorted(alert["alert"] for alert in alerts)
     for alert in alerts:
         page, _, anchor = alert["annotations"]["runbook_url"].partition("#")
-        assert (page, anchor) == ("docs/chart/alerts.md", alert["alert"].lower())
+        assert (page, anchor) == ("docs/operations/alerts.md", alert["alert"].lower())

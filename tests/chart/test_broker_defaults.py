@@ -1,4 +1,4 @@
-"""Defaults of the broker that docs/chart/features.md compares with other charts."""
+"""Defaults of the broker that other charts get wrong."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def upgrade(*live: Any) -> RenderOptions:
 def test_swap_from_other_rabbitmq_chart_is_refused(render: Render, live: dict[str, Any]) -> None:
     (fault,) = faults(render, {}, upgrade(live))
     assert "shop-rabbitmq" in fault
-    assert "docs/chart/from-bitnami.md" in fault
+    assert "docs/guides/chart/from-bitnami.md" in fault
 
 
 def test_swap_under_the_old_subcharts_name_is_refused(chart: Chart, tmp_path: Path) -> None:

@@ -121,8 +121,8 @@ def test_empty_broker_starts_only_with_all_peers_or_a_majority_with_data(
 @pytest.mark.parametrize(
     ("ordinal", "states", "members", "outcome"),
     [
-        (0, "eer", 3, "see docs/chart/runbooks.md#lost-majority"),
-        (4, "rreee", 5, "see docs/chart/runbooks.md#lost-majority"),
+        (0, "eer", 3, "see docs/operations/runbooks.md#lost-majority"),
+        (4, "rreee", 5, "see docs/operations/runbooks.md#lost-majority"),
         (0, "eer", 0, "waits for a majority to start"),
         (2, "ree", 2, "rabbit@mq-0"),  # The cluster grows.
         (2, "rreee", 3, "rabbit@mq-0"),  # It grows, and one of three lost its volume.

@@ -1,4 +1,4 @@
-"""The Application of docs/chart/gitops.md, and somebody who commits its values."""
+"""The Application of docs/guides/chart/gitops.md, and somebody who commits its values."""
 
 from __future__ import annotations
 
@@ -14,16 +14,16 @@ import yaml
 
 from chartproof.chart.values import merge
 from chartproof.paths import dig
-from devcluster import CHART, REPOSITORY
+from devcluster import CHART
 from devcluster.node.cluster import NodeCluster
 from tests.cluster.argo_cd import argo_cd
 from tests.cluster.operators import Operator
 from tests.cluster.reader import reader
 from tests.cluster.releases import TIMEOUT_SECONDS, end, wait_for
-from tests.docs.guide import read_files, section
+from tests.docs.guide import read_files, read_page, section
 from tests.support.clones import commit, git
 
-PAGE = (REPOSITORY / "docs/chart/gitops.md").read_text("utf-8")
+PAGE = read_page("guides/chart/gitops.md")
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class Application:
 
     def apply(self, tag: str = "current") -> None:
         """Apply the page's Application, with our repositories and namespaces."""
-        manifest = yaml.safe_load(read_files("chart/gitops.md")["application.yaml"])
+        manifest = yaml.safe_load(read_files("guides/chart/gitops.md")["application.yaml"])
         manifest["metadata"]["namespace"] = self._argo.target.namespace
         manifest["spec"]["destination"]["namespace"] = self.reader.target.namespace
         chart, values = manifest["spec"]["sources"]

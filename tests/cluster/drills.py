@@ -17,7 +17,7 @@ import pytest
 import yaml
 
 from chartproof.shell import run
-from devcluster import CHART, REPOSITORY, oci, standin
+from devcluster import CHART, oci, standin
 from devcluster.engine import Image
 from devcluster.node.cluster import NodeCluster
 from devcluster.node.files import VOLUMES
@@ -39,7 +39,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
-from tests.docs.guide import Command, section, steps
+from tests.docs.guide import Command, read_page, section, steps
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
@@ -72,7 +72,7 @@ class OnCall:
 
     def types(self, page: str, heading: str) -> Iterator[str]:
         """Type a section's commands. Yields each one before it is typed."""
-        text = (REPOSITORY / "docs/chart" / page).read_text()
+        text = read_page(f"operations/{page}")
         definitions = steps(text.partition("\n## ")[0])
         prelude = "".join(f"{step.words}; " for step in definitions if isinstance(step, Command))
         for step in steps(section(text, heading)):
@@ -103,7 +103,7 @@ class OnCall:
     def follows_link(self, error: str) -> None:
         """Type the runbook that an error links to."""
         (anchor,) = set(re.findall(r"runbooks\.md#([-\w]+)", error))
-        headings = re.findall(r"(?m)^## (.+)", (REPOSITORY / "docs/chart/runbooks.md").read_text())
+        headings = re.findall(r"(?m)^## (.+)", read_page("operations/runbooks.md"))
         (heading,) = (it for it in headings if it.lower().replace(" ", "-") == anchor)
         self.types_runbook(heading)
 

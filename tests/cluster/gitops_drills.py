@@ -22,7 +22,7 @@ pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")
 TRAFFIC = {"audit": True, "producer": {"rate": GENTLE_RATE}}
 TYPO = {"extraConfig": "management.tcp.idle_timout = 1"}
 BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
-# As docs/chart/broker.md has it for brokers that run without TLS.
+# As docs/guides/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = {"enabled": True, "interNode": False, "plainListeners": True}
 CERTIFICATE_LIFE = timedelta(days=365)
 BROKER = "demo-rabbitmq-workers-broker"

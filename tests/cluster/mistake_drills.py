@@ -1,4 +1,4 @@
-"""`make drills`: every cell of the tables in docs/chart/mistakes.md, under traffic."""
+"""`make drills`: every row of the table in docs/operations/upgrade.md, under traffic."""
 
 from __future__ import annotations
 

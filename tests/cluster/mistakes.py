@@ -1,4 +1,4 @@
-"""The mistakes of docs/chart/mistakes.md, and somebody who makes and repairs them."""
+"""The mistakes of docs/operations/upgrade.md, and somebody who makes and repairs them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the test and the drill of docs/chart/shared-broker.md share."""
+"""What the test and the drill of docs/guides/chart/shared-broker.md share."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from pathlib import Path
 
 from devcluster.helm import Target
 from devcluster.node.cluster import NodeCluster
-from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, worker_image
+from tests.docs.guide import read_page
 
 
 @contextmanager
@@ -25,7 +25,7 @@ def platform_reader(cluster: NodeCluster, folder: Path) -> Iterator[Reader]:
 
 def read_guide(cluster: NodeCluster) -> str:
     """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
-    page = (REPOSITORY / "docs/chart/shared-broker.md").read_text("utf-8")
+    page = read_page("guides/chart/shared-broker.md")
     page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
     small = "--set broker.resources.requests.cpu=100m"
     return page.replace("-f platform.yaml", f"-f platform.yaml {small}")

@@ -1,4 +1,4 @@
-"""docs/chart/from-bitnami.md, from a broker that runs as that chart sets one up.
+"""docs/guides/chart/from-bitnami.md, from a broker that runs as that chart sets one up.
 
 pytest's -s shows each step's output, and the counts of messages.
 """
@@ -28,13 +28,13 @@ from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETR
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for
 from tests.cluster.visitors import reached, visitor
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-PAGE = (REPOSITORY / "docs/chart/from-bitnami.md").read_text("utf-8")
+PAGE = read_page("guides/chart/from-bitnami.md")
 RECIPE = section(PAGE, "Move messages with a shovel")
 NAMESPACE = "moving"
 BACKLOG = 1500

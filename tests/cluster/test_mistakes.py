@@ -1,4 +1,4 @@
-"""Three cells of the table in docs/chart/mistakes.md. mistake_drills.py has all."""
+"""Three cells of the table in docs/operations/upgrade.md. mistake_drills.py has all."""
 
 from __future__ import annotations
 

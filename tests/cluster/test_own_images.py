@@ -1,4 +1,4 @@
-"""docs/chart/own-images.md, with two images that know nothing of our framework."""
+"""docs/getting-started/own-images.md, with two images that know nothing of our framework."""
 
 from __future__ import annotations
 
@@ -12,11 +12,10 @@ from devcluster.helm import Target
 from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
 from devcluster.progress import Progress
-from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
@@ -70,7 +69,7 @@ def consumer_url(user: Reader) -> str:
 
 
 def test_own_images_get_messages_after_install_new_password_and_tls(user: Reader) -> None:
-    page = (REPOSITORY / "docs/chart/own-images.md").read_text("utf-8")
+    page = read_page("getting-started/own-images.md")
 
     user.types(section(page, "Install"))
     wait_for_messages_in_three_consumers(user)

@@ -13,8 +13,8 @@ from devcluster.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import end, wait_for, worker_image
-from tests.docs.commands import inline_code
-from tests.docs.guide import section
+from tests.docs.commands import inline_code, shell_lines
+from tests.docs.guide import read_page, section
 from tests.support.certificates import Authority
 from tests.support.servers import registry
 
@@ -30,11 +30,6 @@ def handle(message: Message) -> None:
     raise Reject("this is no order")
 """
 FIXED_HANDLER = "rabbitmq_workers.handlers:log_message"
-
-
-def page(name: str) -> str:
-    """Return the text of a page."""
-    return (REPOSITORY / name).read_text("utf-8")
 
 
 @pytest.fixture(scope="module")
@@ -70,8 +65,8 @@ def test_the_notes_show_commands_that_work(demo: Reader) -> None:
 
 
 def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> None:
-    text = page("docs/chart/reconciler.md")
-    log, doctor = demo.types(text)
+    text = read_page("operations/doctor.md")
+    doctor, log = demo.types(text)
     assert "created queue test" in log.printed
     (sample,) = re.findall(r"^```text\n(.*?)^```$", text, re.M | re.S)
     printed = [line.split() for line in doctor.printed.splitlines()]
@@ -80,21 +75,16 @@ def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> 
 
 
 def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reader) -> None:
-    typed = set(inline_code(page("docs/chart/alerts.md")))
+    typed = set(inline_code(read_page("operations/alerts.md")))
     (within,) = (it for it in typed if it.startswith("kubectl exec"))
-    inside = within.replace("<fullname>", FULLNAME)
     for command in sorted(it for it in typed if it.startswith("rabbitmq")):
-        assert demo.runs(inside.replace("rabbitmqctl ...", command)), command
-    filled = {
-        "kubectl get pods": "kubectl get pods",
-        "kubectl describe pod": f"kubectl describe pod {BROKER}",
-        "kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer",
-    }
+        assert demo.runs(within.replace("rabbitmqctl ...", command)), command
+    filled = {"kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer"}
     restart_consumer(demo)
     # This release has no schedule. test_tutorial.py starts a Job from a CronJob.
     typed = {it for it in typed if "cronjob" not in it}
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
-        assert demo.runs(filled.get(command, command.replace("<fullname>", FULLNAME))), command
+        assert demo.runs(filled.get(command, command)), command
 
 
 def restart_consumer(demo: Reader) -> None:
@@ -113,7 +103,8 @@ def restarts(demo: Reader) -> int:
 
 def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> None:
     (demo.folder / "orders.py").write_text(REJECTING_HANDLER)
-    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", page("docs/chart/workers.md"), re.M)
+    guide = read_page("guides/chart/code.md")
+    (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", guide, re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
     demo.runs(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
@@ -121,7 +112,7 @@ def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> No
     demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
-    seen, moved = demo.types(section(page("docs/chart/queues.md"), "Messages that fail"))
+    seen, moved = demo.types(section(read_page("guides/chart/queues.md"), "Messages that fail"))
     (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
     assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed
@@ -141,12 +132,36 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
     demo: Reader,
 ) -> None:
     demo.runs(f"kubectl rollout restart {CONSUMER}")
-    *_, tested = demo.types(page("docs/chart/operating.md"))
+    demo.types(section(read_page("guides/chart/resources.md"), "Scale the consumers"))
+    demo.types(section(read_page("guides/chart/queues.md"), "Rename a queue"))
+    *_, tested = demo.types(section(read_page("guides/chart/secrets.md"), "Change a password"))
     assert "Succeeded" in tested.printed
     assert "successfully rolled out" in demo.runs(f"kubectl rollout status {CONSUMER}")
     listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")
     assert "\norders\t2\n" in listed
     assert re.findall(r"^test(?:\.dead|\.delay\S+)?\t", listed, re.M) == []
+
+
+def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
+    cluster: NodeCluster, tmp_path: Path
+) -> None:
+    one = reader(cluster, "first-steps", tmp_path)
+    install = read_page("getting-started/install.md")
+    secrets = read_page("guides/chart/secrets.md")
+    login = f"kubectl exec {BROKER} -- rabbitmqctl authenticate_user admin"
+
+    one.types(section(install, "Install with the defaults"))
+    read_password, *_ = shell_lines(secrets)
+    generated = one.runs(read_password)
+    assert "Success" in one.runs(f"{login} {generated}")
+
+    one.types(section(read_page("guides/chart/resources.md"), "Size a release"))
+    one.types(section(secrets, "Bring your own Secret"))
+    own = one.runs(read_password.replace(f"{FULLNAME}-broker", "broker-credentials"))
+    assert "Success" in one.runs(f"{login} {own}")
+
+    one.types(section(install, "Remove it"))
+    assert list(PersistentVolumeClaim.list(namespace="first-steps", api=one.watch.api)) == []
 
 
 @pytest.mark.needs("registry")
@@ -159,7 +174,7 @@ def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
         publish = f"chartproof publish dist/*.tgz --to oci://{host}/charts --apply"
         packed = f"```console\n$ chartproof package chart -d dist --allow-dirty\n$ {publish}\n```\n"
         one.types(packed, SSL_CERT_FILE=str(authority.ca))
-        text = page("chart/README.md").replace("REGISTRY", host)
+        text = (REPOSITORY / "chart/README.md").read_text("utf-8").replace("REGISTRY", host)
         outcomes = one.types(text, SSL_CERT_FILE=str(authority.ca))
     assert [outcome.command.words.split()[1] for outcome in outcomes] == [
         *("install", "test", "upgrade", "uninstall", "delete")

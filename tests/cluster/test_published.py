@@ -1,4 +1,4 @@
-"""A chart is installed and upgraded from where it is, as docs/chartproof/publishing.md says.
+"""A chart is installed and upgraded from where it is, as from-a-repository.md says.
 
 The only value is the address of a package index, so the workers run without an image.
 By Helm 3: test_pages.py installs from a registry by Helm 4.
@@ -21,7 +21,7 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.releases import wait_for
 from tests.docs.guide import follow, section
-from tests.docs.test_publishing_page import INSTALL, PAGE, REGISTRY
+from tests.docs.test_publishing_page import REGISTRY, USERS_PAGE
 from tests.support import servers
 from tests.support.command_line import CHARTPROOF
 from tests.support.helm import Helm, homes
@@ -92,7 +92,7 @@ def test_publishing_guide_installs_and_upgrades_a_chart(
         home("registry", "login", host, "-u", servers.NAME, "-p", servers.PASSWORD, "--plain-http")
         run([*publish, "--to", f"oci://{host}/charts", "--plain-http"], timeout=60)
         home("repo", "add", "charts", url)
-        page = section(PAGE, INSTALL).replace(REGISTRY, host)
+        page = section(USERS_PAGE, "Install and upgrade").replace(REGISTRY, host)
         for outcome in follow(page, tmp_path, str(HELM3.path().parent)):
             transcript = f"$ {outcome.command.words}\n{outcome.printed}"
             assert outcome.code == 0, transcript

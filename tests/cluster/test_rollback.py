@@ -8,13 +8,13 @@ from dataclasses import replace
 
 import pytest
 
-from devcluster import CHART, REPOSITORY
+from devcluster import CHART
 from devcluster.node.cluster import NodeCluster
 from devcluster.programs import Program
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
@@ -41,7 +41,7 @@ def clear_pending_rollback(user: Reader) -> None:
         return settings, operator.broker_pods()
 
     before = brokers()
-    page = (REPOSITORY / "docs/chart/runbooks.md").read_text("utf-8")
+    page = read_page("operations/runbooks.md")
     user.types(section(page, "Pending rollback"))
 
     assert brokers() == before

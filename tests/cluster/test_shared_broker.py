@@ -1,4 +1,4 @@
-"""docs/chart/shared-broker.md, under traffic, with a handler that fails for some messages."""
+"""The guide to a shared broker, under traffic, with a handler that fails for some messages."""
 
 from __future__ import annotations
 

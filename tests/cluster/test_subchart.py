@@ -1,4 +1,4 @@
-"""docs/chart/subchart.md, typed at a release that has a stand-in for Bitnami's subchart."""
+"""docs/guides/chart/subchart.md, typed at a release that has a stand-in for Bitnami's subchart."""
 
 from __future__ import annotations
 
@@ -9,14 +9,13 @@ import pytest
 import yaml
 
 from devcluster.node.cluster import NodeCluster
-from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
-PAGE = (REPOSITORY / "docs/chart/subchart.md").read_text("utf-8")
+PAGE = read_page("guides/chart/subchart.md")
 OLD_BROKER = """\
 apiVersion: apps/v1
 kind: StatefulSet

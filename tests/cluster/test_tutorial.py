@@ -17,22 +17,17 @@ from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
 from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
-from tests.cluster.conftest import REPOSITORY
 from tests.cluster.everything import tag
 from tests.cluster.reader import FULLNAME
 from tests.cluster.releases import create_target, end, wait_for
 from tests.docs.commands import shell_lines
-from tests.docs.guide import File, section, steps
+from tests.docs.guide import File, read_page, section, steps
 from tests.docs.shell import Shell
 from tests.support.clones import clone_project
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 PORT_FORWARD = re.compile(r"```sh\nkubectl (port-forward .*)\n```")
-
-
-def read(name: str) -> str:
-    return (REPOSITORY / "docs" / name).read_text("utf-8")
 
 
 def write_files(text: str, folder: Path) -> None:
@@ -72,8 +67,8 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     cluster: NodeCluster, user: Shell, tmp_path: Path
 ) -> None:
-    page = read("workers/README.md") + read("workers/tutorial.md")
-    page += "## Web\n" + section(read("workers/web-app.md"), "Deploy it")
+    page = read_page("getting-started/first-worker.md") + read_page("getting-started/production.md")
+    page += "## Web\n" + section(read_page("guides/workers/web-app.md"), "Deploy it")
     context = tmp_path / "context"
     context.mkdir()
     write_files(page, context)

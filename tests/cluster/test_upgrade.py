@@ -32,7 +32,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.words import Words
 
@@ -57,7 +57,7 @@ VALUES: dict[str, Any] = {
     "consumer": {"replicas": 2, "queues": ["orders"]},
 }
 
-# As docs/chart/broker.md has it for brokers that run without TLS.
+# As docs/guides/chart/broker.md has it for brokers that run without TLS.
 ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
 ONLY_TLS = "broker.tls.plainListeners=false"
 
@@ -92,8 +92,8 @@ def refused(target: Target, *sets: str) -> str:
 
 
 def logs_of_the_guard(target: Target) -> str:
-    """Return what kubectl shows of the upgrade guard, as docs/chart/operating.md says."""
-    page = (REPOSITORY / "docs/chart/operating.md").read_text("utf-8")
+    """Return what kubectl shows of the upgrade guard, as docs/operations/upgrade.md says."""
+    page = read_page("operations/upgrade.md")
     (typed,) = re.findall(r"`kubectl (logs .*?guard)`", page)
     return run_kubectl(target, typed)
 
@@ -245,7 +245,7 @@ def test_claim_grows_by_the_runbook_without_a_restart(
     larger = "broker.persistence.size=40Gi"
     assert "runbooks.md#grow-the-volumes" in refused(upgraded, larger)
 
-    runbook = section((REPOSITORY / "docs/chart/runbooks.md").read_text(), "Grow the volumes")
+    runbook = section(read_page("operations/runbooks.md"), "Grow the volumes")
     statefulset = f"{upgraded.release}-rabbitmq-workers-broker"
     reader(cluster, upgraded.namespace, tmp_path).types(runbook, B=statefulset, BROKERS=BROKERS)
     upgrade(upgraded, "--set", larger)

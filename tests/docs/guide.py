@@ -16,6 +16,7 @@ from pathlib import Path
 
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
+DOCS = Path(__file__).parents[2] / "docs"
 _FENCE = re.compile(
     r"(?:^`(?P<file>[^`\n]+)`(?P<more>, at its end)?:\n\n)?"
     r"^```(?P<kind>\w+)\n(?P<text>.*?)^```$",
@@ -70,10 +71,14 @@ def steps(page: str) -> Iterator[Command | File]:
             yield from _commands(fence["text"])
 
 
+def read_page(name: str) -> str:
+    """Return a page of docs/, such as guides/workers/retries.md."""
+    return (DOCS / name).read_text("utf-8")
+
+
 def read_files(name: str) -> dict[str, str]:
-    """Return the files on a page, such as workers/guide.md, by name."""
-    page = (Path(__file__).parents[2] / "docs" / name).read_text("utf-8")
-    return {step.name: step.text for step in steps(page) if isinstance(step, File)}
+    """Return the files on a page of docs/, by name."""
+    return {step.name: step.text for step in steps(read_page(name)) if isinstance(step, File)}
 
 
 def section(page: str, heading: str) -> str:

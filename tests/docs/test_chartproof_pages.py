@@ -1,4 +1,4 @@
-"""The pages in docs/chartproof work as written, on the projects in samples/."""
+"""The pages on chartproof work as written, on the projects in samples/."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import pytest
 from chartproof import yamlio
 from scripts.values_docs import HELM_DOCS
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import check_page, section
+from tests.docs.guide import check_page, read_page, section
 from tests.support.charts import helm_create
 from tests.support.clones import commit, git
 from tests.support.inline import write_chart
@@ -22,14 +22,16 @@ from tests.support.tools import HELM4
 pytestmark = pytest.mark.slow
 
 SAMPLES = Path(__file__).parent / "samples"
+FIRST_STEPS = read_page("getting-started/test-a-chart.md")
 
 
-def read_page(name: str) -> str:
-    return (REPOSITORY / "docs/chartproof" / name).read_text("utf-8")
+def read_guide(name: str) -> str:
+    return read_page(f"guides/chartproof/{name}")
 
 
 def yaml_example(name: str, heading: str) -> str:
-    (example,) = re.findall(r"^```yaml\n(.*?)^```$", section(read_page(name), heading), re.M | re.S)
+    text = section(read_guide(name), heading)
+    (example,) = re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
     return str(example)
 
 
@@ -38,13 +40,13 @@ def copy_sample(name: str, tmp_path: Path) -> Path:
 
 
 def test_existing_chart_gets_snapshots_that_catch_a_change(tmp_path: Path) -> None:
-    page = section(read_page("README.md"), "Test a chart that you have")
+    page = section(FIRST_STEPS, "Test a chart that you have")
     assert check_page(page, copy_sample("wiki", tmp_path)) == [0, 0, 0, 1]
 
 
 @pytest.mark.needs("helm4")
 def test_chart_from_helm_create_is_documented_and_passes_the_checks(tmp_path: Path) -> None:
-    page = section(read_page("README.md"), "Start a new chart")
+    page = section(FIRST_STEPS, "Start a new chart")
     programs = f"{HELM4.path().parent}:{HELM_DOCS.path().parent}"
 
     assert check_page(page, tmp_path, programs) == [0, 0, 0, 0]
@@ -56,16 +58,16 @@ def test_renamed_value_needs_a_major_version(tmp_path: Path) -> None:
     commit(project)
     git(project, "tag", "v1.0.0")
 
-    assert check_page(read_page("diff.md"), project) == [0, 0, 0, 0, 1]
+    assert check_page(read_guide("diff.md"), project) == [0, 0, 0, 0, 1]
 
 
 def test_python_tests_pass_with_the_fixtures_and_the_new_helper(tmp_path: Path) -> None:
-    assert check_page(read_page("pytest.md"), copy_sample("subprocess", tmp_path)) == [0, 0, 0, 0]
+    assert check_page(read_guide("pytest.md"), copy_sample("subprocess", tmp_path)) == [0, 0, 0, 0]
 
 
 def test_helm_unittest_suites_are_replaced_and_lint_finds_their_gap(tmp_path: Path) -> None:
     project = copy_sample("unittest", tmp_path)
-    assert check_page(read_page("from-helm-unittest.md"), project) == [0, 0, 0, 1]
+    assert check_page(read_guide("from-helm-unittest.md"), project) == [0, 0, 0, 1]
 
 
 @pytest.mark.parametrize(
@@ -88,7 +90,7 @@ def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
     helm_create(tmp_path / "shop")
     commit(tmp_path)
 
-    assert check_page(read_page("ci.md"), tmp_path) == [0] * 6
+    assert check_page(read_guide("ci.md"), tmp_path) == [0] * 7
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The apps of docs/workers/databases.md on a real PostgreSQL: in a worker, and in tests."""
+"""The apps of docs/guides/workers/databases.md on a real PostgreSQL: in a worker, and in tests."""
 
 from __future__ import annotations
 
@@ -15,8 +15,7 @@ import asyncpg  # type: ignore[import-untyped]
 import pytest
 
 from rabbitmq_workers.testing import MemoryBroker
-from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import File, steps
+from tests.docs.guide import File, read_page, steps
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.postgres import Postgres
@@ -27,7 +26,7 @@ if TYPE_CHECKING:
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
-PAGE = (REPOSITORY / "docs/workers/databases.md").read_text("utf-8")
+PAGE = read_page("guides/workers/databases.md")
 APPS = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
 CUT_CONNECTIONS = """
 select pg_terminate_backend(pid) from pg_stat_activity

@@ -1,4 +1,4 @@
-"""The parts of docs/chart/from-bitnami.md that need no cluster."""
+"""The parts of docs/guides/chart/from-bitnami.md that need no cluster."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import read_files, section
+from tests.docs.guide import read_files, read_page, section
 from tests.support.broker import Broker
 from tests.support.tools import JQ
 
-PAGE = "chart/from-bitnami.md"
+PAGE = "guides/chart/from-bitnami.md"
 EXPORT = Path(__file__).parent / "samples/rabbitmq-3.13-export.json"
 
 
 def test_our_values_in_the_table_exist_in_the_schema() -> None:
     schema = json.loads((REPOSITORY / "chart/values.schema.json").read_text("utf-8"))
-    table = section((REPOSITORY / "docs" / PAGE).read_text("utf-8"), "Values")
+    table = section(read_page(PAGE), "Values")
     cells = [row.split("|")[2] for row in table.splitlines() if row.startswith("|")]
     paths = re.findall(r"`(.+?)`", "".join(cells))
     assert paths

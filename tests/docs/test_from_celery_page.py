@@ -1,4 +1,4 @@
-"""The Django and Flask recipes of docs/workers/from-celery.md work as written."""
+"""The Django and Flask recipes of docs/guides/workers/from-celery.md work as written."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 from tests.docs.guide import File, read_files
 from tests.rabbitmq_workers import program
 
-RECIPES = read_files("workers/from-celery.md")
+RECIPES = read_files("guides/workers/from-celery.md")
 DJANGO_PROJECT = {
     "worker.py": RECIPES["worker.py"],
     "jobs.py": "from rabbitmq_workers import App\napp = App()\n",

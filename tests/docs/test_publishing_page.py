@@ -1,11 +1,11 @@
-"""docs/chartproof/publishing.md works as written. tests/cluster follows "Install and upgrade"."""
+"""Publishing a chart, and finding it again, work as written. tests/cluster installs it."""
 
 import json
 from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import follow, section
+from tests.docs.guide import follow, read_page, section
 from tests.support.clones import git
 from tests.support.helm import HELMS, Helm
 from tests.support.servers import registry, web_server, with_password
@@ -13,9 +13,8 @@ from tests.support.tools import HELM4
 
 pytestmark = pytest.mark.needs("helm3", "helm4", "gnupg", "web", "registry")
 
-REPOSITORY = Path(__file__).parents[2]
-PAGE = (REPOSITORY / "docs/chartproof/publishing.md").read_text("utf-8")
-INSTALL = "Install and upgrade"
+PAGE = read_page("guides/chartproof/publishing.md")
+USERS_PAGE = read_page("getting-started/from-a-repository.md")
 WEB, REGISTRY = "127.0.0.1:8080", "127.0.0.1:5000"
 ARCHIVE = "rabbitmq-workers-1.0.0.tgz"
 
@@ -35,7 +34,7 @@ def type_commands(text: str, folder: Path, path: str = "") -> None:
 def test_helm_pulls_and_verifies_the_chart_from_a_folder_and_a_registry_with_a_login(
     clone: Path, tmp_path: Path, helm: str
 ) -> None:
-    page = PAGE.partition(f"## {INSTALL}\n")[0]
+    page = PAGE + section(USERS_PAGE, "Find and verify")
     storage = tmp_path / "registry"
 
     with web_server(clone / "site") as url, registry(storage, with_password(storage)) as host:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import html
 import re
 import sys
 import tomllib
@@ -13,26 +12,12 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from scripts import screenshot
 from tests.docs.commands import inline_code
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import check_page
 from tests.support.clones import clone_project
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
-
-
-@pytest.mark.needs("broker")
-@pytest.mark.slow
-def test_service_prints_what_its_picture_shows(tmp_path: Path) -> None:
-    assert screenshot.DEV in inline_code(PAGE)
-    printed = screenshot.record(tmp_path)
-    pieces = re.findall(r"<text [^>]*>([^<]*)</text>", screenshot.PICTURE.read_text("utf-8"))
-    picture = " ".join(html.unescape("".join(pieces)).split())
-    for text in ("booked a teapot: 1999 cents", "retry=1 of 2", "dead_lettered", "1 dead letter"):
-        assert text in printed
-        assert text in picture, "run `make screenshot`"
-    assert "no_dead_letters" not in printed, "its policy leads to orders.dead"
 
 
 @pytest.mark.slow

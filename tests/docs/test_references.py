@@ -1,4 +1,4 @@
-"""The commands, options, variables and values that the docs name exist."""
+"""What the docs name exists, and so do the pages that the code names."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from chartproof.cli.main import main as chartproof
 from rabbitmq_workers.cli.main import main as workers
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 
-PATTERNS = ("README.md", "CONTRIBUTING.md", "*/README.md", "apps/examples/**/*.md", "docs/*/*.md")
+PATTERNS = ("README.md", "CONTRIBUTING.md", "*/README.md", "apps/examples/**/*.md", "docs/**/*.md")
 PAGES = sorted(
     {
         path
@@ -31,6 +31,7 @@ PAGES = sorted(
         if not path.parent.name.startswith(".")
     }
 )
+SOURCES = {".py", ".sh", ".tpl", ".txt", ".yaml", ".yml", ".json", ".gotmpl"}
 PROGRAMS: dict[str, Callable[[], object]] = {
     "chartproof": chartproof,
     "workers": workers,
@@ -82,22 +83,35 @@ def test_worker_variables_exist(path: Path) -> None:
     assert not unknown
 
 
-def test_runbooks_that_templates_link_to_exist(chart: Chart) -> None:
-    templates = "".join(path.read_text("utf-8") for path in chart.path.glob("templates/**/*.*"))
-    linked = set(re.findall(r"runbooks\.md#([-\w]+)", templates))
-    headings = re.findall(
-        r"(?m)^## (.+)", (REPOSITORY / "docs/chart/runbooks.md").read_text("utf-8")
-    )
+def links_in_the_code() -> list[str]:
+    """Return the pages of docs/ that the chart, the commands and the workflows name."""
+    folders = (REPOSITORY / name for name in ("chart", "apps", "tools", ".github"))
+    files = (path for folder in folders for path in folder.rglob("*") if path.suffix in SOURCES)
+    text = "\n".join(path.read_text("utf-8") for path in files)
+    return sorted(set(re.findall(r"docs/([\w/-]+\.md(?:#[\w-]+)?)", text)))
 
-    assert linked
-    assert linked <= {heading.lower().replace(" ", "-") for heading in headings}
+
+def anchors(page: str) -> set[str]:
+    """Return the anchors of a page's headings, as GitHub makes them."""
+    headings = re.findall(r"(?m)^#+ (.+)", page)
+    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
+
+
+@pytest.mark.parametrize("link", links_in_the_code())
+def test_link_in_the_code_leads_to_a_page_and_its_heading(link: str) -> None:
+    name, _, anchor = link.partition("#")
+
+    page = read_page(name)
+
+    assert not anchor or anchor in anchors(page)
 
 
 def guide_examples() -> list[str]:
     """Return the values that the guides to the chart show."""
-    pages = ("README", "queues", "workers", "broker", "alerts")
-    text = "".join((REPOSITORY / f"docs/chart/{name}.md").read_text("utf-8") for name in pages)
-    text += section((REPOSITORY / "docs/workers/databases.md").read_text("utf-8"), "In the chart")
+    names = ("resources", "secrets", "queues", "code", "broker")
+    text = "".join(read_page(f"guides/chart/{name}.md") for name in names)
+    text += read_page("operations/monitoring.md")
+    text += section(read_page("guides/workers/databases.md"), "In the chart")
     return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
 
 

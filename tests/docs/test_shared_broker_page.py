@@ -12,14 +12,13 @@ import yaml
 from chartproof import Release, RenderOptions
 from chartproof.chart.values import merge
 from tests.admin.pod import mounted
-from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import follow, read_files, section
+from tests.docs.guide import follow, read_files, read_page, section
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster")  # Only its kubectl.
 
 Secrets = dict[str, dict[str, str]]
-FILES = read_files("chart/shared-broker.md")
+FILES = read_files("guides/chart/shared-broker.md")
 PLATFORM = RenderOptions(release="mq", namespace="platform")
 USER_SECRET = "mq-rabbitmq-workers-broker-user"
 SECTIONS = {"gitops.md": "Create the Secrets", "shared-broker.md": "With Argo CD"}
@@ -35,7 +34,7 @@ def secrets(tmp_path: Path) -> Secrets:
 
     printed = ""
     for name, heading in SECTIONS.items():
-        page = (REPOSITORY / "docs/chart" / name).read_text("utf-8")
+        page = read_page(f"guides/chart/{name}")
         for outcome in follow(section(page, heading), tmp_path, str(tmp_path)):
             assert outcome.code == 0, outcome.printed
             printed += outcome.printed

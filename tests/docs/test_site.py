@@ -11,17 +11,14 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import section
-
-DOCS = REPOSITORY / "docs"
+from tests.docs.guide import DOCS, read_page
 
 
-@pytest.mark.parametrize("folder", ["workers", "chart", "chartproof"])
-def test_readme_of_a_folder_lists_its_pages(folder: str) -> None:
-    links = section((DOCS / folder / "README.md").read_text("utf-8"), "Next")
-    pages = {page.name for page in (DOCS / folder).glob("*.md")}
+def test_index_lists_every_page() -> None:
+    listed = set(re.findall(r"\]\((.+?)\)", read_page("README.md")))
+    pages = {str(page.relative_to(DOCS)) for page in DOCS.rglob("*.md")}
 
-    assert pages - set(re.findall(r"\]\((.+?)\)", links)) == {"README.md"}
+    assert pages - listed == {"README.md"}
 
 
 def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
@@ -39,5 +36,5 @@ def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stderr
     assert "chart/index.html#values" in (tmp_path / "search/search_index.json").read_text("utf-8")
     values_page = (tmp_path / "chart/index.html").read_text("utf-8")
-    assert 'href="../tables.css"' in values_page
+    assert 'href="../site.css"' in values_page
     assert "<code>broker.<wbr>replicas</code>" in values_page

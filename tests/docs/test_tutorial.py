@@ -11,14 +11,11 @@ import pytest
 import yaml
 
 from chartproof import Chart, render
-from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import File, check_page, section, steps
+from tests.docs.guide import File, check_page, read_page, section, steps
 from tests.docs.shell import Shell
 from tests.rabbitmq_workers.cli.dev.test_dev import dev
 
-PAGE = "".join(
-    (REPOSITORY / "docs/workers" / name).read_text("utf-8") for name in ("README.md", "tutorial.md")
-)
+PAGE = read_page("getting-started/first-worker.md") + read_page("getting-started/production.md")
 
 
 def files(heading: str) -> dict[str, str]:
@@ -43,6 +40,8 @@ def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
         second.types(publishing)
         terminal.expect("dead_lettered")
         assert [line for line in shown.splitlines() if line not in terminal.text] == []
+        assert "retry=1 of 3" in terminal.text
+        assert "no_dead_letters" not in terminal.text, "its policy leads to orders.dead"
         (tmp_path / "shop.py").write_text(FIRST_SHOP.replace("450}", '450, "spoon": 120}'))
         terminal.expect("Reloading(.|\n)*connected")
         second.types(redriving)

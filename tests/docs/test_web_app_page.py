@@ -1,4 +1,4 @@
-"""The Django recipes of docs/workers/web-app.md. tests/cluster/test_tutorial.py has the rest."""
+"""The Django recipes of web-app.md. tests/cluster/test_tutorial.py has the rest."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.support.postgres import Postgres
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
-RECIPES = read_files("workers/web-app.md")
+RECIPES = read_files("guides/workers/web-app.md")
 # It lasts long enough for a second process to begin it too, unless that waits for the lock.
 MIGRATION = """\
 from django.db import migrations

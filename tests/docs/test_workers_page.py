@@ -1,4 +1,4 @@
-"""The workers' guide and running.md work as written."""
+"""The guides to the workers work as written."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, 
 from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import File, check_page, follow, read_files, section, steps
+from tests.docs.guide import File, check_page, follow, read_files, read_page, section, steps
 from tests.rabbitmq_workers import program
 from tests.support.servers import running
 from tests.support.tools import installed
@@ -35,9 +35,10 @@ from tests.support.words import Words
 if TYPE_CHECKING:
     from tests.support.broker import Broker
 
-GUIDE = (REPOSITORY / "docs/workers/guide.md").read_text("utf-8")
-RUNNING = (REPOSITORY / "docs/workers/running.md").read_text("utf-8")
-SAVING = section(GUIDE, "Keep the values in git")
+RETRIES = read_page("guides/workers/retries.md")
+CODE = read_page("guides/chart/code.md")
+MONITORING = read_page("operations/monitoring.md")
+SAVING = section(CODE, "Keep the values in git")
 PYPROJECT = """\
 [project]
 name = "shop"
@@ -71,11 +72,13 @@ def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Bro
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
-    assert check_page(GUIDE.replace(SAVING, ""), tmp_path) == [0]
+    names = ("handlers", "publishing", "testing")
+    pages = "".join(read_page(f"guides/workers/{name}.md") for name in names)
+    assert check_page(pages, tmp_path) == [0]
 
 
 def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
-    source = read_files("workers/README.md")["shop.py"]
+    source = read_files("getting-started/first-worker.md")["shop.py"]
     (tmp_path / "shop.py").write_text(source)
     assert check_page(SAVING, tmp_path) == [0, 0]
 
@@ -91,7 +94,7 @@ def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    page = section(GUIDE, "Duplicates")
+    page = section(RETRIES, "Duplicates")
     check_page(page, tmp_path)
     (create_table,) = re.findall(r"```sql\n(.*)", page)
     app = runpy.run_path("payments.py")["app"]
@@ -118,7 +121,7 @@ def test_dead_letter_that_was_set_aside_returns_to_its_queue(shop_broker: Broker
 
     aside, back = (
         program.run(*command.split()[1:], MQ_URL=shop_broker.url()).stdout
-        for command in shell_lines(section(GUIDE, "Dead letters"))
+        for command in shell_lines(section(RETRIES, "Dead letters"))
     )
 
     assert aside == "moved 1 from orders.dead: 1 to orders.parked\n"
@@ -130,7 +133,7 @@ def test_outbox_marks_only_confirmed_rows(
     shop_broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    (outbox,) = steps(section(GUIDE, "Sources"))
+    (outbox,) = steps(section(read_page("guides/workers/publishing.md"), "Sources"))
     assert isinstance(outbox, File)
     Path(outbox.name).write_text(outbox.text)
     shop_broker.declare("orders")
@@ -169,7 +172,7 @@ def test_outbox_marks_only_confirmed_rows(
 def test_app_without_the_chart_records_the_cause_of_a_dead_letter(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    page = section(RUNNING, "Without the chart")
+    page = read_page("guides/workers/without-the-chart.md")
     installed("curl", "curl")
     (export,) = (line for line in shell_lines(page) if line.startswith("export MQ_"))
     for name, value in re.findall(r"(\w+)=(\S+)", export):
@@ -199,7 +202,7 @@ def test_installed_workers_record_spans_under_opentelemetry(
         monkeypatch.setenv(name, value)
     (venv.parent / "apps").symlink_to(REPOSITORY / "apps")
 
-    script = " && ".join(["pip install ./apps", *shell_lines(section(RUNNING, "Traces"))])
+    script = " && ".join(["pip install ./apps", *shell_lines(section(MONITORING, "Traces"))])
     (outcome,) = follow(f"```console\n$ {script}\n```\n", venv.parent, venv=venv)
 
     assert outcome.code == 0, outcome.printed
@@ -228,7 +231,7 @@ def test_refused_project_ships_its_source_after_the_export_that_the_error_names(
     with pytest.raises(ConfigError) as refusal:
         collect(tmp_path)
     export = str(refusal.value).rpartition(": ")[2]
-    assert export in shell_lines(section(GUIDE, "Export from uv or Poetry"))
+    assert export in shell_lines(section(CODE, "Export from uv or Poetry"))
 
     server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", wheels, f"{port}"]
     script = f"pip install {package} && {export}"
@@ -240,7 +243,7 @@ def test_refused_project_ships_its_source_after_the_export_that_the_error_names(
 
 
 def test_documented_metrics_are_the_exported_ones() -> None:
-    code = inline_code(section(RUNNING, "Metrics"))
+    code = inline_code(section(MONITORING, "Metrics"))
     documented = {name for name in code if name.startswith("workers_")}
 
     registry = ProcessMetrics({"out": ProducerMetrics(), "in": ConsumerMetrics()}).registry

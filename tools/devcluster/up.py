@@ -111,7 +111,7 @@ def _refuse_own_images(values: Mapping[str, Any]) -> None:
         if fields(values, *path.split(".")).get("framework") == "none":
             raise InputError(
                 f"{path}.framework is none, but `up` can count only the messages of our workers;"
-                " install these values with Helm, as docs/chart/own-images.md shows"
+                " install these values with Helm, as docs/getting-started/own-images.md shows"
             )
 
 

@@ -99,15 +99,15 @@ With `values`, KEYS are those of its secretKeys.
 - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
 {{- end }}
 {{- else if and $isOurs (ne (get $annotations "helm.sh/resource-policy") "keep") }}
-- broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. To keep it, see docs/chart/runbooks.md#keep-the-generated-secret
+- broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
 {{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
 {{- /* One broker can change its cookie. */}}
 {{- else if and $cookie (ne $cookie $liveCookie) }}
-- broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or see docs/chart/runbooks.md#stop-all-brokers
+- broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or see docs/operations/runbooks.md#stop-all-brokers
 {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
 - broker.auth.existingSecret is empty, but the running brokers have their cookie from the Secret {{ $live.name }}: with a generated one, a restarted broker could not rejoin. Set it to {{ $live.name }}, or set broker.auth.erlangCookie to that cookie
 {{- else if and $auth.erlangCookie (ne $auth.erlangCookie $liveCookie) }}
-- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or see docs/chart/runbooks.md#stop-all-brokers
+- broker.auth.erlangCookie differs from the running brokers' cookie, so a restarted broker could not rejoin. Remove the value, or see docs/operations/runbooks.md#stop-all-brokers
 {{- end }}
 {{- end -}}
 

@@ -55,7 +55,7 @@
 {{- range .facts.workers }}{{ if .values.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
 {{- if .Values.externalBroker.management.url }}{{ $found = append $found "externalBroker.management.url" }}{{ end }}
 {{- with $found }}
-- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/chart/shared-broker.md
+- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/guides/chart/shared-broker.md
 {{- end }}
 {{- end -}}
 

@@ -20,7 +20,7 @@ connectTimeoutSeconds: 10
 {{- if .hasFramework }}
 {{- range $key, $words := pick .values "command" "args" }}
 {{- if $words }}
-- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/chart/own-images.md
+- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/getting-started/own-images.md
 {{- end }}
 {{- end }}
 {{- else }}

@@ -21,9 +21,9 @@
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and $tls.enabled $tls.interNode }}
 {{- if and $isWanted (not $isEncrypted) }}
-- broker.tls.interNode is true, but the running brokers do not use TLS between them: a cluster cannot mix the two. Set it to false, or see docs/chart/runbooks.md#stop-all-brokers
+- broker.tls.interNode is true, but the running brokers do not use TLS between them: a cluster cannot mix the two. Set it to false, or see docs/operations/runbooks.md#stop-all-brokers
 {{- else if and $isEncrypted (not $isWanted) }}
-- broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot mix the two. Keep it on, or see docs/chart/runbooks.md#stop-all-brokers
+- broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot mix the two. Keep it on, or see docs/operations/runbooks.md#stop-all-brokers
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -64,7 +64,7 @@
 {{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}
 {{- $liveType := lookup "v1" "Service" .Release.Namespace $old | dig "spec" "type" "ClusterIP" }}
 {{- if ne $liveType "ClusterIP" }}
-- broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }} would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address. Undo this change, or see docs/chart/runbooks.md#replace-the-external-service
+- broker.service.ports is {{ join ", " $service.ports | default "empty" }}, so {{ $new }} would replace the {{ $liveType }} Service {{ $old }}, and clients would lose its address. Undo this change, or see docs/operations/runbooks.md#replace-the-external-service
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -7,7 +7,7 @@ have run. The checks in this file need access to the cluster.
 {{- $wantsClaims := and $persistence.enabled (not $persistence.existingClaim) }}
 {{- $liveTemplate := dig "spec" "volumeClaimTemplates" list .facts.liveStatefulSet | first }}
 {{- if and .facts.liveStatefulSet (eq $wantsClaims (empty $liveTemplate)) }}
-- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable. On another claim, a broker starts without its messages: undo this change, or see docs/chart/runbooks.md#change-the-volumes
+- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable. On another claim, a broker starts without its messages: undo this change, or see docs/operations/runbooks.md#change-the-volumes
 {{- else if $wantsClaims }}
 {{- $scope := dict "root" . "live" $liveTemplate "wanted" (include "rabbitmq-workers.broker.volumeClaim" . | fromYaml) }}
 {{- /* The runbooks for claims also replace the template, so one error is enough. */}}
@@ -25,11 +25,11 @@ have run. The checks in this file need access to the cluster.
 {{- if deepEqual $wanted (get $live $key) }}
 {{- /* Unchanged. */}}
 {{- else if ne $key "size" }}
-- broker.persistence.{{ $key }} is {{ toJson $wanted }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/chart/runbooks.md#change-the-volumes
+- broker.persistence.{{ $key }} is {{ toJson $wanted }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/operations/runbooks.md#change-the-volumes
 {{- else if lt $wanted $live.size }}
 - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: a volume cannot shrink; set it to {{ $liveSize }}
 {{- else }}
-- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: see docs/chart/runbooks.md#grow-the-volumes
+- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: see docs/operations/runbooks.md#grow-the-volumes
 {{- end }}
 {{- end }}
 {{- end }}
@@ -47,9 +47,9 @@ have run. The checks in this file need access to the cluster.
 {{- /* Somebody may have prepared a claim by hand. */}}
 {{- $isOurs := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
 {{- if and $differs $isOurs (include "rabbitmq-workers.isUnbound" .) }}
-- broker.persistence differs from the claim {{ .metadata.name }}, which never got a volume and would stay Pending: see docs/chart/runbooks.md#pending-claim
+- broker.persistence differs from the claim {{ .metadata.name }}, which never got a volume and would stay Pending: see docs/operations/runbooks.md#pending-claim
 {{- else if lt $found.size $wanted.size }}
-- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ .spec.resources.requests.storage }}: see docs/chart/runbooks.md#grow-the-volumes
+- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ .spec.resources.requests.storage }}: see docs/operations/runbooks.md#grow-the-volumes
 {{- end }}
 {{- end }}
 {{- end }}
@@ -160,7 +160,7 @@ template can't see whether the other chart stays in the release, so running both
 {{- range .spec.template.spec.volumes }}{{ $hasClaim = or $hasClaim .persistentVolumeClaim }}{{ end }}
 {{- $isOurs := and (eq (get .metadata.labels "app.kubernetes.io/component") "broker") (hasSuffix "-broker" .metadata.name) }}
 {{- if and $isRabbitMQ $hasClaim (not $isOurs) }}
-- the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/chart/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
+- the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/guides/chart/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 """`make bench-bad-deploy`: how long failing messages delay good ones; JSON in the last line.
 
-It writes the last section of docs/workers/benchmarks.md. The workers mostly sleep, so all cases run
-side by side, each in a virtual host of its own. No timing fails anything.
+It writes the last section of docs/reference/worker-benchmarks.md. The workers mostly sleep, so
+all cases run side by side, each in a virtual host of its own. No timing fails anything.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 All contestants take turns on one broker and one quorum queue, and each figure is the median of its
 runs. ONLY=TEXT runs those with that text in "WORKLOAD: NAME", and QUICK=1 one short round. A full
-run writes docs/workers/benchmarks.md. No timing fails anything.
+run writes docs/reference/worker-benchmarks.md. No timing fails anything.
 """
 
 from __future__ import annotations

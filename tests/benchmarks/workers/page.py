@@ -9,7 +9,7 @@ from pathlib import Path
 from tests.benchmarks.workers.report import Runs, markdown, ratios
 from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH
 
-PAGE = Path(__file__).parents[3] / "docs/workers/benchmarks.md"
+PAGE = Path(__file__).parents[3] / "docs/reference/worker-benchmarks.md"
 LAST_HEADING = "\n## Behind failing messages\n\n"
 """`make bench-bad-deploy` writes what follows it."""
 

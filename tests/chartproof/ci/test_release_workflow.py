@@ -10,6 +10,7 @@ import pytest
 
 from chartproof import Chart, render, yamlio
 from tests.chartproof.ci.release_job import ROOT, TAG, VERSION, run_step, write_script
+from tests.docs.guide import read_page
 from tests.support.clones import clone_project
 
 REGISTRY = "example.com/shop"
@@ -175,7 +176,7 @@ def test_github_release_is_created_unless_an_earlier_attempt_published_it(
 
 
 def test_flux_example_accepts_only_the_identity_that_cosign_verifies() -> None:
-    page = (ROOT / "docs/chart/verifying.md").read_text("utf-8").replace("VERSION", VERSION)
+    page = read_page("guides/chart/verify.md").replace("VERSION", VERSION)
     (example,) = re.findall(r"```yaml\n(.*?)```", page, re.S)
     (patterns,) = yamlio.load_all(example)[0]["spec"]["verify"]["matchOIDCIdentity"]
     (identity,) = set(re.findall(r"--certificate-identity (\S+)", page))

@@ -1,4 +1,4 @@
-"""The production profile, installed as in docs/chart/README.md, then with network policies."""
+"""The production profile, installed as the docs say, then with network policies."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from tests.cluster.releases import (
 )
 from tests.cluster.rotation import rotates_without_loss
 from tests.cluster.visitors import reached, visitor
-from tests.docs.guide import section
+from tests.docs.guide import read_page, section
 from tests.support.tools import HELM4
 
 CHART = REPOSITORY / "chart"
@@ -73,7 +73,7 @@ class PreservedState:
 
 @pytest.fixture(scope="package")
 def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    """Provide a reader who follows docs/chart/README.md, with messages flowing."""
+    """Provide a reader who follows docs/getting-started/install.md, with messages flowing."""
     guide_reader = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
     values = merge(yaml.safe_load(worker_image(cluster).read_text()), FLOWING)
     (guide_reader.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
@@ -82,7 +82,7 @@ def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory)
 
 @pytest.fixture(scope="package")
 def target(guide_reader: Reader) -> Iterator[Target]:
-    """Install the profile as docs/chart/README.md says."""
+    """Install the profile as docs/getting-started/install.md says."""
     target = guide_reader.target
     install(guide_reader)
     yield target
@@ -122,9 +122,7 @@ def closed(
 
 def install(guide_reader: Reader) -> None:
     """Install the profile with a newly generated admin password and certificates."""
-    guide_reader.types(
-        section((REPOSITORY / "docs/chart/README.md").read_text("utf-8"), "Profiles")
-    )
+    guide_reader.types(section(read_page("getting-started/install.md"), "Profiles"))
     wait_for(lambda: sizes(guide_reader.watch) == SIZES)
 
 

@@ -1,4 +1,4 @@
-# Broker alerts for RabbitMQ 4.3; docs/chart/alerts.md is the runbook. monitoring/prometheusrule.yaml
+# Broker alerts for RabbitMQ 4.3; docs/operations/alerts.md is the runbook. monitoring/prometheusrule.yaml
 # fills in the $placeholders, and installs an alert only if the component in `to` is enabled.
 - alert: RabbitMQBrokerMissing
   to: broker

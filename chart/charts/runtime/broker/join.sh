@@ -117,7 +117,7 @@ await_peers() {
     elif ((${#silent[@]} > 0 && ${#running[@]} <= size / 2)); then
       waiting_for="${silent[*]}, which may have the cluster's data. See why with: kubectl get pods"
     elif ((${#running[@]} > 0)) && ! can_be_taken_in "${running[@]}"; then
-      waiting_for="a majority to start. If most volumes are lost, see docs/chart/runbooks.md#lost-majority"
+      waiting_for="a majority to start. If most volumes are lost, see docs/operations/runbooks.md#lost-majority"
     elif ((${#running[@]} > size / 2)) && ! streams_have_writers "${running[@]}"; then
       waiting_for="its peers to start, and to choose a writer for each stream"
     # After those checks, which can take seconds.

@@ -18,7 +18,7 @@ spec:
         - alert: RabbitMQQueueBacklog
           annotations:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqqueuebacklog'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
           expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
           for: 15m
@@ -27,7 +27,7 @@ spec:
         - alert: RabbitMQQueueUnconsumed
           annotations:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqqueueunconsumed'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
             max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
@@ -38,7 +38,7 @@ spec:
         - alert: RabbitMQDeadLetters
           annotations:
             description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdeadletters'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdeadletters'
             summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue=~".+[.]dead"}) > 0'
           for: 0m
@@ -47,7 +47,7 @@ spec:
         - alert: RabbitMQMessagesStuck
           annotations:
             description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesstuck'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
             max by (vhost, queue) (
@@ -61,7 +61,7 @@ spec:
         - alert: RabbitMQDrift
           annotations:
             description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdrift'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdrift'
             summary: 'The broker doesn''t match the values'
           expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
@@ -70,7 +70,7 @@ spec:
         - alert: RabbitMQPolicyEdited
           annotations:
             description: '{{ $value }} policies differ from the values. Run doctor.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqpolicyedited'
             summary: A policy was edited by hand
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
           for: 10m
@@ -79,7 +79,7 @@ spec:
         - alert: RabbitMQReconcilerPaused
           annotations:
             description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilerpaused'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqreconcilerpaused'
             summary: The reconciler is paused
           expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
@@ -88,7 +88,7 @@ spec:
         - alert: RabbitMQReconcilerMissing
           annotations:
             description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilermissing'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqreconcilermissing'
             summary: The reconciler is missing
           expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
           for: 10m
@@ -99,7 +99,7 @@ spec:
         - alert: WorkersMissing
           annotations:
             description: 'No {{ $labels.worker }} pod is reporting metrics.'
-            runbook_url: 'docs/chart/alerts.md#workersmissing'
+            runbook_url: 'docs/operations/alerts.md#workersmissing'
             summary: A worker is missing
           expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
           for: 5m
@@ -108,7 +108,7 @@ spec:
         - alert: WorkersNotReady
           annotations:
             description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
-            runbook_url: 'docs/chart/alerts.md#workersnotready'
+            runbook_url: 'docs/operations/alerts.md#workersnotready'
             summary: A worker has no ready pods
           expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
           for: 5m
@@ -117,7 +117,7 @@ spec:
         - alert: WorkerNotReady
           annotations:
             description: '{{ $labels.pod }} is running but not ready.'
-            runbook_url: 'docs/chart/alerts.md#workernotready'
+            runbook_url: 'docs/operations/alerts.md#workernotready'
             summary: A worker pod is not ready
           expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
           for: 10m
@@ -126,7 +126,7 @@ spec:
         - alert: WorkerBlocked
           annotations:
             description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
-            runbook_url: 'docs/chart/alerts.md#workerblocked'
+            runbook_url: 'docs/operations/alerts.md#workerblocked'
             summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
@@ -135,7 +135,7 @@ spec:
         - alert: WorkerSessionsEnd
           annotations:
             description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
-            runbook_url: 'docs/chart/alerts.md#workersessionsend'
+            runbook_url: 'docs/operations/alerts.md#workersessionsend'
             summary: A worker keeps losing its connection
           expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
@@ -144,7 +144,7 @@ spec:
         - alert: ProducerUnconfirmed
           annotations:
             description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
-            runbook_url: 'docs/chart/alerts.md#producerunconfirmed'
+            runbook_url: 'docs/operations/alerts.md#producerunconfirmed'
             summary: The broker is not confirming messages
           expr: |-
             sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
@@ -155,7 +155,7 @@ spec:
         - alert: ProducerReturned
           annotations:
             description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
-            runbook_url: 'docs/chart/alerts.md#producerreturned'
+            runbook_url: 'docs/operations/alerts.md#producerreturned'
             summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 0m
@@ -164,7 +164,7 @@ spec:
         - alert: ProducerRefused
           annotations:
             description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
-            runbook_url: 'docs/chart/alerts.md#producerrefused'
+            runbook_url: 'docs/operations/alerts.md#producerrefused'
             summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 10m
@@ -173,7 +173,7 @@ spec:
         - alert: ConsumerFails
           annotations:
             description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'
-            runbook_url: 'docs/chart/alerts.md#consumerfails'
+            runbook_url: 'docs/operations/alerts.md#consumerfails'
             summary: Handlers are failing
           expr: |-
             100 * sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
@@ -185,7 +185,7 @@ spec:
         - alert: ConsumerSlow
           annotations:
             description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
-            runbook_url: 'docs/chart/alerts.md#consumerslow'
+            runbook_url: 'docs/operations/alerts.md#consumerslow'
             summary: Handlers are slow
           expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m

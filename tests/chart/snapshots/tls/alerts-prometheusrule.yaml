@@ -18,7 +18,7 @@ spec:
         - alert: RabbitMQBrokerMissing
           annotations:
             description: '{{ $value }} of 3 brokers are reporting metrics.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqbrokermissing'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqbrokermissing'
             summary: A broker is missing
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
           for: 5m
@@ -27,7 +27,7 @@ spec:
         - alert: RabbitMQQuorumLost
           annotations:
             description: '{{ $value }} of 3 brokers are reporting metrics, but quorum queues need 2 to accept or deliver messages.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqquorumlost'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqquorumlost'
             summary: The cluster has lost its quorum
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 2'
           for: 2m
@@ -36,7 +36,7 @@ spec:
         - alert: RabbitMQPeerUnreachable
           annotations:
             description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqpeerunreachable'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqpeerunreachable'
             summary: A broker cannot reach its peers
           expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 2m
@@ -45,7 +45,7 @@ spec:
         - alert: RabbitMQMemoryAlarm
           annotations:
             description: '{{ $labels.pod }} is above its memory watermark. All publishers in the cluster are blocked.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqmemoryalarm'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqmemoryalarm'
             summary: A memory alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
@@ -54,7 +54,7 @@ spec:
         - alert: RabbitMQDiskAlarm
           annotations:
             description: '{{ $labels.pod }} is below its free disk space limit. All publishers in the cluster are blocked.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdiskalarm'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdiskalarm'
             summary: A disk alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
@@ -63,7 +63,7 @@ spec:
         - alert: RabbitMQMemoryHigh
           annotations:
             description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of the memory at which it blocks publishers.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqmemoryhigh'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqmemoryhigh'
             summary: A broker is close to its memory watermark
           expr: |-
             100 * max by (pod) (rabbitmq_process_resident_memory_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_resident_memory_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"})
@@ -74,7 +74,7 @@ spec:
         - alert: RabbitMQDiskFillsUp
           annotations:
             description: 'At the rate of the last 6 hours, {{ $labels.pod }} will block publishers within 24 hours.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdiskfillsup'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdiskfillsup'
             summary: 'A broker''s disk is filling up'
           expr: |-
             min by (pod) (
@@ -87,7 +87,7 @@ spec:
         - alert: RabbitMQFileDescriptorsHigh
           annotations:
             description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its file descriptors. At the limit it rejects new connections.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqfiledescriptorshigh'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqfiledescriptorshigh'
             summary: A broker is running out of file descriptors
           expr: '100 * max by (pod) (rabbitmq_process_open_fds{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_process_max_fds{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
@@ -96,7 +96,7 @@ spec:
         - alert: RabbitMQErlangProcessesHigh
           annotations:
             description: '{{ $labels.pod }} is using {{ printf "%.0f" $value }}% of its Erlang processes. Every connection, channel and queue needs some.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqerlangprocesseshigh'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqerlangprocesseshigh'
             summary: A broker is running out of Erlang processes
           expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_erlang_processes_limit{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
@@ -105,7 +105,7 @@ spec:
         - alert: RabbitMQMessagesUnroutable
           annotations:
             description: 'About {{ printf "%.0f" $value }} messages in the last 10 minutes matched no queue and were not published as mandatory.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesunroutable'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesunroutable'
             summary: Unroutable messages were dropped
           expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 0'
           for: 0m
@@ -114,7 +114,7 @@ spec:
         - alert: RabbitMQLoginsFail
           annotations:
             description: 'About {{ printf "%.0f" $value }} logins over {{ $labels.protocol }} failed in the last 10 minutes.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqloginsfail'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqloginsfail'
             summary: Logins are failing
           expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 10'
           for: 0m
@@ -123,7 +123,7 @@ spec:
         - alert: RabbitMQConnectionChurn
           annotations:
             description: 'Clients are opening {{ printf "%.1f" $value }} connections per second. They should reuse connections.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqconnectionchurn'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqconnectionchurn'
             summary: Connection churn is high
           expr: 'sum(rate(rabbitmq_connections_opened_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m])) > 5'
           for: 15m
@@ -132,7 +132,7 @@ spec:
         - alert: RabbitMQVersionsDiffer
           annotations:
             description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqversionsdiffer'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqversionsdiffer'
             summary: An upgrade is incomplete
           expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{namespace="default",service="release-name-rabbitmq-workers-broker"})) > 1'
           for: 1h
@@ -141,7 +141,7 @@ spec:
         - alert: RabbitMQQueueBacklog
           annotations:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqqueuebacklog'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
           for: 15m
@@ -150,7 +150,7 @@ spec:
         - alert: RabbitMQQueueUnconsumed
           annotations:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqqueueunconsumed'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
             max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
@@ -161,7 +161,7 @@ spec:
         - alert: RabbitMQDeadLetters
           annotations:
             description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdeadletters'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdeadletters'
             summary: Messages were dead-lettered
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue=~".+[.]dead"}) > 0'
           for: 0m
@@ -170,7 +170,7 @@ spec:
         - alert: RabbitMQMessagesStuck
           annotations:
             description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqmessagesstuck'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqmessagesstuck'
             summary: Delayed or dead messages cannot reach their queue
           expr: |-
             max by (vhost, queue) (
@@ -184,7 +184,7 @@ spec:
         - alert: RabbitMQDrift
           annotations:
             description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqdrift'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqdrift'
             summary: 'The broker doesn''t match the values'
           expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
@@ -193,7 +193,7 @@ spec:
         - alert: RabbitMQPolicyEdited
           annotations:
             description: '{{ $value }} policies differ from the values. Run doctor.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqpolicyedited'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqpolicyedited'
             summary: A policy was edited by hand
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
           for: 10m
@@ -202,7 +202,7 @@ spec:
         - alert: RabbitMQReconcilerPaused
           annotations:
             description: 'Upgrades and password changes don''t reach the broker until somebody resumes it.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilerpaused'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqreconcilerpaused'
             summary: The reconciler is paused
           expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
@@ -211,7 +211,7 @@ spec:
         - alert: RabbitMQReconcilerMissing
           annotations:
             description: 'Password changes don''t reach the broker, and a broker that lost its data stays empty.'
-            runbook_url: 'docs/chart/alerts.md#rabbitmqreconcilermissing'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqreconcilermissing'
             summary: The reconciler is missing
           expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
           for: 10m
@@ -222,7 +222,7 @@ spec:
         - alert: WorkersMissing
           annotations:
             description: 'No {{ $labels.worker }} pod is reporting metrics.'
-            runbook_url: 'docs/chart/alerts.md#workersmissing'
+            runbook_url: 'docs/operations/alerts.md#workersmissing'
             summary: A worker is missing
           expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
           for: 5m
@@ -231,7 +231,7 @@ spec:
         - alert: WorkersNotReady
           annotations:
             description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
-            runbook_url: 'docs/chart/alerts.md#workersnotready'
+            runbook_url: 'docs/operations/alerts.md#workersnotready'
             summary: A worker has no ready pods
           expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
           for: 5m
@@ -240,7 +240,7 @@ spec:
         - alert: WorkerNotReady
           annotations:
             description: '{{ $labels.pod }} is running but not ready.'
-            runbook_url: 'docs/chart/alerts.md#workernotready'
+            runbook_url: 'docs/operations/alerts.md#workernotready'
             summary: A worker pod is not ready
           expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
           for: 10m
@@ -249,7 +249,7 @@ spec:
         - alert: WorkerBlocked
           annotations:
             description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'
-            runbook_url: 'docs/chart/alerts.md#workerblocked'
+            runbook_url: 'docs/operations/alerts.md#workerblocked'
             summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
@@ -258,7 +258,7 @@ spec:
         - alert: WorkerSessionsEnd
           annotations:
             description: 'A pod of {{ $labels.worker }} lost about {{ printf "%.0f" $value }} connections for {{ $labels.queue }} in 15 minutes. Reason: {{ $labels.reason }}.'
-            runbook_url: 'docs/chart/alerts.md#workersessionsend'
+            runbook_url: 'docs/operations/alerts.md#workersessionsend'
             summary: A worker keeps losing its connection
           expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
@@ -267,7 +267,7 @@ spec:
         - alert: ProducerUnconfirmed
           annotations:
             description: '{{ $labels.pod }} is publishing but has received no confirms for 5 minutes.'
-            runbook_url: 'docs/chart/alerts.md#producerunconfirmed'
+            runbook_url: 'docs/operations/alerts.md#producerunconfirmed'
             summary: The broker is not confirming messages
           expr: |-
             sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
@@ -278,7 +278,7 @@ spec:
         - alert: ProducerReturned
           annotations:
             description: 'The broker returned about {{ printf "%.0f" $value }} messages to {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
-            runbook_url: 'docs/chart/alerts.md#producerreturned'
+            runbook_url: 'docs/operations/alerts.md#producerreturned'
             summary: Messages are unroutable
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 0m
@@ -287,7 +287,7 @@ spec:
         - alert: ProducerRefused
           annotations:
             description: 'The broker rejected about {{ printf "%.0f" $value }} messages from {{ $labels.worker }} in 10 minutes. A producer retries them, and a handler gets an error.'
-            runbook_url: 'docs/chart/alerts.md#producerrefused'
+            runbook_url: 'docs/operations/alerts.md#producerrefused'
             summary: The broker is rejecting messages
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 10m
@@ -296,7 +296,7 @@ spec:
         - alert: ConsumerFails
           annotations:
             description: '{{ printf "%.0f" $value }}% of deliveries from {{ $labels.queue }} to {{ or $labels.handler "an unknown handler" }} in {{ $labels.worker }} are failing.'
-            runbook_url: 'docs/chart/alerts.md#consumerfails'
+            runbook_url: 'docs/operations/alerts.md#consumerfails'
             summary: Handlers are failing
           expr: |-
             100 * sum by (worker, queue, handler) (rate(workers_consumed_total{job="default/release-name-rabbitmq-workers-workers",result=~"failed|timeout|rejected"}[10m]))
@@ -308,7 +308,7 @@ spec:
         - alert: ConsumerSlow
           annotations:
             description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
-            runbook_url: 'docs/chart/alerts.md#consumerslow'
+            runbook_url: 'docs/operations/alerts.md#consumerslow'
             summary: Handlers are slow
           expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m

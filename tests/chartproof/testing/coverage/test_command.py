@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import follow
+from tests.docs.guide import follow, read_page, section
 from tests.support.command_line import Run, runner
 from tests.support.inline import write_chart
 
-PAGE = (Path(__file__).parents[4] / "docs/chartproof/coverage.md").read_text("utf-8")
+PAGE = section(read_page("guides/chartproof/snapshots.md"), "Coverage")
 TEMPLATE = """\
 {{ if .Values.a }}
 a: 1

@@ -311,7 +311,7 @@ def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -
 
 
 def test_periodic_page_runs_its_handler_under_dev_by_trigger(tmp_path: Path, url: str) -> None:
-    source = read_files("workers/periodic.md")["shop.py"]
+    source = read_files("guides/workers/periodic.md")["shop.py"]
     elsewhere = "import os\nos.environ['MQ_URL'] = 'amqp://production.invalid'\n"  # as .env would
     (tmp_path / "shop.py").write_text(source + elsewhere)
 

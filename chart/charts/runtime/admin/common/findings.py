@@ -23,14 +23,14 @@ DELETED = "deleted"
 PAUSED = "paused"
 """The reconciler changes nothing until somebody resumes it."""
 
-SILENT_BROKER = "docs/chart/runbooks.md#silent-broker"
-FULL_DISK = "docs/chart/runbooks.md#full-disk"
-FULL_QUEUE = "docs/chart/runbooks.md#full-queue"
-PENDING_ROLLBACK = "docs/chart/runbooks.md#pending-rollback"
-CREDENTIALS = "docs/chart/gitops.md#credentials"
-OLD_REVISION = "docs/chart/runbooks.md#brokers-stuck-on-an-old-revision"
-RETIRE = "docs/chart/shared-broker.md#retire-a-service"
-UPGRADE = "docs/chart/runbooks.md#upgrade-from-rabbitmq-42"
+SILENT_BROKER = "docs/operations/runbooks.md#silent-broker"
+FULL_DISK = "docs/operations/runbooks.md#full-disk"
+FULL_QUEUE = "docs/operations/runbooks.md#full-queue"
+PENDING_ROLLBACK = "docs/operations/runbooks.md#pending-rollback"
+CREDENTIALS = "docs/guides/chart/gitops.md#credentials"
+OLD_REVISION = "docs/operations/runbooks.md#brokers-stuck-on-an-old-revision"
+RETIRE = "docs/guides/chart/shared-broker.md#retire-a-service"
+UPGRADE = "docs/operations/runbooks.md#upgrade-from-rabbitmq-42"
 
 
 @dataclass(frozen=True)

@@ -35,7 +35,7 @@ MARK_AND_EXIT = """
     timer:apply_after(500, erlang, halt, []).
 """
 RETRY_ADVICE = "If this command also changes TLS or a Secret, do that in a step of its own"
-NEVER_FORMED = "docs/chart/operating.md#add-or-remove-brokers"
+NEVER_FORMED = "docs/guides/chart/resources.md#add-or-remove-brokers"
 
 
 def shrink(settings: Settings, size: int, first_leaving_host: str) -> bool:
@@ -140,7 +140,7 @@ def refusals(
             yield (
                 f"the classic {queue.key} lives only on {queue.nodes[0]}. Take its messages out "
                 "with a shovel, and delete it or declare it on a broker that stays. "
-                "See docs/chart/from-bitnami.md#move-messages-with-a-shovel"
+                "See docs/guides/chart/from-bitnami.md#move-messages-with-a-shovel"
             )
 
 
