@@ -2,7 +2,7 @@
 #   worker image  ghcr.io/OWNER/REPO/rabbitmq-workers:VERSION
 #   chart         oci://ghcr.io/OWNER/REPO/charts/rabbitmq-workers
 #   wheels        the GitHub release, because GitHub has no Python registry
-# The image and the chart are signed, see docs/chart/verifying.md. To finish a failed release, rerun it.
+# The image and the chart are signed, see docs/guides/chart/verify.md. To finish a failed release, rerun it.
 name: release
 on:
   push:
@@ -106,6 +106,13 @@ jobs:
       # The registry is not committed, so a fork's chart pulls the fork's image.
       - name: Point the chart at the image
         run: python tools/scripts/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
+      # Users of a published chart have no docs/ folder. The broker's scripts keep their paths,
+      # because a link that changes with every release would restart the brokers.
+      - name: Point the chart at the docs
+        run: |
+          docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
+          git grep -lE 'docs/[a-z/-]+\.md' -- chart ':!chart/charts/runtime/broker' \
+            | xargs sed -i -E "s#docs(/[a-z/-]+\.md)#$docs\1#g"
       - name: Package the chart
         run: chartproof package chart --destination dist --allow-dirty
       - name: Check that no other chart has this version
@@ -136,7 +143,7 @@ jobs:
           cat >> notes.md << END
           Install: \`helm install demo oci://$REGISTRY/charts/rabbitmq-workers --version $VERSION\`
 
-          [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/chart/verifying.md):
+          [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/guides/chart/verify.md):
           - chart \`$CHART\`
           - image \`$IMAGE\`
           END

@@ -6,15 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from tests.chartproof.ci.release_job import MANIFEST, ROOT, VERSION, ReleaseJob
-from tests.docs.guide import Outcome, follow, section
+from tests.chartproof.ci.release_job import MANIFEST, VERSION, ReleaseJob
+from tests.docs.guide import Outcome, follow, read_page, section
 from tests.support.helm import homes
 from tests.support.servers import registry
 from tests.support.tools import HELM3, HELM4
 
 pytestmark = pytest.mark.needs("cosign", "buildx", "registry", "helm3", "helm4")
 
-PAGE = (ROOT / "docs/chart/verifying.md").read_text("utf-8")
+PAGE = read_page("guides/chart/verify.md")
 
 
 @pytest.fixture
@@ -54,6 +54,10 @@ def test_release_verifies_and_installs_as_documented_until_it_is_tampered_with(
     for helm in (HELM3.path(), HELM4.path()):
         for text in (notes.rpartition("Install: ")[2], readme, f"helm install a oci://{by_digest}"):
             assert f'image: "{image}"' in render_install_command(helm, text)
+
+    docs = f"https://github.com/OWNER/REPO/blob/rabbitmq-workers-{VERSION}/docs"
+    values = [HELM4.path(), "show", "values", f"oci://{by_digest}", "--plain-http"]
+    assert f"runbookUrl: {docs}/operations/alerts.md" in subprocess.check_output(values, text=True)
 
     chart_section = section(PAGE, "Verify the chart")
     (by_a_fork,) = follow_page(job, chart_section.replace("OWNER/REPO", "FORK/REPO"))
