@@ -2,7 +2,7 @@ apiVersion: v2
 name: rabbitmq-workers
 description: RabbitMQ, producers and consumers in one release, with at-least-once delivery
 type: application
-version: 0.4.0
+version: 0.5.0
 # The RabbitMQ release; the broker's image tag follows it.
 appVersion: "4.3.6"
 # The -0 allows vendor suffixes, as in 1.33.4-gke.1.
@@ -22,9 +22,7 @@ annotations:
   artifacthub.io/prerelease: "true"
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
-    - {kind: added, description: "Releases can share a broker, ours or a managed one"}
-    - {kind: added, description: "Schedules, and delay queues for retries"}
-    - {kind: added, description: "RabbitMQ checks its new configuration before an upgrade"}
+    - {kind: added, description: "The first release"}
   artifacthub.io/images: |
     - name: rabbitmq
       image: docker.io/library/rabbitmq:4.3.6-management
