@@ -87,10 +87,14 @@ def test_example_settings_make_their_cases(heading: str, names: set[str], tmp_pa
 
 
 def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
-    helm_create(tmp_path / "shop")
-    commit(tmp_path)
+    helm_create(tmp_path / "origin/shop")
+    commit(tmp_path / "origin")
+    git(tmp_path, "clone", "origin", "checkout")
+    # CI's checkout has no local branch.
+    git(tmp_path / "checkout", "switch", "--detach")
+    git(tmp_path / "checkout", "branch", "--delete", "main")
 
-    assert check_page(read_guide("ci.md"), tmp_path) == [0] * 7
+    assert check_page(read_guide("ci.md"), tmp_path / "checkout") == [0] * 7
 
 
 @pytest.mark.parametrize(

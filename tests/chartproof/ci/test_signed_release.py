@@ -56,7 +56,7 @@ def test_release_verifies_and_installs_as_documented_until_it_is_tampered_with(
             assert f'image: "{image}"' in render_install_command(helm, text)
 
     docs = f"https://github.com/OWNER/REPO/blob/rabbitmq-workers-{VERSION}/docs"
-    values = [HELM4.path(), "show", "values", f"oci://{by_digest}", "--plain-http"]
+    values = [str(HELM4.path()), "show", "values", f"oci://{by_digest}", "--plain-http"]
     assert f"runbookUrl: {docs}/operations/alerts.md" in subprocess.check_output(values, text=True)
 
     chart_section = section(PAGE, "Verify the chart")

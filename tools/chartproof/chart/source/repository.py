@@ -100,7 +100,7 @@ def fork_point(clone: Path, revision: str) -> str:
     if commit is None:
         raise InputError(
             f"--changed-since {revision}: no such revision, or it shares no history with HEAD;"
-            " a shallow clone needs: git fetch --unshallow"
+            " in CI, try origin/BRANCH, and in a shallow clone: git fetch --unshallow"
         )
     return commit
 
