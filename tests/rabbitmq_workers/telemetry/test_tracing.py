@@ -33,9 +33,9 @@ KNOWN = {
 }
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def recorded() -> InMemorySpanExporter:
-    """Set up the SDK once, as a program does."""
+    """Set up the SDK once per process, since OpenTelemetry ignores a second provider."""
     exporter = InMemorySpanExporter()
     provider = TracerProvider()
     provider.add_span_processor(SimpleSpanProcessor(exporter))
