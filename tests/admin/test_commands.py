@@ -18,7 +18,7 @@ from admin.common.settings import Release
 from admin.reconciler.health import Broker, broker_findings
 from tests.admin.deployment import AUTH, OPERATOR, Deployment, Values
 from tests.admin.pod import described
-from tests.docs.guide import read_page
+from tests.docs.guide import headings_by_anchor, read_page
 from tests.rabbitmq_workers.worker_process import ask
 from tests.support.waiting import wait_until
 
@@ -278,9 +278,9 @@ def test_doctor_fails_for_a_queue_with_a_replica_offline() -> None:
 )
 def test_doctor_points_to_a_runbook_that_exists(broker: Broker, section: str) -> None:
     (finding,) = broker_findings(broker, Release("shop", "mq-broker", ["a", "b", "c"]))
-    anchor = section.lower().replace(" ", "-")
-    assert finding.lines()[-1] == f"  Runbook: docs/operations/runbooks.md#{anchor}"
-    assert f"\n## {section}\n" in read_page("operations/runbooks.md")
+    page, _, anchor = finding.lines()[-1].partition("#")
+    assert page == "  Runbook: docs/operations/runbooks.md"
+    assert headings_by_anchor(read_page("operations/runbooks.md"))[anchor] == section
 
 
 def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(

@@ -39,7 +39,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
-from tests.docs.guide import Command, read_page, section, steps
+from tests.docs.guide import Command, headings_by_anchor, read_page, section, steps
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
@@ -103,9 +103,8 @@ class OnCall:
     def follows_link(self, error: str) -> None:
         """Type the runbook that an error links to."""
         (anchor,) = set(re.findall(r"runbooks\.md#([-\w]+)", error))
-        headings = re.findall(r"(?m)^## (.+)", read_page("operations/runbooks.md"))
-        (heading,) = (it for it in headings if it.lower().replace(" ", "-") == anchor)
-        self.types_runbook(heading)
+        headings = headings_by_anchor(read_page("operations/runbooks.md"))
+        self.types_runbook(headings[anchor])
 
     def upgrades_as_advised(self, sets: str) -> None:
         """Have an upgrade refused, follow the advice, and upgrade again."""

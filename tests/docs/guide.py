@@ -92,6 +92,12 @@ def section(page: str, heading: str) -> str:
     return page[found.end() : end.start() if end else len(page)]
 
 
+def headings_by_anchor(page: str) -> dict[str, str]:
+    """Return a page's headings, by the anchors that GitHub gives them."""
+    headings = re.findall(r"(?m)^#+ (.+)", _FENCE.sub("", page))
+    return {re.sub(r"[^\w -]", "", it).lower().replace(" ", "-"): it for it in headings}
+
+
 def follow(page: str, folder: Path, path: str = "", venv: Path | None = None) -> Iterator[Outcome]:
     """Do what a page says in `folder`, with the programs of `venv` and of the folders in `path`.
 

@@ -19,7 +19,7 @@ from chartproof.cli.main import main as chartproof
 from rabbitmq_workers.cli.main import main as workers
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import read_page, section
+from tests.docs.guide import headings_by_anchor, read_page, section
 
 PATTERNS = ("README.md", "CONTRIBUTING.md", "*/README.md", "apps/examples/**/*.md", "docs/**/*.md")
 PAGES = sorted(
@@ -91,19 +91,13 @@ def links_in_the_code() -> list[str]:
     return sorted(set(re.findall(r"docs/([\w/-]+\.md(?:#[\w-]+)?)", text)))
 
 
-def anchors(page: str) -> set[str]:
-    """Return the anchors of a page's headings, as GitHub makes them."""
-    headings = re.findall(r"(?m)^#+ (.+)", page)
-    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
-
-
 @pytest.mark.parametrize("link", links_in_the_code())
 def test_link_in_the_code_leads_to_a_page_and_its_heading(link: str) -> None:
     name, _, anchor = link.partition("#")
 
     page = read_page(name)
 
-    assert not anchor or anchor in anchors(page)
+    assert not anchor or anchor in headings_by_anchor(page)
 
 
 def guide_examples() -> list[str]:
