@@ -174,7 +174,13 @@ def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> N
     git(Path(), "switch", "--quiet", "topic")
     assert selected(since="main") == []
     assert run("lint", "--changed-since", "main", "-o", "json")[:2] == (0, "[]\n")
-    assert "git fetch --unshallow" in run("lint", "--changed-since", "nope").err
+
+
+def test_changed_since_an_unknown_revision_names_both_remedies(run: Run) -> None:
+    error = run("lint", "--changed-since", "nope").err
+
+    assert "origin/BRANCH" in error
+    assert "git fetch --unshallow" in error
 
 
 def test_changed_since_follows_the_charts_of_a_submodule_that_lacks_the_branch(run: Run) -> None:
