@@ -19,7 +19,6 @@ dependencies:
 annotations:
   artifacthub.io/category: streaming-messaging
   artifacthub.io/license: Apache-2.0
-  artifacthub.io/prerelease: "true"
   # This version's changes to the chart. CHANGELOG.md has the rest.
   artifacthub.io/changes: |
     - {kind: added, description: "The first release"}
