@@ -94,7 +94,7 @@ def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
     git(tmp_path / "checkout", "switch", "--detach")
     git(tmp_path / "checkout", "branch", "--delete", "main")
 
-    assert check_page(read_guide("ci.md"), tmp_path / "checkout") == [0] * 7
+    assert check_page(read_guide("ci.md"), tmp_path / "checkout") == [0] * 8
 
 
 @pytest.mark.parametrize(

@@ -118,6 +118,7 @@ def test_lint_generates_cases_unless_it_is_given_values(run: Run, tmp_path: Path
     assert ended.code == 1
     assert "[templates-render], in --set a=true\n" in ended.out
     assert "Reached at least 1 of 2 template branches, with 1 generated case." in ended.out
+    assert "`chartproof coverage` lists those that your own cases miss." in ended.out
     assert run("lint", tmp_path, "--set", "a=false").code == 0
 
 

@@ -90,7 +90,8 @@ class TextReport:
             return
 
         count = f"at least {reached.taken:,} of {reached.branches:,} template branches"
-        self._print(f"Reached {count}, with {cases}. `chartproof coverage` lists the rest.")
+        hint = "`chartproof coverage` lists those that your own cases miss."
+        self._print(f"Reached {count}, with {cases}. {hint}")
 
     def _print(self, line: str, style: str = "") -> None:
         self._console.print(Text(sanitize(line), style))

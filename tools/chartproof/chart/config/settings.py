@@ -145,4 +145,4 @@ SETTINGS: Mapping[str, Setting] = {
     "expectFailure": lambda case, node: replace(case, expected_failure=node.string()),
     "masks": lambda case, node: replace(case, masks=read_masks(node)),
 }
-"""The case settings, in the order of docs/guides/chartproof/snapshots.md."""
+"""How each setting changes a case, by its key in chartproof.yaml."""
