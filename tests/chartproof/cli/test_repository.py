@@ -176,7 +176,7 @@ def test_changed_since_ignores_what_the_base_branch_changed_later(run: Run) -> N
     assert run("lint", "--changed-since", "main", "-o", "json")[:2] == (0, "[]\n")
 
 
-def test_changed_since_an_unknown_revision_names_both_remedies(run: Run) -> None:
+def test_changed_since_an_unknown_revision_suggests_origin_and_unshallow(run: Run) -> None:
     error = run("lint", "--changed-since", "nope").err
 
     assert "origin/BRANCH" in error
