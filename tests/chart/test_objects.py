@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from pathlib import Path
 
@@ -16,6 +17,10 @@ from tests.support.charts import rendering_cases
 
 CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 OLDEST, NEWEST = "1.29", "1.37"
+ANNOTATION_BYTES = 256 * 1024
+"""What the API server allows for all of an object's annotations."""
+SPARE_BYTES = 8 * 1024
+"""Room for a user's labels and annotations."""
 
 Render = Callable[..., Release]
 
@@ -40,6 +45,14 @@ def test_kubernetes_knows_every_field(release: Release, version: str) -> None:
 def test_custom_resources_have_no_field_that_their_definitions_lack(release: Release) -> None:
     for manifest in filter(custom_resources.is_custom, release.manifests):
         custom_resources.validate(manifest)
+
+
+def test_every_object_fits_the_annotation_of_a_client_side_apply(release: Release) -> None:
+    for manifest in release.manifests:
+        text = json.dumps(manifest.body, separators=(",", ":"))
+        # Go writes each of these as an escape of six bytes.
+        size = len(text) + 5 * sum(map(text.count, "<>&"))
+        assert size < ANNOTATION_BYTES - SPARE_BYTES, f"{manifest.kind}/{manifest.name}"
 
 
 def test_pods_meet_pod_security_restricted(release: Release) -> None:

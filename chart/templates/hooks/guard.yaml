@@ -8,7 +8,7 @@ are updated, so it brings its own files, and sees the old Secrets, which match t
 {{- $events := .facts.isShared | ternary "pre-install,pre-upgrade" "pre-upgrade,pre-rollback" -}}
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
 {{- $metadata := include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) -}}
-{{- $code := dict "root" . "packages" (.facts.isShared | ternary "**" "{common,brokers,guard}/*") -}}
+{{- $code := dict "root" . "packages" (.facts.isShared | ternary (include "rabbitmq-workers.admin.packages" .) "{common,brokers,guard}/*") -}}
 {{- $items := include "rabbitmq-workers.admin.codeItems" $code | trim -}}
 {{- $image := include "rabbitmq-workers.admin.image" . -}}
 {{- $env := include "rabbitmq-workers.guard.env" . -}}

@@ -7,13 +7,21 @@ image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" (
 imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
-{{/* The volume with all of the code. Usage: root */}}
+{{/*
+A glob of the modules that `python3 -m admin` runs. It leaves out the guard, because a client-side `kubectl apply` copies a
+ConfigMap into an annotation, which holds only 256 KiB.
+*/}}
+{{- define "rabbitmq-workers.admin.packages" -}}
+{*,brokers/*,commands/*,common/*,reconciler/*,topology/*}
+{{- end -}}
+
+{{/* The volume with those modules. Usage: root */}}
 {{- define "rabbitmq-workers.admin.codeVolume" -}}
 - name: code
   configMap:
     name: {{ .facts.fullname }}-reconciler
     items:
-      {{- include "rabbitmq-workers.admin.codeItems" (dict "root" . "packages" "**") | trim | nindent 6 }}
+      {{- include "rabbitmq-workers.admin.codeItems" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .)) | trim | nindent 6 }}
 {{- end -}}
 
 {{/*

@@ -9,7 +9,7 @@
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
-{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
+{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .))) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
 kind: Deployment
