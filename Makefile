@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up status logs down broker test test-all test-code test-cluster programs lint format docs vendor site
+.PHONY: help up load status logs down broker test test-all test-code test-cluster programs lint format docs vendor site
 .PHONY: coverage faults drills chaos soak-workers bench-workers bench-bad-deploy bench-sizing bench-tools bench-recall
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
@@ -47,7 +47,10 @@ DEVCLUSTER := $(BIN)/python -m devcluster
 up: .venv/runtime ## install the chart on a local cluster and check that no message is lost; see ARGS=--help
 	@$(DEVCLUSTER) up $(ARGS)
 
-status: .venv/runtime ## show the pods of that release
+load: .venv/runtime ## copy your IMAGE from Docker or buildah onto that cluster
+	@$(DEVCLUSTER) load "$(IMAGE)"
+
+status: .venv/runtime ## show the pods of the release
 	@$(DEVCLUSTER) status $(ARGS)
 
 logs: .venv/runtime ## follow their logs; select with ARGS=consumer
@@ -140,8 +143,8 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
-drills: .venv/ready ## follow the runbooks and repair mistakes on a cluster (2 hours); select with ONLY=name
-	$(PYTEST) tests/cluster/*drills.py $(if $(ONLY),-k "$(ONLY)")
+drills: .venv/ready ## try other clients, the runbooks and mistakes (2 hours); select with ONLY=name
+	$(PYTEST) tests/clients/drills.py tests/cluster/*drills.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:
 

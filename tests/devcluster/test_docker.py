@@ -19,14 +19,9 @@ WORKERS = Image("localhost/workers", "1a2b", Path("/cache/workers.tar"))
 
 
 def listed(*, running: int = 1) -> str:
-    """What k3d lists: our cluster of two nodes and its load balancer, and someone else's."""
-    nodes = [
-        {"name": "k3d-demo-server-0", "role": "server"},
-        {"name": "k3d-demo-agent-0", "role": "agent"},
-        {"name": "k3d-demo-serverlb", "role": "loadbalancer"},
-    ]
-    ours = {"name": "demo", "serversRunning": running, "serversCount": 1, "nodes": nodes}
-    other = {"name": "other", "serversRunning": 1, "serversCount": 1, "nodes": []}
+    """What k3d lists: our cluster, and someone else's."""
+    ours = {"name": "demo", "serversRunning": running, "serversCount": 1}
+    other = {"name": "other", "serversRunning": 1, "serversCount": 1}
     return json.dumps([other, ours])
 
 
@@ -41,7 +36,6 @@ def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) ->
             K3D_LIST: (0, listed()),
             **CONFIG,
             "kind get clusters": (0, "other\ndemo\n"),
-            "kind get nodes --name demo": (0, "demo-control-plane\ndemo-worker\n"),
         }
     )
     return stand_ins
@@ -81,7 +75,7 @@ def test_k3d_creates_a_cluster_and_leaves_the_kubeconfig_of_the_user_alone(
 
 def test_k3d_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -> None:
     cluster = K3dEngine().start(progress)
-    assert cluster.nodes == ["k3d-demo-server-0", "k3d-demo-agent-0"]
+    assert cluster.context == "k3d-demo"
     assert not [call for call in docker.calls() if "create" in call or "start" in call]
     docker.answer({K3D_LIST: (0, listed(running=0))})
     K3dEngine().start(progress)
@@ -120,7 +114,7 @@ def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_a_cluster(
 
 def test_kind_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -> None:
     cluster = KindEngine().start(progress)
-    assert cluster.nodes == ["demo-control-plane", "demo-worker"]
+    assert cluster.context == "kind-demo"
     assert not [call for call in docker.calls() if call.startswith("kind create")]
     assert any(call.startswith("kind export kubeconfig --name demo") for call in docker.calls())
 
@@ -132,16 +126,13 @@ def test_kind_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -
         (KindEngine, "kind load image-archive /cache/workers.tar --name demo"),
     ],
 )
-def test_an_image_is_loaded_when_a_node_lacks_it(
+def test_image_is_imported_even_if_the_nodes_have_its_tag(
     docker: StandIns, progress: Progress, engine: type[K3dEngine | KindEngine], load: str
 ) -> None:
     cluster = engine().start(progress)
     cluster.load([WORKERS])
-    assert load not in docker.calls()
-    inspect = f"docker exec {cluster.nodes[1]} crictl inspecti --quiet localhost/workers:1a2b"
-    docker.answer({inspect: (1, "no such image")})
     cluster.load([WORKERS])
-    assert docker.calls()[-2:] == [inspect, load]
+    assert docker.calls()[-2:] == [load, load]
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 
-from chartproof.errors import InputError, did_you_mean
+from chartproof.errors import ChartproofError, InputError, did_you_mean
 from devcluster.context import ContextEngine
 from devcluster.docker import K3dEngine, KindEngine
 from devcluster.node.engine import NodeEngine
@@ -45,6 +45,14 @@ def running_engine(context: str | None, engine: str | None) -> Engine | None:
     if context:
         return choose(engines)
     return next((candidate for candidate in engines if candidate.running()), None)
+
+
+def require_running_engine(context: str | None, engine: str | None) -> Engine:
+    """Return the engine that is running. Raises ChartproofError if there is none."""
+    running = running_engine(context, engine)
+    if running is None:
+        raise ChartproofError("nothing is up; run: make up")
+    return running
 
 
 def choose(engines: Sequence[Engine]) -> Engine:

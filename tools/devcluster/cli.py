@@ -1,4 +1,4 @@
-"""The commands behind `make up`, `make status`, `make logs` and `make down`."""
+"""The commands behind `make up`, `make load`, `make status`, `make logs` and `make down`."""
 
 import os
 import signal
@@ -17,6 +17,7 @@ from chartproof.terminal import echo
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
 from devcluster.broker import run_broker
 from devcluster.down import remove_clusters, remove_release
+from devcluster.load import load_image
 from devcluster.node.layout import MAX_NODES
 from devcluster.progress import Progress, console
 from devcluster.status import following, release_status, table
@@ -74,6 +75,13 @@ def up(
 
     commands = [f"  {command}" for command in outcome.commands]
     progress.note("\n".join(["", *outcome.result, "", "Try next:", *commands]))
+
+
+@app.command()
+def load(image: Annotated[str, typer.Argument(help="Such as my-consumer:1.")]) -> None:
+    """Copy an image from Docker, or else from buildah, onto the cluster's nodes."""
+    with _interruptible() as progress:
+        load_image(image, progress)
 
 
 @app.command()

@@ -28,18 +28,14 @@ def unavailable_reason() -> str | None:
 
 @dataclass
 class DockerCluster(Cluster):
-    """A cluster whose nodes are containers named like the nodes."""
+    """A cluster whose nodes are containers."""
 
-    nodes: Sequence[str]
     import_archive: Callable[[Path], object]
 
     def load(self, images: Sequence[Image]) -> None:
-        """Import the images that any node lacks."""
+        """Import images into every node, replacing those with the same tag."""
         for image in images:
-            inspect = ["crictl", "inspecti", "--quiet", image.reference]
-            results = (run(["docker", "exec", node, *inspect], check=False) for node in self.nodes)
-            if any(result.returncode for result in results):
-                self.import_archive(image.archive)
+            self.import_archive(image.archive)
 
 
 class DockerEngine:
@@ -99,14 +95,9 @@ class K3dEngine(DockerEngine):
         kubeconfig.touch(mode=0o600)
         kubeconfig.write_text(run(["k3d", "kubeconfig", "get", self.cluster]).stdout)
 
-        description = self._describe() or {"nodes": []}
-        nodes = [
-            node["name"] for node in description["nodes"] if node["role"] in ("server", "agent")
-        ]
         return DockerCluster(
             kubeconfig,
             f"k3d-{self.cluster}",
-            nodes,
             lambda archive: run(["k3d", "image", "import", archive, "--cluster", self.cluster]),
         )
 
@@ -170,7 +161,6 @@ class KindEngine(DockerEngine):
         return DockerCluster(
             kubeconfig,
             f"kind-{self.cluster}",
-            run([_kind(), "get", "nodes", *name_option]).stdout.split(),
             lambda archive: run([_kind(), "load", "image-archive", archive, *name_option]),
         )
 

@@ -71,6 +71,14 @@ def extend_worker_image(worker: Image, context: Path, progress: Progress) -> Ima
     return image
 
 
+def export_image(name: str, image: Image) -> None:
+    """Save what Docker, or else buildah, calls `name` as `image`. Raises ChartproofError."""
+    if _builder() == "docker":
+        run(["docker", "save", "--output", image.archive, image.reference])
+    else:
+        run(["buildah", "push", name, f"oci-archive:{image.archive}:{image.reference}"])
+
+
 def image_values(image: Image) -> dict[str, Any]:
     """Return values that make the workers run an image that only the nodes have."""
     registry, _, repository = image.repository.partition("/")

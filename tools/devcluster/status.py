@@ -11,7 +11,7 @@ from rich.table import Table
 
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import sanitize
-from devcluster.choose import Engine, running_engine
+from devcluster.choose import require_running_engine
 from devcluster.engine import PodStatus
 from devcluster.helm import Helm, Target
 from devcluster.logs import Line, follower
@@ -36,7 +36,7 @@ class Status:
 
 def release_status(context: str | None, engine: str | None, namespace: str, release: str) -> Status:
     """Return a release's status. Raises ChartproofError if nothing is up."""
-    running = _running(context, engine)
+    running = require_running_engine(context, engine)
     target = Target(running.connect(), namespace, release)
     watch = Watch(target)
     history = Helm(target).history()
@@ -87,15 +87,8 @@ def following(
     if component and component not in components:
         raise InputError(f"no component {component}; choose from {', '.join(components)}")
 
-    running = _running(context, engine)
+    running = require_running_engine(context, engine)
     return follower(Target(running.connect(), namespace, release), write, component)
-
-
-def _running(context: str | None, engine: str | None) -> Engine:
-    running = running_engine(context, engine)
-    if running is None:
-        raise ChartproofError("nothing is up; run: make up")
-    return running
 
 
 def write(line: Line) -> None:
