@@ -33,6 +33,14 @@ sha256() {
   sha256sum | cut -d ' ' -f 1
 }
 
+# RabbitMQ imports the definitions at every boot, which would reset the default queue type of an
+# existing virtual host. So only the broker that founds the cluster lists "/".
+initial_vhosts() {
+  if [[ $SEED_NODE == "$RABBITMQ_NODENAME" ]] && ! has_data; then
+    echo '{"name": "/"}'
+  fi
+}
+
 # Prints the reconciler's login. admin/common/settings.py derives the same password from the cookie. As a
 # hash it passes any password rules: https://www.rabbitmq.com/docs/passwords#computing-password-hash
 reconciler_definitions() {
@@ -42,7 +50,7 @@ reconciler_definitions() {
   hash=$(printf 'salt%b' "$digest" | base64)
   cat <<END
 {
-  "vhosts": [{"name": "/"}],
+  "vhosts": [$(initial_vhosts)],
   "users": [{
     "name": "chart-reconciler",
     "password_hash": "$hash",
@@ -57,8 +65,8 @@ check_node_name "$HOME/mnesia"
 # Mounted files are group-readable, which Erlang rejects.
 rm -f "$HOME/.erlang.cookie"
 install -m 400 "$cookie" "$HOME/.erlang.cookie"
-reconciler_definitions >"$HOME/reconciler.json"
 # As process 1 we would ignore SIGTERM while we wait.
 trap 'exit 0' TERM
 choose_seed_node
+reconciler_definitions >"$HOME/reconciler.json"
 exec rabbitmq-server
