@@ -8,6 +8,7 @@ masks:
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
   - {object: ConfigMap/*-dashboard, paths: [/data/*]}
   - {object: Job/check-*, paths: [/spec/template/spec/containers/0/command/3]}
+  - {object: Deployment/*, paths: [/spec/template/spec/initContainers/0/args/0]}
   - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/0/configMap/items]}
   - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/0/configMap/items]}
   - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/0/configMap/items]}

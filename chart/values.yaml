@@ -339,9 +339,10 @@ queueDefaults:
 # leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
 # -- Virtual hosts in addition to `/`
 vhosts: []
-# -- Queues by name; a queue that a worker names needs no entry, except a producer's on a shared
-# broker. Each takes the keys of `queueDefaults`, `vhost`, `bindings` (routing keys by exchange),
-# `adopt` (true to take it over when its owner lets go, false to use it as it is), the limits
+# -- Queues by name. One that a worker names needs no entry, except on a shared broker for a producer
+# or with framework none. Each takes the keys of `queueDefaults`, `vhost`, `bindings` (routing keys
+# by exchange), `adopt` (true to take it over when its owner lets go; false to use it as it is, or
+# with framework none to let your programs declare it), the limits
 # `maxLength`, `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit`
 # and `consumerTimeoutSeconds`, and for the workers `concurrency`, `prefetch`, `pool`, `batch`,
 # `batchWaitSeconds`, `timeoutSeconds`, `retries`, `backoffSeconds` and `maxMessagesPerProcess`,
@@ -398,6 +399,9 @@ workerDefaults:
   command: []
   # -- With framework none, the container's arguments; empty for the image's
   args: []
+  # -- With framework none, the container's ports, such as [{name: metrics, containerPort: 9090}].
+  # monitoring.podMonitor scrapes the one named metrics
+  ports: []
   # -- Environment variables: a value, or a map that becomes `valueFrom`
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom. A worker's own

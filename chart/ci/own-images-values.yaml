@@ -20,5 +20,6 @@ producer:
 consumer:
   image: {repository: my-consumer, tag: "1"}
   replicas: 3
+  ports: [{name: metrics, containerPort: 9000}]
   readinessProbe:
     tcpSocket: {port: 9000}

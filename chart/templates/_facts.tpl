@@ -141,6 +141,19 @@ including this, and only the first one does the work, which halves the time of a
 {{- $_ := set .facts.installer "checksum" (toJson $files | sha256sum) -}}
 {{- end -}}
 
+{{- /* ownImageQueues: the queues whose consumers all have framework none.
+       scrapedWorkers: the workers that have a port named metrics. */ -}}
+{{- $ownImageQueues := list -}}
+{{- $scrapedWorkers := list -}}
+{{- range .facts.workers -}}
+{{- range eq .role "consumer" | ternary .queues list -}}
+{{- if not (hasKey $.facts.consumers .) }}{{ $ownImageQueues = append $ownImageQueues . }}{{ end -}}
+{{- end -}}
+{{- if .metricsPort }}{{ $scrapedWorkers = append $scrapedWorkers . }}{{ end -}}
+{{- end -}}
+{{- $_ := set .facts "ownImageQueues" (uniq $ownImageQueues) -}}
+{{- $_ := set .facts "scrapedWorkers" $scrapedWorkers -}}
+
 {{- /* resources: the requests and limits of the `broker` and the `reconciler`.
        memory: the brokers' thresholds, see broker/_broker.tpl. */ -}}
 {{- $_ := set .facts "resources" (dict "broker" $broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
@@ -166,10 +179,11 @@ including this, and only the first one does the work, which halves the time of a
 {{- $_ := set .facts "externalPorts" (include "rabbitmq-workers.externalPorts" . | fromJsonArray) -}}
 
 {{- if .facts.hasReconciler -}}
-{{- /* queues, bindings: what the release declares, see broker/_queues.tpl.
+{{- /* queues, bindings, delayedRetryQueues: what the release declares, see broker/_queues.tpl.
        state: the two files that the reconciler reads, and their checksum. */ -}}
 {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
 {{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
+{{- $_ := set .facts "delayedRetryQueues" (include "rabbitmq-workers.delayedRetryQueues" . | fromJsonArray) -}}
 {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
 {{- $release := include "rabbitmq-workers.state.release" . | println -}}
 {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}

@@ -76,6 +76,14 @@ annotations:
 {{- end -}}
 
 {{/*
+The path of an AMQP URL. The default virtual host gets none, because Java reads "/" as a virtual host with an empty name,
+and Spring Boot doesn't decode "/%2F". Usage: VHOST
+*/}}
+{{- define "rabbitmq-workers.vhostPath" -}}
+{{- if ne . "/" }}/{{ include "rabbitmq-workers.percentEncoded" . }}{{ end -}}
+{{- end -}}
+
+{{/*
 Prints a value as YAML and evaluates its template expressions. `tpl` is slow, so it only runs if there are any.
 Usage: dict "root" $ "value" VALUE
 */}}

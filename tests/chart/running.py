@@ -111,7 +111,6 @@ class ChartBroker(Broker):
 
     def _configuration(self) -> str:
         settings = self._release.get("ConfigMap", "broker").body["data"]["10-chart.conf"]
-        imports = [line for line in settings.splitlines(True) if line.startswith("definitions.")]
-        return super()._configuration() + "".join(imports).replace(
-            BROKER_HOME, str(self._node.home)
-        )
+        prefixes = ("definitions.", "quorum_queue.")
+        kept = "".join(line for line in settings.splitlines(True) if line.startswith(prefixes))
+        return super()._configuration() + kept.replace(BROKER_HOME, str(self._node.home))

@@ -27,6 +27,16 @@ RUNBOOK = Path(__file__).parents[2] / "docs/operations/alerts.md"
 VALUES: dict[str, dict[str, Any]] = {
     "broker": {"replicas": 3},
     "queues": {"theirs.v1": {"arguments": {"x-delayed-retry-type": "all"}}},
+    "users": {"app": {}},
+    "workers": {
+        "own": {
+            "role": "consumer",
+            "queues": ["own"],
+            "framework": "none",
+            "user": "app",
+            "image": {"repository": "mine", "tag": "1"},
+        }
+    },
     "schedules": {"digest": {"schedule": "@daily", "queue": "test"}},
     "monitoring": {
         "prometheusRule": {
@@ -225,6 +235,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
     "a dead-letter queue is missing": (holding("mails", others=1), {"RabbitMQMessagesStuck"}),
     "RabbitMQ's delayed retry holds messages": (holding("theirs.v1", others=1), set()),
+    "an own image's retry waits": (holding("own", others=1), set()),
     "a message was given up": (holding("test.dead", ready=1), {"RabbitMQDeadLetters"}),
     "the consumer is gone": (worker("ready", GONE, "consumer"), {"WorkersMissing"}),
     "the consumer cannot connect": (

@@ -26,6 +26,7 @@ OWN_IMAGES = (
 )
 OURS = "workers.ours.role=consumer,workers.ours.framework=rabbitmq-workers,workers.ours.user="
 EXTERNAL = "broker.enabled=false,users.app=null,workerDefaults.user="
+SHARED = "externalBroker.existingSecret=a,externalBroker.management.existingSecret=b"
 MONITORED = "monitoring.podMonitor.enabled=true,monitoring.prometheusRule.enabled=true"
 
 
@@ -48,7 +49,7 @@ def test_own_image_runs_its_entrypoint_with_nothing_of_the_framework(
     own: Render, worker: str
 ) -> None:
     release = own()
-    (only,) = containers(pod(release, worker))
+    (only,) = pod(release, worker)["containers"]
 
     assert only["image"] == f"my-{worker}:v1"
     assert not only.keys() & {"command", "args", "env", "ports"}
@@ -63,7 +64,7 @@ def test_command_args_probes_and_init_containers_reach_the_pod(own: Render) -> N
         "consumer.command={/app},consumer.args={-v},consumer.livenessProbe.tcpSocket.port=9000",
         "consumer.extraInitContainers[0].name=migrate,consumer.extraInitContainers[0].image=a:1",
     )
-    first, main = containers(pod(release, "consumer"))
+    first, _, main = containers(pod(release, "consumer"))
 
     assert first["name"] == "migrate"
     assert (main["command"], main["args"]) == (["/app"], ["-v"])
@@ -132,15 +133,90 @@ def test_user_secret_without_a_connection_string_is_refused(render: Render) -> N
 @pytest.mark.parametrize(
     ("sets", "declared"),
     [
-        ([], set()),
-        (["queues.test.maxLength=5"], {"test", "test.dead"}),
-        (["producer.framework=rabbitmq-workers"], {"test", "test.dead"}),
+        ([], {"test", "test.dead"}),
+        (["consumer.enabled=false"], {"test", "test.dead"}),
+        (["queues.test.adopt=false"], set()),
+        (["queues.test.adopt=false,producer.framework=rabbitmq-workers"], {"test", "test.dead"}),
+        ([EXTERNAL, SHARED], set()),
+        ([EXTERNAL, SHARED, "queues.test.maxLength=5"], {"test", "test.dead"}),
     ],
 )
-def test_queue_is_declared_only_if_something_else_names_it_and_has_no_delay_queues(
+def test_queue_is_declared_without_delay_queues_unless_it_is_left_to_the_programs(
     own: Render, sets: list[str], declared: set[str]
 ) -> None:
     assert declared_queues(own("tests.enabled=false", *sets)) == declared
+
+
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ([], ["all", 5000, 60000]),
+        (["producer.framework=rabbitmq-workers"], ["all", 5000, 60000]),
+        (["consumer.queues={test,test.dead}"], ["all", 5000, 60000]),
+        (["queues.test.arguments.x-delayed-retry-min=90000"], ["all", 90000, 90000]),
+        (["queues.test.arguments.x-delayed-retry-type=disabled"], ["disabled", 5000, 60000]),
+        (["broker.image.tag=4.2.1-management"], []),
+        (["consumer.enabled=false"], []),
+        ([OURS], []),
+        (["queues.test.type=classic"], []),
+        (["queues.test.arguments.x-single-active-consumer=true"], []),
+        (["queues.a.deadLetter.queue=test"], []),
+        ([r"queues.a.deadLetter.exchange=amq.topic,queues.test.bindings.amq\.topic={a}"], []),
+    ],
+)
+def test_delayed_retry_is_only_for_a_plain_quorum_queue_that_own_images_consume(
+    own: Render, sets: list[str], expected: list[object]
+) -> None:
+    definitions = [policy["definition"] for policy in desired(own(*sets))["policies"]]
+    found = [value for each in definitions for key, value in each.items() if "retry" in key]
+    assert found == expected
+
+
+@pytest.mark.parametrize(
+    ("sets", "seconds"),
+    [
+        ([], 15),
+        (["consumer.readinessProbe.tcpSocket.port=9000"], None),
+        (["consumer.framework=rabbitmq-workers"], None),
+    ],
+)
+def test_rollout_watches_a_new_pod_only_if_it_has_no_readiness_probe(
+    own: Render, sets: list[str], seconds: int | None
+) -> None:
+    assert own(*sets).get("Deployment", "consumer").body["spec"].get("minReadySeconds") == seconds
+
+
+@pytest.mark.parametrize("sets", [[EXTERNAL, SHARED], ["consumer.existingSecret=mine"]])
+def test_worker_on_another_broker_has_no_init_container(own: Render, sets: list[str]) -> None:
+    assert "initContainers" not in pod(own(*sets), "consumer")
+
+
+def test_init_container_is_not_root_if_the_pod_relies_on_the_user_of_its_image(own: Render) -> None:
+    wait, main = containers(pod(own("consumer.podSecurityContext.runAsUser=null"), "consumer"))
+    assert wait["securityContext"]["runAsUser"] == 999
+    assert "runAsUser" not in main["securityContext"]
+
+
+def test_urls_of_the_default_virtual_host_have_no_path(own: Render) -> None:
+    release = own()
+    assert release.get("Secret", "consumer").body["stringData"]["MQ_URL"].endswith(":5672")
+    user = release.get("Secret", "broker-user-app").body["stringData"]
+    assert user["connection_string"].endswith(":5672")
+
+
+def test_port_named_metrics_is_scraped_and_open_to_prometheus(own: Render) -> None:
+    release = own(
+        MONITORED,
+        "consumer.ports[0].name=metrics,consumer.ports[0].containerPort=9090",
+        "producer.ports[0].containerPort=8080",
+        "networkPolicy.enabled=true,networkPolicy.from.metrics[0].ipBlock.cidr=10.0.0.0/8",
+    )
+    (monitor,) = release.of_kind("PodMonitor")
+    (rule,) = release.get("NetworkPolicy", "network-workers").body["spec"]["ingress"]
+
+    assert main_container(release)["ports"] == [{"name": "metrics", "containerPort": 9090}]
+    assert monitor.body["spec"]["selector"]["matchExpressions"][0]["values"] == ["consumer"]
+    assert rule["ports"] == [{"port": 9090}]
 
 
 @pytest.mark.needs("broker")
@@ -177,6 +253,7 @@ def test_release_of_own_images_has_only_the_doctor_as_test_and_no_worker_metrics
     release = own(MONITORED)
     assert ["doctor" in test.name for test in release.of_kind("Pod")] == [True]
     assert not release.of_kind("PodMonitor")
+    assert "no worker has a port named metrics" in release.notes
     assert "workers_ready" not in str(release)
 
 
@@ -194,6 +271,12 @@ def test_notes_of_own_images_on_an_external_broker_offer_no_helm_test(own: Rende
         (["producer.rate=1"], "producer.rate is set, but"),
         (["workerDefaults.retries=0"], "workerDefaults.retries is set, but"),
         ([r"workerDefaults.code.files.a\.py="], "workerDefaults.code is set, but"),
+        (["consumer.retries=3"], "the queue's deliveryLimit"),
+        (["queues.test.backoffSeconds={3}"], "the queue's deliveryLimit"),
+        (["queues.test.adopt=false,queues.test.maxLength=5"], "maxLength is set, but with adopt"),
+        (["queues.test.adopt=false,queues.test.type=quorum"], "type is set, but with adopt"),
+        (["queues.test.adopt=false,queues.test.bindings.a={b}"], "bindings is set, but with adopt"),
+        ([OURS, "workers.ours.ports[0].containerPort=80"], "workers.ours.ports is set, but"),
         (["queues.test.prefetch=4"], "queues.test.prefetch is set, but"),
         (["consumer.livenessProbe.periodSeconds=3"], "add httpGet, exec, tcpSocket or grpc"),
         (["schedules.a.queue=test,schedules.a.schedule=0 0 * * *"], "framework none"),

@@ -174,7 +174,7 @@ def test_brokers_that_run_are_not_made_to_misunderstand_each_other(
 def test_workers_verify_the_broker(render: Render, worker: str) -> None:
     release = render(tls())
     assert secret(release, worker)["MQ_URL"].endswith(
-        f"@{release.get('Service', 'broker').name}:5671/"
+        f"@{release.get('Service', 'broker').name}:5671"
     )
     assert secret(release, worker)["MQ_URL"].startswith("amqps://")
     pods = dict(pod_specs(release))

@@ -26,18 +26,38 @@
 {{- end -}}
 {{- end -}}
 
+{{/* Prints the names of the queues that the release declares, as a sorted JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.queueNames" -}}
+{{- $names := keys .Values.queues -}}
+{{- range .facts.workers -}}
+{{- /* A shared broker may refuse a client that declares our quorum queue as a plain one. So there, a queue needs an
+       entry in `queues`, unless our own framework consumes it. */ -}}
+{{- if or (not $.facts.isShared) (and .hasFramework (eq .role "consumer")) }}{{ $names = concat $names .queues }}{{ end -}}
+{{- end -}}
+
+{{- range include "rabbitmq-workers.clientDeclaredQueues" . | fromJsonArray }}{{ $names = without $names . }}{{ end -}}
+{{- uniq $names | sortAlpha | toJson -}}
+{{- end -}}
+
+{{/* Prints the queues that have `adopt: false` and only workers with framework none, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.clientDeclaredQueues" -}}
+{{- $names := dict -}}
+{{- range .facts.workers -}}
+{{- range .queues }}{{ if not (dig . "adopt" true $.Values.queues) }}{{ $_ := set $names . true }}{{ end }}{{ end -}}
+{{- end -}}
+{{- range .facts.frameworkWorkers -}}
+{{- range .queues }}{{ $_ := unset $names . }}{{ end -}}
+{{- end -}}
+{{- keys $names | sortAlpha | toJson -}}
+{{- end -}}
+
 {{/*
-Prints as JSON, by name, each queue that a worker or `queues` names, with its type, virtual host and defaults.
-NAME.dead is left out, since it is declared along with NAME. A worker with framework none declares its own.
+Prints those of queueNames as JSON, by name, each with its type, virtual host and defaults. NAME.dead is left out, since it
+is declared along with NAME.
 */}}
 {{- define "rabbitmq-workers.queues" -}}
 {{- $queues := dict -}}
-{{- $names := keys .Values.queues -}}
-{{- range .facts.frameworkWorkers -}}
-{{- /* On a shared broker, a producer's queue may be that of a client which declares it differently. */ -}}
-{{- if or (eq .role "consumer") (not $.facts.isShared) }}{{ $names = concat $names .queues }}{{ end -}}
-{{- end -}}
-{{- range $name := uniq $names | sortAlpha -}}
+{{- range $name := include "rabbitmq-workers.queueNames" . | fromJsonArray -}}
 {{- $own := get $.Values.queues $name | default dict -}}
 {{- $defaults := include "rabbitmq-workers.queue.defaults" (dict "root" $ "name" $name "own" $own) | fromJson -}}
 {{- /* Not `merge`, which treats false as unset. */ -}}
@@ -99,7 +119,7 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- range $name, $entry := $entries -}}
 {{- $vhost := $entry.vhost | default "/" -}}
 {{- if eq $kind "queue" -}}
-{{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name))).vhost -}}
+{{- $vhost = (get $.facts.queues $name | default (get $.facts.queues (trimSuffix ".dead" $name)) | default dict).vhost | default $vhost -}}
 {{- end -}}
 
 {{- range $source, $routes := $entry.bindings -}}
@@ -119,6 +139,39 @@ NAME.dead is left out, since it is declared along with NAME. A worker with frame
 {{- end -}}
 {{- end -}}
 {{- toJson $bindings -}}
+{{- end -}}
+
+{{/*
+Prints the queues in which RabbitMQ delays a requeued message, as a JSON array. Our framework uses delay queues instead.
+Later messages overtake a delayed one, which would break the order of a single-active queue. Usage: root
+*/}}
+{{- define "rabbitmq-workers.delayedRetryQueues" -}}
+{{- $names := list -}}
+{{- range $name := .facts.ownImageQueues -}}
+{{- $queue := get $.facts.queues $name | default dict -}}
+{{- $isSingleActive := dig "arguments" "x-single-active-consumer" false $queue -}}
+{{- if and (eq $queue.type "quorum") (not $isSingleActive) }}{{ $names = append $names $name }}{{ end -}}
+{{- end -}}
+
+{{- /* `workers dead list` requeues the dead letters that it reads, and a delay would hide them from the next command. */ -}}
+{{- if $names -}}
+{{- range include "rabbitmq-workers.deadLetterQueues" . | fromJsonArray }}{{ $names = without $names . }}{{ end -}}
+{{- end -}}
+{{- toJson $names -}}
+{{- end -}}
+
+{{/* Prints the names of the queues that may get another queue's dead letters, as a JSON array. Usage: root */}}
+{{- define "rabbitmq-workers.deadLetterQueues" -}}
+{{- $names := list -}}
+{{- range $name, $_ := .facts.queues -}}
+{{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" $name) | fromJson -}}
+{{- if $target.exchange -}}
+{{- range $.facts.bindings }}{{ if eq .source $target.exchange }}{{ $names = append $names .destination }}{{ end }}{{ end -}}
+{{- else -}}
+{{- $names = append $names ($target.routingKey | default (print $name ".dead")) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $names -}}
 {{- end -}}
 
 {{/* Prints where a queue's value comes from, such as queueDefaults.deadLetter.queue. Usage: list $ NAME DOTTED_KEY */}}

@@ -4,7 +4,7 @@
 {{- $host := printf "%s.%s.svc" $.facts.broker $.Release.Namespace }}
 {{- $vhosts := keys (.permissions | default dict) }}
 {{- range $.facts.workers }}{{ if eq .user $name }}{{ $vhosts = append $vhosts .vhost }}{{ end }}{{ end }}
-{{- $vhost := "" }}
+{{- $vhost := "/" }}
 {{- if and $vhosts (not (has "/" $vhosts)) }}{{ $vhost = sortAlpha $vhosts | first }}{{ end }}
 {{- $login := printf "%s:%s" (include "rabbitmq-workers.percentEncoded" .username) (include "rabbitmq-workers.percentEncoded" .password) }}
 {{- $listener := $.facts.listener }}
@@ -22,7 +22,7 @@ stringData:
   password: {{ quote .password }}
   host: {{ quote $host }}
   port: {{ quote $listener.port }}
-  connection_string: "{{ $listener.scheme }}://{{ $login }}@{{ $host }}:{{ $listener.port }}/{{ include "rabbitmq-workers.percentEncoded" $vhost }}"
+  connection_string: "{{ $listener.scheme }}://{{ $login }}@{{ $host }}:{{ $listener.port }}{{ include "rabbitmq-workers.vhostPath" $vhost }}"
   {{- /* With these, a copy of this Secret is all that a release in another namespace needs. */}}
   {{- with and .tags $.facts.management }}
   management_url: {{ printf "%s://%s:%v%s/" .scheme $host .number .path | quote }}

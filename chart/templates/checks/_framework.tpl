@@ -18,7 +18,7 @@ connectTimeoutSeconds: 10
 {{/* Reports values that don't go with a worker's framework. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
 {{- if .hasFramework }}
-{{- range $key, $words := pick .values "command" "args" }}
+{{- range $key, $words := pick .values "command" "args" "ports" }}
 {{- if $words }}
 - {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/getting-started/own-images.md
 {{- end }}
@@ -53,7 +53,10 @@ connectTimeoutSeconds: 10
 {{- end }}
 {{- end }}
 {{- range $paths }}
-- {{ . }} is set, but a worker with framework none doesn't read it: remove it, and configure your program with env or args
+- {{ . }} is set, but a worker with framework none doesn't read it: remove it, and
+{{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's deliveryLimit; see docs/guides/chart/clients.md
+{{- else }} configure your program with env or args
+{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -44,6 +44,15 @@
 {{- end }}
 {{- end }}
 
+{{- range $name := include "rabbitmq-workers.clientDeclaredQueues" . | fromJsonArray }}
+{{- range $key, $value := omit (get $.Values.queues $name) "adopt" "vhost" }}
+{{- /* `type: classic` tells `doctor` that the queue needs no replicas. */}}
+{{- if not (and (eq $key "type") (eq $value "classic")) }}
+- queues.{{ $name }}.{{ $key }} is set, but with adopt: false the chart leaves that queue to your programs: remove one of the two
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- $supportedTypes := include "rabbitmq-workers.queue.supportedTypes" . | fromJson }}
 {{- range $name, $queue := .facts.queues }}
 {{- $isConsumed := hasKey $.facts.consumers $name }}

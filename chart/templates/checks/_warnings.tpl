@@ -86,6 +86,9 @@ WARNING: queues.{{ $name }}.{{ $key }} has no effect, since no consumer lists {{
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and .Values.monitoring.podMonitor.enabled .facts.workers (not .facts.scrapedWorkers) }}
+WARNING: monitoring.podMonitor.enabled has no effect, since no worker has a port named metrics. Add one to {{ (last .facts.workers).path }}.ports.
+{{- end }}
 {{- with include "rabbitmq-workers.missingImage" . }}
 WARNING: {{ . }}.
 {{- end }}

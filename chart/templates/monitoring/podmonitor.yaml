@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with .Values.monitoring.podMonitor -}}
-{{- if and .enabled $.facts.frameworkWorkers -}}
+{{- if and .enabled $.facts.scrapedWorkers -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -13,7 +13,7 @@ spec:
       - key: app.kubernetes.io/component
         operator: In
         values:
-          {{- range $.facts.frameworkWorkers }}
+          {{- range $.facts.scrapedWorkers }}
           - {{ quote .component }}
           {{- end }}
   podMetricsEndpoints:

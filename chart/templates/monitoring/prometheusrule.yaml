@@ -11,7 +11,8 @@
 {{- end -}}
 {{- $delayedRetry := list -}}
 {{- range $name, $queue := .facts.queues -}}
-{{- if ne (dig "arguments" "x-delayed-retry-type" "disabled" $queue | toString) "disabled" }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
+{{- $default := has $name $.facts.delayedRetryQueues | ternary "all" "disabled" -}}
+{{- if ne (dig "arguments" "x-delayed-retry-type" $default $queue | toString) "disabled" }}{{ $delayedRetry = append $delayedRetry (regexQuoteMeta $name) }}{{ end -}}
 {{- end -}}
 {{- $cronJobs := list -}}
 {{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}

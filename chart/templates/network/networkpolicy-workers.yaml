@@ -9,12 +9,16 @@ spec:
   podSelector:
     {{- include "rabbitmq-workers.networkPolicy.pods" (dict "root" . "group" "workers") | nindent 4 }}
   policyTypes: [Ingress, Egress]
-  {{- with $policy.from.metrics }}
+  {{- $ports := list }}
+  {{- range .facts.scrapedWorkers }}{{ $ports = append $ports .metricsPort }}{{ end }}
+  {{- with and $ports $policy.from.metrics }}
   ingress:
     - from:
         {{- toYaml . | nindent 8 }}
       ports:
-        - port: 8080
+        {{- range uniq $ports }}
+        - port: {{ . }}
+        {{- end }}
   {{- end }}
   egress:
     {{- include "rabbitmq-workers.networkPolicy.dns" . | nindent 4 }}

@@ -9,7 +9,11 @@
 {{- $_ := set $entry . (get $queue .) -}}
 {{- end -}}
 {{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
+{{- /* Beside `adopt: false`, a type only says what the queue is. */ -}}
+{{- if not (dig "adopt" true $queue) }}{{ $own = without $own "type" }}{{ end -}}
 {{- if without $own "adopt" "vhost" "bindings" }}{{ $_ := set $entry "described" true }}{{ end -}}
+{{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) }}{{ $_ := set $entry "consumedByOwnImage" true }}{{ end -}}
+{{- if has $name $.facts.delayedRetryQueues }}{{ $_ := set $entry "delayedRetry" true }}{{ end -}}
 {{- with $queue.maxLengthBytes }}{{ $_ := set $entry "maxLengthBytes" (include "rabbitmq-workers.bytes" . | int64) }}{{ end -}}
 {{- $queues = append $queues $entry -}}
 {{- end -}}
@@ -95,6 +99,11 @@
 {{- range .queues }}{{ $consumedQueues = append $consumedQueues (list $worker.vhost .) }}{{ end -}}
 {{- end -}}
 {{- end -}}
+{{- $classicQueues := list -}}
+{{- range $name := keys .facts.queues .Values.queues | uniq | sortAlpha -}}
+{{- $type := dig $name "type" $.Values.queueDefaults.type $.Values.queues -}}
+{{- if eq $type "classic" }}{{ $classicQueues = append $classicQueues $name }}{{ end -}}
+{{- end -}}
 {{- $warnings := list -}}
 {{- range include "rabbitmq-workers.warnings" . | splitList "\n" -}}
 {{- if hasPrefix "WARNING: " . }}{{ $warnings = append $warnings (trimPrefix "WARNING: " .) }}{{ end -}}
@@ -106,6 +115,8 @@
       "owner" .facts.owner
       "consumed_queues" (uniq $consumedQueues)
       "warnings" $warnings -}}
+{{- with .facts.ownImageQueues }}{{ $_ := set $release "own_image_queues" . }}{{ end -}}
+{{- with $classicQueues }}{{ $_ := set $release "classic_queues" . }}{{ end -}}
 {{- if .facts.isShared -}}
 {{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
 {{- $_ := set $release "queues" (keys .facts.queues | sortAlpha) -}}

@@ -21,8 +21,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 {{- /* The checks report a user that doesn't exist. */ -}}
 {{- $user := get $facts.users .user | default $facts.users.worker -}}
 {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
-{{- $path := eq .vhost "/" | ternary "" .vhost | include "rabbitmq-workers.percentEncoded" -}}
-{{- $address := printf "%s:%v/%s" $facts.broker $facts.listener.port $path -}}
+{{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port (include "rabbitmq-workers.vhostPath" .vhost) -}}
 {{- if .hasFramework -}}
 {{- $_ := set $connection "url" (printf "%s@%s" $start $address) -}}
 {{- $_ := set $connection "credentials" $user.login -}}
@@ -34,7 +33,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 
 {{- else if $external.url -}}
 {{- $url := $external.url -}}
-{{- with .vhost }}{{ $url = printf "%s/%s" (regexFind "^[a-z]+://[^/]+" $url) (include "rabbitmq-workers.percentEncoded" .) }}{{ end -}}
+{{- with .vhost }}{{ $url = print (regexFind "^[a-z]+://[^/]+" $url) (include "rabbitmq-workers.vhostPath" .) }}{{ end -}}
 {{- $_ := set $connection "url" $url -}}
 {{- with $external.existingSecret -}}
 {{- $_ := set $connection "credentials" (dict "secret" . "usernameKey" $external.secretKeys.username "passwordKey" $external.secretKeys.password) -}}

@@ -15,7 +15,8 @@ spec:
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
-  {{- if or .hasFramework .values.extraInitContainers }}
+  {{- $usesOwnBroker := and .root.Values.broker.enabled (not .values.existingSecret) }}
+  {{- if or .hasFramework $usesOwnBroker .values.extraInitContainers }}
   initContainers:
   {{- end }}
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
@@ -28,6 +29,8 @@ spec:
     {{- if .hasFramework }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
+    {{- else if $usesOwnBroker }}
+    {{- include "rabbitmq-workers.worker.waitContainer" . | nindent 4 }}
     {{- end }}
   {{- with include "rabbitmq-workers.missingImage" .root }}
   # WARNING: {{ . }}.
@@ -36,17 +39,11 @@ spec:
     - name: {{ quote .component }}
       {{- $command := eq .role "producer" | ternary "produce" "run" }}
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" $command) $scope) | nindent 6 }}
-      {{- $live := dict }}
-      {{- $ready := dict }}
-      {{- if .hasFramework }}
+      {{- with .ports }}
       ports:
-        - name: metrics
-          containerPort: 8080
-      {{- $live = dict "httpGet" (dict "path" "/livez" "port" "metrics") }}
-      {{- $ready = dict "httpGet" (dict "path" "/readyz" "port" "metrics") }}
+        {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live }}
-      {{- with include "rabbitmq-workers.probes" (dict "values" .values "handlers" $handlers) }}
+      {{- with include "rabbitmq-workers.worker.probes" . }}
       {{- . | nindent 6 }}
       {{- end }}
     {{- with .values.extraContainers }}
@@ -54,6 +51,14 @@ spec:
     {{- end }}
   volumes:
     {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
+{{- end -}}
+
+{{/* The probes of a worker's container. With framework none, only those whose check is in the values. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.worker.probes" -}}
+{{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
+{{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
+{{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live -}}
+{{- include "rabbitmq-workers.probes" (dict "values" .values "handlers" $handlers) -}}
 {{- end -}}
 
 {{/*

@@ -12,6 +12,7 @@
   hasFramework        whether it runs `workers`, and not its image's own program
   codeFiles           the files that it mounts
   installs            whether an init container installs packages
+  ports, metricsPort  its container's ports; the number of the one named metrics, if any
   isJob               whether it stops when its source ends
 */}}
 
@@ -31,7 +32,10 @@
 
 {{- $hasFramework := ne .values.framework "none" -}}
 {{- $codeFiles := $hasFramework | ternary .root.facts.codeFiles dict -}}
+{{- $ports := $hasFramework | ternary (list (dict "name" "metrics" "containerPort" 8080)) .values.ports -}}
+{{- range $ports }}{{ if eq .name "metrics" }}{{ $_ := set $ "metricsPort" (int .containerPort) }}{{ end }}{{ end -}}
 {{- $_ := merge . (dict
+      "ports" $ports
       "hasFramework" $hasFramework
       "codeFiles" $codeFiles
       "queues" (.values.queues | default (list .values.queue))

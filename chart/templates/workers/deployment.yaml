@@ -10,6 +10,10 @@ spec:
   {{- if eq .values.autoscaling.type "none" }}
   replicas: {{ int .values.replicas }}
   {{- end }}
+  {{- if not (include "rabbitmq-workers.worker.probes" . | fromYaml).readinessProbe }}
+  # Without a readiness probe, a pod is ready as soon as it starts. One that then crashes must not replace a healthy one.
+  minReadySeconds: 15
+  {{- end }}
   {{- with .values.strategy }}
   strategy:
     {{- toYaml . | nindent 4 }}

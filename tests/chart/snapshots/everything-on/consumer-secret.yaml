@@ -15,5 +15,5 @@ metadata:
     team: orders
   namespace: default
 stringData:
-  MQ_URL: amqp://worker%40orders@orders-broker:5672/
+  MQ_URL: amqp://worker%40orders@orders-broker:5672
 type: Opaque

@@ -23,6 +23,8 @@ data:
     auth_mechanisms.1 = PLAIN
     auth_mechanisms.2 = AMQPLAIN
     anonymous_login_user = none
+    # Lets a client declare one of the chart's quorum queues as a plain, classic or non-durable queue.
+    quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true
     definitions.import_backend = local_filesystem
     definitions.local.path = /var/lib/rabbitmq/reconciler.json
   15-tls.conf: |

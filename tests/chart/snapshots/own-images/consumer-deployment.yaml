@@ -40,6 +40,9 @@ spec:
                 name: release-name-rabbitmq-workers-consumer
           image: my-consumer:1
           imagePullPolicy: IfNotPresent
+          ports:
+            - name: metrics
+              containerPort: 9000
           readinessProbe:
             periodSeconds: 5
             tcpSocket:
@@ -61,6 +64,36 @@ spec:
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: wait-for-broker
+          args:
+            - '<masked>'
+            - release-name-rabbitmq-workers-broker
+            - '5672'
+          command:
+            - python3
+            - '-I'
+            - -c
+          env:
+            - name: MQ_URL
+              valueFrom:
+                secretKeyRef:
+                  name: release-name-rabbitmq-workers-consumer
+                  key: MQ_URL
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true

@@ -12,5 +12,5 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 stringData:
-  MQ_URL: amqp://app:a%2Fb%23c%40d@release-name-rabbitmq-workers-broker:5672/
+  MQ_URL: amqp://app:a%2Fb%23c%40d@release-name-rabbitmq-workers-broker:5672
 type: Opaque

@@ -12,6 +12,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 spec:
+  minReadySeconds: 15
   replicas: 1
   selector:
     matchLabels:
@@ -64,6 +65,36 @@ spec:
             - name: temporary
               mountPath: /tmp
       enableServiceLinks: false
+      initContainers:
+        - name: wait-for-broker
+          args:
+            - '<masked>'
+            - release-name-rabbitmq-workers-broker
+            - '5672'
+          command:
+            - python3
+            - '-I'
+            - -c
+          env:
+            - name: MQ_URL
+              valueFrom:
+                secretKeyRef:
+                  name: feed-login
+                  key: connection_string
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 50m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true

@@ -20,6 +20,7 @@ stringData:
       "exchanges": [
       ],
       "queues": [
+        {"consumedByOwnImage":true,"deadLetter":{"enabled":true},"delayedRetry":true,"name":"test","type":"quorum","vhost":"/"},
         {"name":"test.helm-test","type":"quorum","vhost":"/"}
       ],
       "bindings": [
@@ -53,6 +54,9 @@ stringData:
         "release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local"
       ],
       "namespace": "default",
+      "own_image_queues": [
+        "test"
+      ],
       "owner": "chart",
       "plugins": [],
       "version": "4.3.6",

@@ -12,5 +12,5 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 stringData:
-  MQ_URL: amqps://worker@release-name-rabbitmq-workers-broker:5671/
+  MQ_URL: amqps://worker@release-name-rabbitmq-workers-broker:5671
 type: Opaque

@@ -12,7 +12,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 stringData:
-  connection_string: amqp://prometheus%40example.com:prometheus-password@release-name-rabbitmq-workers-broker.default.svc:5672/
+  connection_string: amqp://prometheus%40example.com:prometheus-password@release-name-rabbitmq-workers-broker.default.svc:5672
   host: release-name-rabbitmq-workers-broker.default.svc
   management_url: http://release-name-rabbitmq-workers-broker.default.svc:15672/
   password: prometheus-password

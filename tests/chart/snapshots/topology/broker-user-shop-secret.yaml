@@ -12,7 +12,7 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 stringData:
-  connection_string: amqp://shop:shop-password@release-name-rabbitmq-workers-broker.default.svc:5672/
+  connection_string: amqp://shop:shop-password@release-name-rabbitmq-workers-broker.default.svc:5672
   host: release-name-rabbitmq-workers-broker.default.svc
   password: shop-password
   port: '5672'

@@ -58,6 +58,10 @@ stringData:
   release.json: |
     {
       "broker": "release-name-rabbitmq-workers-broker",
+      "classic_queues": [
+        "mails",
+        "thumbnails"
+      ],
       "closed_ports": [],
       "consumed_queues": [
         [

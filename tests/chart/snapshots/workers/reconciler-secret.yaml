@@ -48,6 +48,9 @@ stringData:
   release.json: |
     {
       "broker": "release-name-rabbitmq-workers-broker",
+      "classic_queues": [
+        "mails"
+      ],
       "closed_ports": [],
       "consumed_queues": [
         [

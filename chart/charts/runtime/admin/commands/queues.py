@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from admin.brokers.replicas import DEFAULT_REPLICAS
 from admin.common.definitions import Body, Key
-from admin.common.findings import FULL_QUEUE, RETIRE, Finding
+from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
 from admin.common.management import Management, scoped
 from admin.common.settings import Release
 from admin.topology.marks import PREFIX
@@ -17,6 +17,7 @@ from admin.topology.objects import delay_queue_names, delayed_queue
 
 COLUMNS = (
     "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
+    "durable,exclusive,auto_delete,"
     "messages,messages_ready,messages_unacknowledged,messages_delayed,"
     "message_stats.publish_details.rate,message_stats.deliver_get_details.rate"
 )
@@ -56,6 +57,8 @@ class Queue:
     """The limit of its policy, in messages."""
     exchanges: tuple[str, ...] = ()
     """Those that route to it, unless it is there for dead letters."""
+    is_temporary: bool = False
+    """Whether it goes away with its clients, or when its broker restarts."""
 
 
 def read_queues(api: Management, release: Release) -> list[Queue]:
@@ -134,6 +137,7 @@ def _parse_queue(
         expires="expires" in policy,
         max_length=policy.get("max-length"),
         exchanges=tuple(sorted(sources)),
+        is_temporary=bool(row.get("exclusive") or row.get("auto_delete") or not row.get("durable")),
     )
 
 
@@ -172,6 +176,12 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         step = "The reconciler adds more, unless the queue's arguments ask for fewer."
         yield Finding("warning", "replicas", subject, message, step)
 
+    is_unreplicated = queue.type == "classic" and wanted > 1 and not queue.is_temporary
+    if is_unreplicated and queue.name not in release.classic_queues:
+        message = "it is a classic queue, so the loss of one broker's volume loses its messages"
+        step = "Replace it with a quorum queue, or list it in `queues` as the runbook shows."
+        yield Finding("warning", "classic", subject, message, step, CLASSIC_QUEUE)
+
     if queue.delays_for and queue.expires:
         message = "a policy has `expires`, so the broker will delete it with its waiting messages"
         policies = release.on_broker("rabbitmqctl", "list_policies", f"--vhost={queue.vhost}")
@@ -190,10 +200,19 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
         yield Finding("error" if queue.ready else "warning", "consumers", subject, message, step)
 
     if queue.dead:
-        where = "in its consumer's pod" if is_consumed else "with the administrator's MQ_URL"
-        commands = [_list_command(queue.name, target) for target in queue.dead_letter_queues]
-        step = f"List them by cause, {where}: {'; '.join(commands)}"
-        yield Finding("warning", "dead-letters", subject, f"dead letters: {queue.dead}", step)
+        has_workers_pod = is_consumed and queue.name not in release.own_image_queues
+        yield _dead_letter_finding(queue, subject, has_workers_pod)
+
+
+def _dead_letter_finding(queue: Queue, subject: str, has_workers_pod: bool) -> Finding:
+    message = f"dead letters: {queue.dead}"
+    commands = "; ".join(_list_command(queue.name, target) for target in queue.dead_letter_queues)
+    if has_workers_pod:
+        step = f"List them by cause, in its consumer's pod: {commands}"
+        return Finding("warning", "dead-letters", subject, message, step)
+
+    step = f"List them by cause, on your machine with the administrator's login: {commands}"
+    return Finding("warning", "dead-letters", subject, message, step, DEAD_LETTERS)
 
 
 def _list_command(queue: str, dead_letter_queue: str) -> str:

@@ -49,6 +49,10 @@ class Release:
     closed_ports: list[int] = field(default_factory=list)
     consumed_queues: list[list[str]] = field(default_factory=list)
     """The virtual host and name of each queue that should always have a consumer."""
+    own_image_queues: list[str] = field(default_factory=list)
+    """The queues whose consumers have `framework: none`, and so lack the command `workers`."""
+    classic_queues: list[str] = field(default_factory=list)
+    """The queues that the values ask to be classic."""
     has_generated_certificate: bool = False
     warnings: list[str] = field(default_factory=list)
 

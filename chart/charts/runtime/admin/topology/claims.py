@@ -10,7 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from admin.common.definitions import Body, Key, applies, escape, key_of, of_kind, queue_type
-from admin.common.findings import EDITED, FOREIGN, REFUSED, Finding
+from admin.common.findings import CLASSIC_QUEUE, EDITED, FOREIGN, REFUSED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
@@ -132,9 +132,11 @@ class _Division:
 
     def _use_as_it_is(self, family: Family) -> None:
         head = family.head
+        # Unlike another release's queue, one that a client declared may drop rejected messages.
+        is_unprotected = not self._owners[head] and family.adopt is None
         if family.claims and (self._is_held(head) or family.is_described):
             self._refuse_foreign(head, family)
-        elif family.claims or family.is_described:
+        elif family.claims or family.is_described or is_unprotected:
             self._share.notices.append(self._used_unchanged(head))
 
         # Our consumers need somewhere to put retries and dead letters, even for a foreign queue.
@@ -263,13 +265,18 @@ class _Division:
 
     def _used_unchanged(self, queue: Key) -> Finding:
         message = f"{self._belongs(queue)}, so it gets no limit, binding or dead-letter route here"
-        step = f"To take it over, set queues.{queue.name}.adopt: true."
-        return Finding("warning", FOREIGN, str(queue), message, step)
+        step = f"To take it over, set queues.{queue.name}.adopt: true"
+        if queue_type(self._actual.objects[queue]) != "classic":
+            return Finding("warning", FOREIGN, str(queue), message, f"{step}.")
+
+        message += ". As a classic queue, it also has no replicas and no delivery limit"
+        step += ", and its type: classic. To get replicas too, replace it."
+        return Finding("warning", FOREIGN, str(queue), message, step, CLASSIC_QUEUE)
 
     def _belongs(self, queue: Key) -> str:
         owner = self._owners[queue]
         if not owner:
-            return "it was declared by hand or by another tool"
+            return "it was declared by hand or by a client"
         return f"it belongs to {marks.describe_owner(owner)}"
 
 

@@ -15,6 +15,8 @@ DELAY_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}
 AGE_UNITS = {"D": 86400, "h": 3600, "m": 60, "s": 1}
 DURABLE = {"durable": True, "auto_delete": False}
 NO_LIMIT = -1
+MIN_RETRY_MILLISECONDS = 5_000
+MAX_RETRY_MILLISECONDS = 60_000
 
 Series = tuple[float, ...]
 """RabbitMQ's major and minor version."""
@@ -90,11 +92,12 @@ def find_families(values: Body) -> Iterator[Family]:
             names.append(f"{queue['name']}.dead")
 
         read = [name for name in names if (vhost, name) in consumed]
+        is_consumed = bool(read) or "consumedByOwnImage" in queue
         is_described = "described" in queue or any((vhost, name) in bound for name in names)
         names += [delay_queue for name in read for delay_queue in delay_queue_names(name)]
 
         queues = [Key("queue", vhost, name) for name in names]
-        yield Family(queues, bool(read), is_described, queue.get("adopt"))
+        yield Family(queues, is_consumed, is_described, queue.get("adopt"))
 
 
 def consumed_queues(values: Body) -> set[tuple[str, str]]:
@@ -165,7 +168,22 @@ def _queue_settings(queue: Body, series: Series, is_consumed: bool) -> Body:
     if limit is not None:
         settings["delivery-limit"] = limit
 
+    # RabbitMQ 4.2 refuses a policy with these keys.
+    if "delayedRetry" in queue and series >= (4, 3):
+        settings |= _delayed_retry(queue.get("arguments", {}))
+
     return settings
+
+
+def _delayed_retry(arguments: Body) -> Body:
+    """Make a requeued message wait, so that a client doesn't spin on it. The arguments win."""
+    shortest = arguments.get("x-delayed-retry-min", MIN_RETRY_MILLISECONDS)
+    longest = arguments.get("x-delayed-retry-max", max(shortest, MAX_RETRY_MILLISECONDS))
+    return {
+        "delayed-retry-type": arguments.get("x-delayed-retry-type", "all"),
+        "delayed-retry-min": shortest,
+        "delayed-retry-max": longest,
+    }
 
 
 def _limits(queue: Body) -> dict[str, Any]:

@@ -9,7 +9,7 @@ A permission is a pattern of names, and matches queues and exchanges alike:
 Removing a binding takes read on its source and write on its destination. So no name gets both,
 unless the values have an exchange that is named like a consumer's queue.
 
-A worker with `framework: none` declares its queues itself, so its user gets all rights to them.
+A worker with `framework: none` usually declares its queues again, so it gets all rights to them.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: release-name-rabbitmq-workers-backfill-f8a55c39
+  name: release-name-rabbitmq-workers-backfill-d539922b
   labels:
     app.kubernetes.io/component: backfill
     app.kubernetes.io/instance: release-name

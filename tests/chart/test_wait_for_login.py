@@ -1,0 +1,78 @@
+"""The init container of a worker with `framework: none`, against a real broker."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import pytest
+
+from devcluster.forward import free_ports
+from installer import wait_for_login
+from tests.support.broker import Broker
+
+pytestmark = pytest.mark.needs("broker")
+
+
+@contextmanager
+def waiting(port: int, **variables: str) -> Iterator[subprocess.Popen[str]]:
+    command = [sys.executable, "-IB", wait_for_login.__file__, "127.0.0.1", str(port)]
+    with subprocess.Popen(command, env=variables, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def test_wait_with_a_valid_login_over_mutual_tls_ends_without_a_word(broker: Broker) -> None:
+    variables = {f"MQ_{name.upper()}": str(value) for name, value in broker.tls().items()}
+    with waiting(broker.amqps_port, **variables) as process:
+        assert (process.communicate()[0], process.returncode) == ("", 0)
+
+
+@pytest.mark.slow
+def test_wait_ends_once_the_user_exists(broker: Broker) -> None:
+    with waiting(broker.amqp_port, MQ_URL=broker.url("late", "a/b@c ü", "/")) as process:
+        assert process.stdout
+        assert "refuses the login" in process.stdout.readline()
+
+        broker.add_user("late", "a/b@c ü")
+        assert "without a login" not in process.stdout.read()
+        assert process.wait() == 0
+    broker.delete_user("late")
+
+
+def test_wait_for_a_closed_port_says_so_and_ends_on_sigterm() -> None:
+    (port,) = free_ports(1)
+    with waiting(port, MQ_URL="amqp://a:b@host") as process:
+        assert process.stdout
+        assert "Connection refused" in process.stdout.readline()
+
+        process.terminate()
+        assert process.wait() == 1
+
+
+@pytest.mark.parametrize(
+    ("url", "reason"),
+    [
+        ("amqp://guest:guest@host/missing", "the virtual host in MQ_URL"),
+        ("amqp://guest:[guest]@[host", "not a valid URL"),
+    ],
+)
+def test_wait_for_a_login_that_never_works_gives_up_without_the_password(
+    broker: Broker,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    url: str,
+    reason: str,
+) -> None:
+    monkeypatch.setenv("MQ_URL", url)
+    monkeypatch.setattr(wait_for_login, "LOGIN_SECONDS", 0)
+
+    wait_for_login.wait_for_login(broker.address, broker.amqp_port)
+
+    output = capsys.readouterr().out
+    assert reason in output
+    assert "guest" not in output
