@@ -26,6 +26,7 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
+from tests.support import programs
 from tests.support.tools import HELM4
 
 # The first build of KEDA takes its time.
@@ -70,7 +71,22 @@ VALUES = {
             "keda": {"value": 5, "pollingInterval": 2, "cooldownPeriod": 5},
         },
     },
+    "users": {"app": {}},
     "workers": {
+        "go": {
+            "role": "consumer",
+            "queues": ["go"],
+            "framework": "none",
+            "user": "app",
+            "image": {"repository": "localhost/go-client", "tag": "1", "pullPolicy": "Never"},
+            "args": ["consume"],
+            "autoscaling": {
+                "type": "keda",
+                "minReplicas": 0,
+                "maxReplicas": 1,
+                "keda": {"pollingInterval": 2, "cooldownPeriod": 30},
+            },
+        },
         "busy": {
             "role": "consumer",
             "queues": ["work"],
@@ -81,7 +97,7 @@ VALUES = {
                 "maxReplicas": MAX_BUSY_REPLICAS,
                 "behavior": SCALE_DOWN_AT_ONCE,
             },
-        }
+        },
     },
 }
 
@@ -94,6 +110,7 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
     values.write_text(yaml.safe_dump(VALUES))
     addons.keda(cluster)
     addons.metrics_server(cluster)
+    addons.load(cluster, "localhost/go-client:1", {"client": programs.go_client()})
     install(target, values)
     yield target
     end(target)
@@ -188,3 +205,10 @@ def test_hpa_adds_a_consumer_when_cpu_usage_passes_its_target(target: Target) ->
     wait_for(lambda: is_at_rest(watch))  # A consumer's start looks like work.
     change(target, "producer.enabled=true,producer.queue=work")
     wait_for(lambda: sizes(watch)["busy"] == MAX_BUSY_REPLICAS)
+
+
+def test_keda_starts_an_own_image_from_zero_when_its_queue_gets_messages(target: Target) -> None:
+    watch = Watch(target)
+    wait_for(lambda: sizes(watch)["go"] == 0)
+    change(target, "producer.enabled=true,producer.queue=go")
+    wait_for(lambda: sizes(watch)["go"] == 1)

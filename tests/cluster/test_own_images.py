@@ -1,87 +1,121 @@
-"""docs/getting-started/own-images.md, with two images that know nothing of our framework."""
+"""docs/getting-started/own-images.md, step by step on one release, with two Go programs."""
 
 from __future__ import annotations
 
-import shutil
+import subprocess
 from collections.abc import Iterator
-from pathlib import Path
+from contextlib import contextmanager
 
 import pytest
 
 from devcluster.helm import Target
-from devcluster.images import build_worker_image, extend_worker_image
 from devcluster.node.cluster import NodeCluster
-from devcluster.progress import Progress
-from tests.cluster.everything import tag
+from devcluster.watch import Watch
+from tests.cluster.own_images import FULLNAME, PAGE, load_images
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for
-from tests.docs.guide import read_page, section
+from tests.docs.commands import shell_lines
+from tests.docs.guide import section
+from tests.support.tools import KUBECTL
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go")]
 
-# The worker image is a Python with pika that every builder here has. Like most images, this one
-# asks for root.
-DOCKERFILE = """\
-FROM rabbitmq-workers
-USER 0
-RUN rm -r /opt/workers/bin/workers /opt/workers/lib/*/site-packages/rabbitmq_workers
-COPY pika_client.py /
-STOPSIGNAL SIGINT
-ENTRYPOINT ["python3", "/pika_client.py", "{role}"]
-"""
-FULLNAME = "own-rabbitmq-workers"
 CONSUMERS = "--selector app.kubernetes.io/component=consumer"
+DOCTOR = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
 
 
-@pytest.fixture
-def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
-    """Provide a reader whose two images are on the nodes, as after `k3d image import`."""
-    for role in ("producer", "consumer"):
-        context = tmp_path / role
-        context.mkdir()
-        shutil.copy(Path(__file__).with_name("pika_client.py"), context)
-        (context / "Dockerfile").write_text(DOCKERFILE.format(role=role))
+@pytest.fixture(scope="module")
+def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+    """Provide a reader who has replaced a broken image under the same tag, and has installed."""
+    load_images(cluster, consumer_command="crash")
+    load_images(cluster)
 
-        image = extend_worker_image(build_worker_image(Progress()), context, Progress())
-        cluster.load([image])
-        tag(cluster, image.reference, f"docker.io/library/my-{role}:1")
+    user = reader(cluster, "own-images", tmp_path_factory.mktemp("own-images"))
+    try:
+        user.types(section(PAGE, "Install"))
+        yield user
+    finally:
+        end(user.target)
 
-    user = reader(cluster, "own-images", tmp_path)
-    yield user
-    end(Target(cluster, user.target.namespace, "own"))
+
+def consumer_pods(user: Reader) -> set[str]:
+    return set(user.runs(f"kubectl get pods --output name {CONSUMERS}").split())
 
 
 def wait_for_messages_in_three_consumers(user: Reader) -> None:
     def count_receivers() -> int:
         # kubectl fails while a container starts. The count is then too low, and we ask again.
         log = user.runs(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
-        return len({line.split()[0] for line in log.splitlines() if "Hello World" in line})
+        return len({line.split()[0] for line in log.splitlines() if "handled" in line})
 
     # Old pods would go on with their old login.
     for role in ("producer", "consumer"):
         user.runs(f"kubectl rollout status deploy/{FULLNAME}-{role}")
-    wait_for(lambda: len(user.runs(f"kubectl get pods --output name {CONSUMERS}").split()) == 3)
+    wait_for(lambda: len(consumer_pods(user)) == 3)
     wait_for(lambda: count_receivers() == 3)
 
 
 def consumer_url(user: Reader) -> str:
-    return user.runs(f"kubectl exec deploy/{FULLNAME}-consumer -- printenv MQ_URL")
+    template = "go-template={{ .data.MQ_URL | base64decode }}"
+    return user.runs(f"kubectl get secret {FULLNAME}-consumer --output '{template}'")
 
 
-def test_own_images_get_messages_after_install_new_password_and_tls(user: Reader) -> None:
-    page = read_page("getting-started/own-images.md")
+@contextmanager
+def port_forward(user: Reader) -> Iterator[None]:
+    """Run the page's `kubectl port-forward`, as in a second terminal."""
+    (line,) = (line for line in shell_lines(PAGE) if "port-forward" in line)
+    command = [str(KUBECTL.path()), f"--kubeconfig={user.folder}/kubeconfig", *line.split()[1:]]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            assert "Forwarding from" in process.stdout.readline()
+            yield
+        finally:
+            process.kill()
 
-    user.types(section(page, "Install"))
+
+def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None:
     wait_for_messages_in_three_consumers(user)
 
-    user.types(section(page, "Change the password"))
+    pods = Watch(Target(user.target.cluster, user.target.namespace, "own")).statuses()
+    assert [pod.restarts for pod in pods if pod.component in ("producer", "consumer")] == [0] * 4
+    wait_for(lambda: "healthy, and the broker matches the values" in user.runs(DOCTOR))
+
+
+def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
+    exports = [line for line in shell_lines(PAGE) if line.startswith("export MQ_")]
+    url, password = user.runs("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
+
+    with port_forward(user):
+        user.types(section(PAGE, "Dead letters"), MQ_URL=url, MQ_PASSWORD=password)
+
+    wait_for(lambda: user.runs(f"kubectl logs --tail=-1 {CONSUMERS}").count("failed not JSON") == 2)
+    wait_for(lambda: "own-images.md#dead-letters" in user.runs(DOCTOR))
+
+
+def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader) -> None:
+    healthy = consumer_pods(user)
+    upgrade = "helm upgrade own ./chart -f own.yaml --set 'consumer.command={/client,crash}'"
+
+    assert f"{FULLNAME}-consumer" in user.runs(f"{upgrade} --wait --timeout 45s", code=1)
+    assert consumer_pods(user) > healthy
+
+    user.runs("helm rollback own --wait")
     wait_for_messages_in_three_consumers(user)
-    assert f"`{consumer_url(user).strip()}`" in section(page, "Change the password")
+    assert consumer_pods(user) == healthy
+
+
+def test_new_password_reaches_the_restarted_pods(user: Reader) -> None:
+    user.types(section(PAGE, "Change the password"))
+
+    wait_for_messages_in_three_consumers(user)
+    assert f"`{consumer_url(user)}`" in section(PAGE, "Change the password")
     assert "The release is healthy" in user.runs("helm test own --logs")
 
-    doctor = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
-    wait_for(lambda: "healthy, and the broker matches the values" in user.runs(doctor))
 
-    user.types(section(page, "Turn on TLS"))
+def test_messages_flow_again_after_tls_is_turned_on(user: Reader) -> None:
+    user.types(section(PAGE, "Turn on TLS"))
+
     wait_for_messages_in_three_consumers(user)
     assert consumer_url(user).startswith("amqps://")
+    assert "without a login" not in user.runs(f"kubectl logs -c wait-for-broker {CONSUMERS}")

@@ -17,17 +17,28 @@ from tests.support import needs
 from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, NETWORK_POLICIES
 
+GO_CLIENT = Path(__file__).parents[1] / "clients/programs/go"
+
 
 def network_policies() -> Path:
     """Return the program that enforces NetworkPolicies on a node."""
-    sources = [file.read_bytes() for file in sorted(NETWORK_POLICIES.iterdir())]
+    return _build_folder("network-policies", NETWORK_POLICIES)
+
+
+def go_client() -> Path:
+    """Return a static producer and consumer in Go. Its main.go describes the arguments."""
+    return _build_folder("go-client", GO_CLIENT)
+
+
+def _build_folder(name: str, folder: Path) -> Path:
+    sources = [file.read_bytes() for file in sorted(folder.iterdir())]
     key = hashlib.sha256(repr(sources).encode()).hexdigest()[:12]
 
     def build(program: Path) -> None:
         command = [str(go()), "build", *BUILD_FLAGS, "-buildvcs=false", "-o", str(program)]
-        run(command, cwd=NETWORK_POLICIES, env=BUILD_ENV)
+        run(command, cwd=folder, env=BUILD_ENV)
 
-    return once(cache_dir() / "tools" / f"network-policies-{key}", build)
+    return once(cache_dir() / "tools" / f"{name}-{key}", build)
 
 
 def keda() -> Path:

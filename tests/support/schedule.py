@@ -26,6 +26,7 @@ LONGEST = (
     "test_upgrade",
     "test_reconciler",
     "test_tutorial",
+    "test_own_images",
     "test_mistakes",
     "reconciled_broker",
     "test_autoscaling",

@@ -1,0 +1,45 @@
+"""The two images of docs/getting-started/own-images.md: a Go program, and no shell."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tempfile
+from pathlib import Path
+
+from chartproof.shell import run
+from devcluster import images
+from devcluster.debian import install_missing
+from devcluster.node.cluster import NodeCluster
+from tests.docs.guide import Command, read_page, section, steps
+from tests.support import programs
+from tests.support.make import make
+
+PAGE = read_page("getting-started/own-images.md")
+FULLNAME = "own-rabbitmq-workers"
+
+
+def build_image(name: str, command: str) -> None:
+    """Build an image that runs the Go client. Like most images, it asks for root."""
+    builder = images._builder()
+    if builder == "buildah":
+        install_missing("buildah")
+
+    entrypoint = json.dumps(["/client", command])
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copy(programs.go_client(), Path(folder, "client"))
+        dockerfile = f"FROM scratch\nCOPY client /\nENTRYPOINT {entrypoint}\n"
+        Path(folder, "Dockerfile").write_text(dockerfile)
+        run([builder, "build", "--tag", name, folder])
+
+
+def load_images(cluster: NodeCluster, consumer_command: str = "consume") -> None:
+    """Build both images, and run the page's `make load` commands."""
+    build_image("my-producer:1", "produce")
+    build_image("my-consumer:1", consumer_command)
+
+    for step in steps(section(PAGE, "Give the cluster your images")):
+        assert isinstance(step, Command)
+        words = step.words.removeprefix("make ").split()
+        result = make(*words, DEVCLUSTER_NAME=cluster.layout.name)
+        assert result.returncode == 0, result.stdout + result.stderr
