@@ -99,7 +99,8 @@ Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe"
 {{- end -}}
 
 {{/*
-A container's env. Later maps win, even with false or an empty string, which `merge` would skip.
+A container's env. Later maps win, even with false or an empty string, which `merge` would skip. References come first,
+because $(NAME) in a value expands only to an earlier variable.
 Usage: a list of maps of names to scalars, or to references with or without a `valueFrom` key
 */}}
 {{- define "rabbitmq-workers.env" -}}
@@ -107,13 +108,17 @@ Usage: a list of maps of names to scalars, or to references with or without a `v
 {{- range . }}{{ range $name, $value := . }}{{ $_ := set $env $name $value }}{{ end }}{{ end -}}
 env:
   {{- range $name, $value := $env }}
+  {{- if kindIs "map" $value }}
   - name: {{ quote $name }}
-    {{- if kindIs "map" $value }}
     valueFrom:
       {{- $value.valueFrom | default $value | toYaml | nindent 6 }}
-    {{- else }}
+  {{- end }}
+  {{- end }}
+  {{- range $name, $value := $env }}
+  {{- if not (kindIs "map" $value) }}
+  - name: {{ quote $name }}
     value: {{ include "rabbitmq-workers.text" $value | quote }}
-    {{- end }}
+  {{- end }}
   {{- end }}
 {{- end -}}
 

@@ -236,6 +236,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     "a dead-letter queue is missing": (holding("mails", others=1), {"RabbitMQMessagesStuck"}),
     "RabbitMQ's delayed retry holds messages": (holding("theirs.v1", others=1), set()),
     "an own image's retry waits": (holding("own", others=1), set()),
+    "Celery's countdowns wait": (holding("celery_delayed_12", ready=20000), set()),
     "a message was given up": (holding("test.dead", ready=1), {"RabbitMQDeadLetters"}),
     "the consumer is gone": (worker("ready", GONE, "consumer"), {"WorkersMissing"}),
     "the consumer cannot connect": (

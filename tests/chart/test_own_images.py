@@ -115,6 +115,12 @@ def test_url_in_a_secret_is_passed_by_reference(
     assert main_container(own(*sets))["env"] == [{"name": "MQ_URL", "valueFrom": reference}]
 
 
+def test_url_from_a_secret_precedes_a_variable_that_expands_it(own: Render) -> None:
+    release = own("users.app.existingSecret=mine,consumer.env.CELERY_BROKER_URL=$(MQ_URL)")
+    names = [variable["name"] for variable in main_container(release)["env"]]
+    assert names == ["MQ_URL", "CELERY_BROKER_URL"]
+
+
 def test_worker_with_an_existing_secret_gives_the_shared_user_no_permission(own: Render) -> None:
     release = own("consumer.existingSecret=mine")
     (shared,) = (user for user in desired(release)["users"] if user["role"] == "worker")

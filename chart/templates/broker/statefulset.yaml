@@ -62,7 +62,6 @@ spec:
           envFrom:
             {{- toYaml . | nindent 12 }}
           {{- end }}
-          # Sorted by name. A variable can only refer to earlier ones, such as POD_NAME.
           {{- $own := dict
                 "POD_IPS" (dict "fieldRef" (dict "fieldPath" "status.podIPs"))
                 "POD_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.name"))

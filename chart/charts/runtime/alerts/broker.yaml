@@ -106,7 +106,7 @@
   description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
 - alert: RabbitMQQueueBacklog
   to: queues
-  expr: max by (vhost, queue) ($counts_messages_ready{$queues,queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
+  expr: max by (vhost, queue) ($counts_messages_ready{$queues,queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
   for: 15m
   threshold: 10000
   severity: warning
@@ -115,7 +115,7 @@
 - alert: RabbitMQQueueUnconsumed
   to: queues
   expr: |
-    max by (vhost, queue) ($counts_messages_ready{$queues,queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+    max by (vhost, queue) ($counts_messages_ready{$queues,queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
     and max by (vhost, queue) ($counts_consumers{$queues}) == 0
   for: 15m
   severity: warning

@@ -150,7 +150,7 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 250000'
+          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > 250000'
           for: 30m
           labels:
             severity: critical
@@ -161,7 +161,7 @@ spec:
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{job="rabbitmq"}) == 0
           for: 15m
           labels:

@@ -29,6 +29,10 @@ spec:
         - workers
         - run
       env:
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
         - name: MQ_CH
           value: ''
         - name: MQ_CONNECT_TIMEOUT
@@ -49,10 +53,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
         - name: PYTHONPATH
           value: /src:/app
       envFrom:
@@ -126,6 +126,10 @@ spec:
         - workers
         - wait
       env:
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
         - name: MQ_CH
           value: ''
         - name: MQ_CONNECT_TIMEOUT
@@ -146,10 +150,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
         - name: PYTHONPATH
           value: /src:/app
       envFrom:
@@ -185,6 +185,10 @@ spec:
         - workers
         - produce
       env:
+        - name: NODE_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: spec.nodeName
         - name: MQ_CH
           value: ''
         - name: MQ_CONNECT_TIMEOUT
@@ -205,10 +209,6 @@ spec:
           value: /run/secrets/rabbitmq
         - name: MQ_SOURCE
           value: ''
-        - name: NODE_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: spec.nodeName
         - name: PYTHONPATH
           value: /src:/app
       envFrom:

@@ -20,7 +20,7 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/operations/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
+          expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
           for: 15m
           labels:
             severity: warning
@@ -30,7 +30,7 @@ spec:
             runbook_url: 'docs/operations/alerts.md#rabbitmqqueueunconsumed'
             summary: A queue has messages but no consumers
           expr: |-
-            max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~".+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
+            max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_reconciler_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) == 0
           for: 15m
           labels:

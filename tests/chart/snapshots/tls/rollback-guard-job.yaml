@@ -77,14 +77,14 @@ spec:
             - bash
             - /code/admin/brokers/tools.sh
           env:
-            - name: ERL_MAX_PORTS
-              value: '1024'
-            - name: HOME
-              value: /run/tools
             - name: POD_IPS
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIPs
+            - name: ERL_MAX_PORTS
+              value: '1024'
+            - name: HOME
+              value: /run/tools
             - name: RABBITMQ_CONF_ENV_FILE
               value: /etc/rabbitmq/conf.d/environment.sh
             - name: RABBITMQ_NODENAME

@@ -23,6 +23,8 @@ COLUMNS = (
 )
 BINDING_COLUMNS = "vhost,source,destination,destination_type"
 HEALTHY_STATES = ("running", "idle", "flow")
+CELERY_DELAY_PREFIX = "celery_delayed_"
+"""Celery's countdowns wait in a chain of these queues, which dead-letter into each other."""
 
 Name = tuple[str, str]
 """A virtual host, and the name of a queue or exchange in it."""
@@ -95,7 +97,8 @@ def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Fi
     for queue in queues:
         is_abandoned = queue.exchanges and queue.ready and not queue.consumers
         is_reported = [queue.vhost, queue.name] in release.consumed_queues
-        if is_abandoned and queue.type != "stream" and not is_reported:
+        needs_consumer = queue.type != "stream" and not queue.name.startswith(CELERY_DELAY_PREFIX)
+        if is_abandoned and needs_consumer and not is_reported:
             subject = str(Key("queue", queue.vhost, queue.name))
             message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
             step = "Once it is full, publishing there fails. If its service is gone, delete it."
@@ -147,7 +150,8 @@ def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
     settings = (row.get("effective_policy_definition") or {}) | arguments
     # By convention, NAME.retry holds messages for a while and then returns them to NAME.
     is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
-    if "dead-letter-exchange" not in settings or delayed_queue(row["name"]) or is_retry_queue:
+    is_delay_queue = delayed_queue(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
+    if "dead-letter-exchange" not in settings or is_delay_queue or is_retry_queue:
         return set()
 
     exchange = settings["dead-letter-exchange"]
