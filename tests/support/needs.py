@@ -57,6 +57,11 @@ def missing_package(name: str) -> Callable[[], str | None]:
     return missing
 
 
+def missing_command(name: str) -> Callable[[], str | None]:
+    """Return a check that a command is on PATH."""
+    return lambda: None if shutil.which(name) else f"it needs {name}"
+
+
 def missing_gnupg() -> str | None:
     """Return why GnuPG is unavailable, or None."""
     return None if shutil.which("gpg") and shutil.which("gpg-agent") else "it needs GnuPG"
@@ -113,6 +118,8 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "registry": missing_package("docker-registry"),
     "web": missing_package("caddy"),
     "go": missing_go,
+    "npm": missing_command("npm"),
+    "maven": missing_command("mvn"),
     "gnupg": missing_gnupg,
     "packages": missing_packages,
 }

@@ -1,0 +1,31 @@
+"""One real broker for the clients' tests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from chartproof import Chart
+from tests.admin.deployment import Deployment
+from tests.clients.workers import Workers
+
+
+@pytest.fixture(scope="session")
+def clients_broker(chart: Chart) -> Iterator[Deployment]:
+    """Provide the broker of a release. Use `workers` instead."""
+    deployment = Deployment(chart)
+    with closing(deployment.broker):
+        yield deployment
+
+
+@pytest.fixture
+def workers(clients_broker: Deployment, tmp_path: Path) -> Iterator[Workers]:
+    """Provide workers to install and start, and remove what the test leaves."""
+    with closing(Workers(clients_broker, tmp_path)) as workers:
+        yield workers
+
+    print(workers.output)  # pytest shows it if the test has failed.
+    clients_broker.reset()
