@@ -82,7 +82,6 @@ def test_hook_runs_in_the_workers_image_and_needs_nothing_of_the_release(render:
     release = render({"workerDefaults": CODE | own})
     (job,) = hooks(release, "Job")
     assert job.hook_events == ["pre-install", "pre-upgrade"]
-    assert job.annotations["helm.sh/hook-output-log-policy"] == "hook-failed"
     spec = job.body["spec"]["template"]["spec"]
     assert spec["containers"][0]["image"] == pod(release, "consumer")["containers"][0]["image"]
     assert (spec["serviceAccountName"], spec["nodeSelector"]) == ("default", own["nodeSelector"])

@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from pathlib import Path
 
 import pytest
+import yaml
 
 from chartproof import Manifest, Release, RenderOptions, load_values
+from devcluster import CHART
 from tests.admin.pod import pod_spec
+from tests.support.helm import HELMS, Helm
 
 Render = Callable[..., Release]
 
+LOG_POLICY = "helm.sh/hook-output-log-policy"
 CODE = r"workerDefaults.code.files.shop\.py=pass"
 OWN = f"{CODE},broker.replicas=3,broker.auth.existingSecret=mine"
 SHARED = (
@@ -44,6 +49,26 @@ def test_each_action_runs_its_hooks_in_order(
     found = [*jobs(release, f"pre-{action}"), *jobs(release, f"post-{action}")]
     labels = [job.body["spec"]["template"]["metadata"]["labels"] for job in found]
     assert [each["app.kubernetes.io/component"] for each in labels] == kinds
+
+
+@pytest.mark.parametrize("sets", [OWN, SHARED])
+def test_embedded_helm_as_in_flux_gets_no_log_policy(render: Render, sets: str) -> None:
+    assert LOG_POLICY not in str(render(load_values(sets=[sets])))
+
+
+@pytest.mark.needs("helm3", "helm4")
+@pytest.mark.parametrize("helm", HELMS)
+def test_helm_command_is_told_to_print_the_log_of_every_hook(helm: str, tmp_path: Path) -> None:
+    output = Helm(HELMS[helm], tmp_path)("template", CHART, f"--set={OWN}", "--kube-version=1.34.0")
+    objects = filter(None, yaml.load_all(output, yaml.CSafeLoader))
+    hooks = [each["metadata"] for each in objects if each["kind"] == "Job"]
+
+    policies = {
+        hook["labels"]["app.kubernetes.io/component"]: hook["annotations"][LOG_POLICY]
+        for hook in hooks
+    }
+    always = dict.fromkeys(["preflight", "guard", "await"], "hook-succeeded,hook-failed")
+    assert policies == always | {"code-check": "hook-failed"}
 
 
 def test_first_revision_stores_the_same_rollback_guard_as_a_later_one(

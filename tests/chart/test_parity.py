@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from pathlib import Path
 
@@ -24,9 +25,13 @@ each_case = pytest.mark.parametrize("values", CASES, ids=lambda path: path.stem,
 
 
 def helm_template(helm: Program, values: Path, *options: str) -> str:
-    """Return what `helm template` prints for the chart with a values file."""
+    """Return what `helm template` prints for the chart with a values file.
+
+    That is without the annotation that only the `helm` command gets, which test_hooks.py checks.
+    """
     command: Words = [helm.path(), "template", "release-name", CHART, "-f", values, *options]
-    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    printed = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    return re.sub(r" +helm.sh/hook-output-log-policy: .*\n", "", printed)
 
 
 def documents(stream: str) -> list[object]:

@@ -20,11 +20,9 @@ Argo CD skips it: a sync runs until its PostSync hook can start, and until then 
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "await" "name" $name "annotations" (dict
-        "helm.sh/hook" .events
-        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed"
-        "argocd.argoproj.io/hook" "Skip")) | nindent 2 }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" $ "hook" .events "logs" "hook-succeeded,hook-failed") | fromYaml }}
+  {{- $_ := set $annotations "argocd.argoproj.io/hook" "Skip" }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "await" "name" $name "annotations" $annotations) | nindent 2 }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: {{ add .timeout 300 }}

@@ -47,11 +47,8 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- /* It runs last: once brokers have left, no other hook may refuse. */}}
-  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" (dict
-        "helm.sh/hook" .events
-        "helm.sh/hook-weight" "1"
-        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed")) | nindent 2 }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" $ "hook" .events "weight" 1 "logs" "hook-succeeded,hook-failed") | fromYaml }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" $annotations) | nindent 2 }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: {{ if .mayShrink }}3600{{ else }}300{{ end }}

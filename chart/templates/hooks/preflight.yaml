@@ -33,11 +33,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   {{- /* Before the guard, which may have a sidecar on this image. */}}
-  {{- $annotations := dict
-        "helm.sh/hook" "pre-upgrade"
-        "helm.sh/hook-weight" "-2"
-        "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-        "helm.sh/hook-output-log-policy" "hook-succeeded,hook-failed" }}
+  {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" . "hook" "pre-upgrade" "weight" -2 "logs" "hook-succeeded,hook-failed") | fromYaml }}
   {{- include "rabbitmq-workers.metadata" (merge (dict "name" (print $prefix $suffix "-" $hash) "annotations" $annotations) $scope) | nindent 2 }}
 spec:
   backoffLimit: 0
