@@ -16,6 +16,7 @@ from tests.support import container
 from tests.support.broker import Broker
 from tests.support.container import Container, Mount
 from tests.support.images import broker_image
+from tests.support.tools import install_busybox
 
 Render = Callable[..., Release]
 Preflight = Callable[..., tuple[int, str]]
@@ -35,7 +36,7 @@ def jobs(release: Release) -> list[Manifest]:
 def preflight(render: Render, tmp_path: Path) -> Preflight:
     """Run the hook on the real RabbitMQ with some of `broker`. Returns its exit code and output."""
 
-    def run(**values: Any) -> tuple[int, str]:
+    def run(has_busybox: bool = False, **values: Any) -> tuple[int, str]:
         release = render({"broker": values})
         (job,) = jobs(release)
         (spec,) = job.body["spec"]["template"]["spec"]["containers"]
@@ -47,6 +48,11 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
             (tmp_path / "settings" / name).write_text(text)
 
         image = broker_image()
+        path = image.env["PATH"]
+        if has_busybox:
+            install_busybox(tmp_path / "settings/bin")
+            path = f"{SETTINGS}/bin:{path}"
+
         settings = Mount(str(tmp_path / "settings"), SETTINGS)
         tmp = Mount(str(tmp_path / "tmp"), "/tmp", read_only=False)  # noqa: S108 - in the pod
         epmd, distribution = map(str, free_ports(2))
@@ -54,6 +60,7 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
             command=["bash", f"{SETTINGS}/{Path(spec['command'][1]).name}"],
             mounts=[*image.mounts, settings, tmp],
             env={**image.env, "ERL_EPMD_PORT": epmd, "RABBITMQ_DIST_PORT": distribution}
+            | {"PATH": path}
             | {each["name"]: each["value"] for each in spec.get("env", [])},
             user=image.user,
             group=image.user,
@@ -67,7 +74,8 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
 
 
 @pytest.mark.needs("namespaces", "debian")
-def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -> None:
+@pytest.mark.parametrize("has_busybox", [False, True])
+def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight, has_busybox: bool) -> None:
     lines = [
         "management.tcp.idle_timout = 1",
         "consumer_timeout = 30m",
@@ -75,7 +83,7 @@ def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight) -
         "auth_ldap.dn_lookup_bind.pasword = $(PASSWORD)",
         "log.console.level\t= $(LEVEL)",
     ]
-    code, output = preflight(extraConfig="\n".join(lines), plugins=["rabbitmq_shovle"])
+    code, output = preflight(has_busybox, extraConfig="\n".join(lines), plugins=["rabbitmq_shovle"])
 
     assert code == 1
     assert "- broker.plugins: the image lacks rabbitmq_shovle\n" in output

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import os
+import resource
 import subprocess
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
 import pytest
 
 from chartproof import Release
+from devcluster.broker import install_newest
+from tests.chart.running import ChartBroker
+from tests.support.tools import install_busybox
 
 
 @pytest.fixture
@@ -54,6 +59,64 @@ def test_broker_refuses_to_start_beside_another_nodes_data(script: Path, tmp_pat
     assert f"hostnames: [{old.removeprefix('rabbit@')}]" in refused.stderr
     taken_up = run(env={"HOME": str(tmp_path), "RABBITMQ_NODENAME": old, "POD_NAME": "a-0"})
     assert "messages" not in taken_up.stderr
+
+
+class BrokerOnContainerd2(ChartBroker):
+    """A broker that starts with containerd 2's soft limit on open files."""
+
+    def _prepare(self) -> None:
+        super()._prepare()
+        self.command = ("bash", "-c", 'ulimit -Sn 1024 && exec "$@"', "bash", *self.command)
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_broker_that_starts_with_1024_open_files_holds_1100_connections(release: Release) -> None:
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    with BrokerOnContainerd2(release) as broker, ExitStack() as stack:
+        # Each of pika's connections takes four files here.
+        resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, 8192), hard))
+        stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, (soft, hard))
+
+        password = broker.password("worker")
+        held = [stack.enter_context(broker.connection("worker", password)) for _ in range(1100)]
+
+        assert all(connection.channel().is_open for connection in held)
+
+
+@pytest.mark.parametrize(
+    ("soft", "hard", "expected"),
+    [(1024, 4096, "4096"), (1024, 1073741816, "65536"), (1048576, 1048576, "")],
+)
+def test_open_files_limit_rises_to_at_most_65536_and_never_falls(
+    script: Path, tmp_path: Path, soft: int, hard: int, expected: str
+) -> None:
+    """A function stands in for `ulimit`, since a test may not raise its own hard limit."""
+    (tmp_path / "rabbitmq-server").symlink_to("/bin/true")
+    (tmp_path / "erlang-cookie").write_text("cookie")
+    ulimit = f"ulimit() {{ case $* in -Sn) echo {soft};; -Hn) echo {hard};; *) echo $2;; esac; }}"
+    env = {"HOME": str(tmp_path), "RABBITMQ_NODENAME": "rabbit@a", "POD_NAME": "a-0"}
+    env["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
+
+    command = ["bash", "-c", f'{ulimit}; source "$0"', str(script)]
+    assert subprocess.check_output(command, env=env, text=True).strip() == expected
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker", "debian")
+def test_broker_with_busybox_starts_and_its_peers_can_ask_it(
+    release: Release, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    install_newest()  # This needs Debian's own programs.
+    monkeypatch.setenv("PATH", str(install_busybox(tmp_path / "bin")), prepend=os.pathsep)
+    with ChartBroker(release) as broker:
+        assert broker.accepts("worker", broker.password("worker"))
+
+        node = broker._node
+        name = node.environment["RABBITMQ_NODENAME"]
+        program = f"source {node.settings}/join.sh; peer_state {name}; members_of {name}"
+        output = subprocess.check_output(["bash", "-c", program], env=node.environment, text=True)
+        assert output.split() == ["running", name]
 
 
 def seed_of(

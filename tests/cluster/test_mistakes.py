@@ -33,3 +33,8 @@ def test_broker_that_fits_no_node_is_repaired_by_corrected_values(maintainer: Ma
     sooner = replace(mistake, sets=f"{mistake.sets},reconciler.timeoutSeconds=20")
     with loses_nothing(maintainer.target):
         maintainer.errs_and_corrects(ONE_BROKER, sooner)
+
+
+def test_broker_runs_erlang_as_process_1_like_the_official_image(maintainer: Maintainer) -> None:
+    broker = maintainer.resource("pod", "broker")
+    assert maintainer.kubectl("exec", broker, "--", "cat", "/proc/1/comm").strip() == "beam.smp"

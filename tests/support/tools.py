@@ -77,8 +77,18 @@ ZIZMOR = Program("zizmor", "zizmor", "1.23.1")
 KUBE_SCORE = GoTool("github.com/zegl/kube-score/cmd/kube-score", "v1.20.0")
 KUBECONFORM = GoTool("github.com/yannh/kubeconform/cmd/kubeconform", "v0.8.0")
 PROMTOOL = DebianTool("prometheus", "promtool")
+BUSYBOX = DebianTool("busybox-static", "busybox")
 CADDY = DebianTool("caddy", "caddy")
 DOCKER_REGISTRY = DebianTool("docker-registry", "docker-registry")
+
+
+def install_busybox(folder: Path) -> Path:
+    """Fill a new folder with BusyBox's commands, as Alpine has them, and return it."""
+    folder.mkdir()
+    busybox = shutil.copy(BUSYBOX.path(), folder)
+    for command in set(run([busybox, "--list"]).stdout.split()) - {"busybox"}:
+        (folder / command).symlink_to("busybox")
+    return folder
 
 
 def installed(command: str, package: str) -> Path:

@@ -24,6 +24,8 @@ ENVIRONMENT = {
     "PATH": PATH,
     "HOME": "/var/lib/rabbitmq",
     "LANG": "C.UTF-8",
+    # Makes rabbitmq-server exec Erlang, which is then process 1 and gets SIGTERM itself.
+    "RUNNING_UNDER_SYSTEMD": "true",
 }
 # Upstream's 4.3 refuses transient queues that aren't exclusive, but Debian's build permits them.
 UPSTREAM_DEFAULTS = "deprecated_features.permit.transient_nonexcl_queues = false\n"

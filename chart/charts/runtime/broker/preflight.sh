@@ -62,6 +62,11 @@ find_setting_errors() {
     /^Failed to load advanced configuration/ { print "- broker.advancedConfig: expected one Erlang term and a period" }'
 }
 
+# BusyBox's tr, in the -alpine images, has no [:print:].
+keep_printable() {
+  tr -cd ' -~\n'
+}
+
 copy_settings
 parse_settings >output 2>stderr
 errors=$(
@@ -72,12 +77,12 @@ errors=$(
 
 if [[ $errors ]]; then
   echo "preflight: upgrade refused; the brokers are unchanged"
-  tr -cd '[:print:]\n' <<<"$errors"
+  keep_printable <<<"$errors"
   echo "Correct the values, and upgrade again. If they are right, set broker.preflight.enabled to false."
   exit 1
 elif grep -q '^parsed: ok' output; then
   echo "preflight: RabbitMQ accepts the settings. Their variables and files were not checked"
 else
   echo "preflight: the settings were not checked, because RabbitMQ can't read them outside a broker's pod:"
-  grep -hE '\[error\] <[0-9.]+> (  - |Error)' output | head -n 5 | tr -cd '[:print:]\n'
+  grep -hE '\[error\] <[0-9.]+> (  - |Error)' output | head -n 5 | keep_printable
 fi

@@ -29,6 +29,16 @@ END
   done
 }
 
+# containerd 2 allows 1,024 open files, and each connection takes one. The hard limit may be a
+# billion, and Erlang sizes its tables by the limit, so stop at RabbitMQ's own maximum of ports.
+raise_open_files_limit() {
+  local wanted=65536 hard
+  hard=$(ulimit -Hn)
+  if (($(ulimit -Sn) < wanted)); then
+    ulimit -Sn $((hard < wanted ? hard : wanted))
+  fi
+}
+
 sha256() {
   sha256sum | cut -d ' ' -f 1
 }
@@ -69,4 +79,5 @@ install -m 400 "$cookie" "$HOME/.erlang.cookie"
 trap 'exit 0' TERM
 choose_seed_node
 reconciler_definitions >"$HOME/reconciler.json"
+raise_open_files_limit
 exec rabbitmq-server
