@@ -70,7 +70,6 @@ def installed(
     ("wrong", "right"),
     [
         ({"storageClass": "fsat"}, {"storageClass": "fast"}),
-        ({"storageClass": "fsat"}, {}),
         ({}, {"storageClass": "fast"}),
         ({"size": "8Ti"}, {}),
         ({"accessModes": ["ReadWriteMany"]}, {}),
@@ -85,6 +84,12 @@ def test_corrected_persistence_links_to_the_runbook_for_unbound_claims(
     assert fault.endswith("runbooks.md#pending-claim")
 
 
+def test_upgrade_from_a_wrong_class_to_the_default_links_to_the_runbook(render: Render) -> None:
+    cluster = installed(render, stored(1, storageClass="fsat"), "Pending")
+    (fault,) = faults(render, stored(1), cluster)
+    assert fault.endswith("runbooks.md#pending-claim")
+
+
 def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
     cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
     (fault,) = faults(render, stored(storageClass="fast"), cluster)
@@ -92,10 +97,12 @@ def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Re
 
 
 @pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)
-def test_unbound_claims_that_match_the_values_stop_no_upgrade(
-    render: Render, values: dict[str, object]
+@pytest.mark.parametrize("is_upgrade", [True, False])
+def test_unbound_claims_that_match_the_values_stop_no_upgrade_or_second_install(
+    render: Render, values: dict[str, object], is_upgrade: bool
 ) -> None:
-    assert render(values, installed(render, values, "Pending", "Pending", "Pending")).manifests
+    cluster = installed(render, values, "Pending", "Pending", "Pending", is_upgrade=is_upgrade)
+    assert render(values, cluster).manifests
 
 
 def test_unbound_claims_of_more_brokers_stop_no_install(render: Render) -> None:

@@ -41,8 +41,8 @@ have run. The checks in this file need access to the cluster.
 {{- range $ordinal := until .root.facts.replicas }}
 {{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace (printf "data-%s-%d" $.root.facts.broker $ordinal) }}
 {{- $found := include "rabbitmq-workers.claimSettings" . | fromYaml }}
-{{- /* Kubernetes fills in the default class. */}}
-{{- if and $.live (not $.live.spec.storageClassName) (not $wanted.storageClass) }}{{ $_ := set $found "storageClass" "" }}{{ end }}
+{{- /* Kubernetes fills in the default class. Only a live StatefulSet shows that the claim had asked for another. */}}
+{{- if not (or $wanted.storageClass (($.live).spec).storageClassName) }}{{ $_ := set $found "storageClass" "" }}{{ end }}
 {{- $differs := not (deepEqual (omit $found "labels" "annotations") (omit $wanted "labels" "annotations")) }}
 {{- /* Somebody may have prepared a claim by hand. */}}
 {{- $isOurs := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
