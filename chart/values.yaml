@@ -826,6 +826,11 @@ global:
   imageRegistry: ""
   # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
   imagePullSecrets: []
+  compatibility:
+    openshift:
+      # -- Remove the pods' user and group ids, which OpenShift assigns itself: auto (on OpenShift),
+      # force or disabled
+      adaptSecurityContext: auto
 
 # -- Override the chart name in object names and the app.kubernetes.io/name label
 nameOverride: ""

@@ -25,15 +25,10 @@ broker:
   service:
     type: LoadBalancer
     externalTrafficPolicy: Local
-  podSecurityContext: # as on OpenShift
-    runAsUser: null
-    runAsGroup: null
-    fsGroup: null
-    fsGroupChangePolicy: null
-workerDefaults:
-  podSecurityContext:
-    runAsUser: null
-    runAsGroup: null
+global:
+  compatibility:
+    openshift:
+      adaptSecurityContext: force
 producer:
   existingSecret: producer-environment
   source: orders:read

@@ -20,6 +20,7 @@ Each step takes the root context, and may read the facts of the steps before it.
 {{- include "rabbitmq-workers.facts.workers" . -}}
 {{- include "rabbitmq-workers.facts.workerGroups" . -}}
 {{- include "rabbitmq-workers.facts.ownImages" . -}}
+{{- include "rabbitmq-workers.adaptToOpenShift" . -}}
 {{- include "rabbitmq-workers.facts.resources" . -}}
 {{- include "rabbitmq-workers.facts.logins" . -}}
 {{- include "rabbitmq-workers.facts.externalPorts" . -}}

@@ -52,6 +52,22 @@
 {{- end -}}
 
 {{/*
+Removes the user and group ids from the values of the broker and the workers, from which all other pods take theirs.
+OpenShift assigns each namespace a range of ids, and refuses a pod that names another. Usage: root
+*/}}
+{{- define "rabbitmq-workers.adaptToOpenShift" -}}
+{{- $mode := (((.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" -}}
+{{- $isOpenShift := .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
+{{- if or (eq $mode "force") (and (eq $mode "auto") $isOpenShift) -}}
+{{- range $component := append .facts.workers (dict "values" .Values.broker) -}}
+{{- range $key, $context := pick .values "podSecurityContext" "securityContext" -}}
+{{- $_ := set $component.values $key (omit $context "runAsUser" "runAsGroup" "fsGroup") -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
 Lets a request or a limit be set alone: if the request is above the limit, the one that still has its default follows the
 other. Changes `resources`. Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
 */}}
