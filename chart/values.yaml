@@ -767,11 +767,9 @@ networkPolicy:
     metrics: []
     # -- Peers allowed to use broker.extraPorts
     extraPorts: []
-  # -- Peers that serve DNS; any destination if empty
-  dns:
-    - namespaceSelector:
-        matchLabels:
-          kubernetes.io/metadata.name: kube-system
+  # -- Peers that serve DNS, on port 53 or 5353. If empty, any destination: no selector matches
+  # NodeLocal DNS, whose address differs between clusters
+  dns: []
   externalBroker:
     # -- Peers that host the external broker; any destination if empty
     to: []
@@ -786,7 +784,8 @@ networkPolicy:
       - 15672
   # Additional outgoing traffic: lists of rules, like `egress` in a NetworkPolicy.
   egress:
-    # -- Egress rules for brokers, such as for federation, LDAP or OAuth
+    # -- Egress rules for the brokers, the reconciler and its hooks, such as for federation, LDAP
+    # or a mesh's control plane
     broker: []
     # -- Egress rules for workers, such as for the package index or services that your handlers call
     workers: []

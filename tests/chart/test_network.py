@@ -21,6 +21,7 @@ SHARED = {
     "externalBroker": {"existingSecret": "app", "management": {"existingSecret": "deployer"}},
 }
 NAMESPACE = "kubernetes.io/metadata.name"
+DNS = {53, 5353}
 BETWEEN_BROKERS = {4369, 25672, *range(6000, 6501), *range(35672, 35683)}
 
 
@@ -160,9 +161,15 @@ def test_brokers_reach_each_other_and_no_worker(render: Render) -> None:
 def test_pods_reach_only_dns_outside_the_release(render: Render) -> None:
     release = render(CLOSED)
     for labels in pods(release).values():
-        assert ports_open(release, "egress", labels, "kube-system") == {53}
-        assert ports_open(release, "egress", labels, "elsewhere") == set()
+        assert ports_open(release, "egress", labels, "elsewhere") == DNS
         assert ports_open(release, "ingress", labels, "elsewhere") == set()
+
+
+def test_listed_dns_peers_are_the_only_destinations_outside_the_release(render: Render) -> None:
+    release = render({"networkPolicy": {"enabled": True, "dns": [peer("kube-system")]}})
+    for labels in pods(release).values():
+        assert ports_open(release, "egress", labels, "kube-system") == DNS
+        assert ports_open(release, "egress", labels, "elsewhere") == set()
 
 
 @pytest.mark.parametrize(
@@ -194,16 +201,25 @@ def test_workers_reach_an_external_broker_on_the_listed_ports(render: Render) ->
         {"broker": {"enabled": False}, "externalBroker": external, "networkPolicy": policy}
     )
     producer = pods(release)["producer"]
-    assert ports_open(release, "egress", producer, "brokers") == {5673}
-    assert ports_open(release, "egress", producer, "elsewhere") == set()
+    assert ports_open(release, "egress", producer, "brokers") == {5673, *DNS}
+    assert ports_open(release, "egress", producer, "elsewhere") == DNS
 
 
-def test_worker_egress_rules_do_not_apply_to_brokers(render: Render) -> None:
+@pytest.mark.parametrize(
+    ("key", "components"),
+    [
+        ("workers", {"producer", "consumer", "test", "preflight"}),
+        ("broker", {"broker", "reconciler", "guard", "await", "doctor"}),
+    ],
+)
+def test_pods_with_the_cookie_get_the_egress_rules_of_the_brokers_and_not_of_the_workers(
+    render: Render, key: str, components: set[str]
+) -> None:
     rule = {"to": [peer("database")], "ports": [{"protocol": "TCP", "port": 5432}]}
-    release = render({"networkPolicy": {"enabled": True, "egress": {"workers": [rule]}}})
-    of = pods(release)
-    assert ports_open(release, "egress", of["consumer"], "database") == {5432}
-    assert ports_open(release, "egress", of["broker"], "database") == set()
+    release = render({"networkPolicy": {"enabled": True, "egress": {key: [rule]}}})
+    for component, labels in pods(release).items():
+        expected = {5432, *DNS} if component in components else DNS
+        assert ports_open(release, "egress", labels, "database") == expected, component
 
 
 @pytest.mark.parametrize(

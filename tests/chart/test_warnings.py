@@ -14,6 +14,7 @@ IMAGE = "workerDefaults.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", IMAGE)
 """Values that take no risk."""
 OVERRIDING = ("policies.all.priority=1", "policies.all.definition.dead-letter-exchange=test.dead")
+EXPOSED = "broker.service.type=LoadBalancer,broker.tls.enabled=true,broker.tls.plainListeners=true"
 MQTT = ("broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=8883")
 
 
@@ -54,6 +55,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
             ["broker.tls.enabled=true", *MQTT],
             "broker.extraPorts has mqtt, but broker.tls only covers AMQP, management and metrics",
         ),
+        ([EXPOSED], "it exposes amqp, management, metrics unencrypted"),
         (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
         (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
         (
@@ -160,3 +162,9 @@ def test_a_consumers_classic_queue_without_dead_lettering_is_warned_of(
     crashes, drops = warnings(render_with(*SAFE, "consumer.queues={orders}", classic))
     assert "a message that crashes the worker is redelivered forever" in crashes
     assert "queues.orders.deadLetter.enabled is false" in drops
+
+
+def test_load_balancer_with_only_tls_ports_gets_no_warning_about_plain_listeners(
+    render_with: Callable[..., Release],
+) -> None:
+    assert warnings(render_with(*SAFE, EXPOSED, "broker.service.ports={amqps}")) == []

@@ -29,6 +29,12 @@ WARNING: broker.upgradeGuard.enabled is true, but upgrades are not guarded: brok
 
 {{- if and (ne .service.type "ClusterIP") (not .tls.enabled) }}
 WARNING: broker.service.type is {{ .service.type }} without broker.tls.enabled: passwords and messages leave the cluster unencrypted.
+{{- else if ne .service.type "ClusterIP" }}
+{{- $plain := list }}
+{{- range $.facts.clientService.ports }}{{ if has .protocol (list "amqp" "http") }}{{ $plain = append $plain .name }}{{ end }}{{ end }}
+{{- if $plain }}
+WARNING: broker.service.type is {{ .service.type }} with broker.tls.plainListeners: it exposes {{ join ", " $plain }} unencrypted. List only TLS ports, such as amqps, in broker.service.ports.
+{{- end }}
 {{- end }}
 {{- if and (not .tls.enabled) (or .tls.existingSecret .tls.verifyClients (ne .tls.source "generated")) }}
 WARNING: broker.tls.enabled is false: your other broker.tls values have no effect, and traffic is unencrypted.

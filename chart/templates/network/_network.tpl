@@ -29,12 +29,15 @@ matchExpressions:
 {{- end }}
 {{- end -}}
 
-{{/* The egress rule for DNS. Usage: root */}}
+{{/* The egress rule for DNS. A policy sees the port of the server's pod, which is 5353 on OpenShift. Usage: root */}}
 {{- define "rabbitmq-workers.networkPolicy.dns" -}}
 - ports:
     - port: 53
       protocol: UDP
     - port: 53
+    - port: 5353
+      protocol: UDP
+    - port: 5353
   {{- with .Values.networkPolicy.dns }}
   to:
     {{- toYaml . | nindent 4 }}

@@ -43,8 +43,8 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
-    {{- /* A mesh's sidecar needs the same rules here as in a worker's pod. */}}
-    {{- with $policy.egress.workers }}
+    {{- /* For a mesh's sidecar. These pods hold the Erlang cookie, so they get the brokers' rules, not the workers'. */}}
+    {{- with $policy.egress.broker }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}
