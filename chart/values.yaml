@@ -41,12 +41,11 @@ broker:
   # rollback that changes it moves the replicas of quorum queues and streams. With null, an install
   # has one broker, and an upgrade removes none
   replicas: null
-  # -- Requests and limits. Keep memory equal in both, so that brokers aren't evicted first under
-  # memory pressure
+  # -- Requests and limits. Unless you set it, the memory request is the limit (1Gi without one),
+  # so that brokers aren't evicted first under memory pressure
   resources:
     requests:
       cpu: 250m
-      memory: 1Gi
     limits:
       memory: 1Gi
 

@@ -3,7 +3,6 @@ broker:
   resources:
     requests:
       cpu: 100m
-      memory: 512Mi
     limits:
       memory: 512Mi
   persistence:

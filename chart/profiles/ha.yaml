@@ -13,7 +13,6 @@ broker:
   resources:
     requests:
       cpu: "1"
-      memory: 2Gi
     limits:
       memory: 2Gi
   persistence:

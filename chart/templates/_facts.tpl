@@ -234,6 +234,9 @@ memory: the brokers' thresholds, see broker/_broker.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.resources" -}}
 {{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
+{{- /* Kubernetes would default this request to the limit too, but admission policies look for it in the StatefulSet. */ -}}
+{{- $request := dig "limits" "memory" "1Gi" .facts.resources.broker -}}
+{{- $_ := merge .facts.resources.broker (dict "requests" (dict "memory" $request)) -}}
 {{- range $path, $resources := .facts.resources -}}
 {{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
 {{- end -}}

@@ -74,7 +74,7 @@ other. Changes `resources`. Usage: dict "path" PATH "resources" MAP ["own" RESOU
 {{- define "rabbitmq-workers.fitResources" -}}
 {{- /* As in values.yaml, which a template can't read. */ -}}
 {{- $defaults := dict
-      "broker" (dict "requests.cpu" "250m" "requests.memory" "1Gi" "limits.memory" "1Gi")
+      "broker" (dict "requests.cpu" "250m" "limits.memory" "1Gi")
       "reconciler" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")
       "workerDefaults" (dict "requests.cpu" "50m" "requests.memory" "64Mi" "limits.memory" "256Mi") -}}
 {{- range $key, $default := get $defaults .path | default $defaults.workerDefaults -}}

@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
+import yaml
 
 from chartproof import Release, RenderOptions, load_values
 from devcluster import CHART
+from tests.admin.pod import pod_spec
 from tests.chart.pods import containers, pod_specs
 from tests.chart.refusals import faults
 from tests.chart.test_broker import configuration
+from tests.docs.guide import read_page, section
 
 Render = Callable[..., Release]
 
@@ -94,3 +97,64 @@ def test_broker_limit_that_follows_its_request_sets_the_watermark(
 ) -> None:
     release = render_with("broker.resources.requests.memory=2Gi")
     assert configuration(release)["vm_memory_high_watermark.absolute"] == str(2 * GIB * 60 // 100)
+
+
+@pytest.mark.parametrize("profile", ["", "dev", "ha"])
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ("broker.resources.limits.memory=6Gi", "6Gi"),
+        ("broker.resources.limits.memory=6Gi,broker.resources.requests=null", "6Gi"),
+        ("broker.resources.limits.memory=6Gi,broker.resources.requests.memory=1Gi", "1Gi"),
+        ("broker.resources.limits=null,broker.memoryWatermark=512Mi", "1Gi"),
+    ],
+)
+def test_broker_requests_its_memory_limit_unless_the_request_is_set(
+    render: Render, profile: str, sets: str, expected: str
+) -> None:
+    files = [CHART / f"profiles/{profile}.yaml"] if profile else []
+    release = render(load_values(files, sets=[sets, "broker.persistence.size=8Gi"]))
+    (broker,) = pod_spec(release, "broker")["containers"]
+    assert broker["resources"]["requests"]["memory"] == expected
+
+
+@pytest.mark.parametrize("path", ["broker", "reconciler", "workerDefaults", "consumer"])
+@pytest.mark.parametrize(
+    ("key", "quantity", "spelling"),
+    [
+        ("requests.cpu", "500", "500m"),
+        ("limits.cpu", "100", "100m"),
+        ("requests.cpu", "250M", "250m"),
+        ("requests.memory", "512m", "512Mi"),
+        ("limits.memory", "2", "2Gi"),
+        ("limits.ephemeral-storage", "500m", "500Mi"),
+    ],
+)
+def test_quantity_with_a_wrong_unit_is_refused_with_the_right_spelling(
+    render_with: Render, path: str, key: str, quantity: str, spelling: str
+) -> None:
+    fault = faults(render_with, f"{path}.resources.{key}={quantity}")[-1]
+    assert fault.startswith(f"{path}.resources.{key} is {quantity}, which means")
+    assert spelling in fault.partition("write")[2]
+
+
+@pytest.mark.parametrize(
+    "quantity", ["cpu=99", "cpu=0.5", "cpu=128000m", "memory=0", "memory=134217728", "memory=null"]
+)
+def test_unusual_but_valid_quantity_is_accepted(render_with: Render, quantity: str) -> None:
+    assert render_with(f"consumer.resources.requests.{quantity}").manifests
+
+
+@pytest.mark.parametrize("minimum", [0, 12])
+def test_hpa_that_kubernetes_would_refuse_is_refused_before_the_deployment_shrinks(
+    render: Render, minimum: int
+) -> None:
+    (fault,) = faults(render, {"consumer": {"autoscaling": {"type": "hpa", "minReplicas": minimum}}})
+    assert fault.startswith(f"consumer.autoscaling.minReplicas is {minimum}, ")
+
+
+def test_guides_values_for_a_quota_give_every_container_a_cpu_limit(render: Render) -> None:
+    text = section(read_page("guides/chart/resources.md"), "Fit a quota")
+    release = render(yaml.safe_load(text.split("```")[1].removeprefix("yaml")))
+    for name, pod in pod_specs(release):
+        assert all("cpu" in each["resources"]["limits"] for each in containers(pod)), name

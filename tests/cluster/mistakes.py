@@ -42,7 +42,7 @@ MISTAKES = {
         stops_a_broker=True,
     ),
     "unfit request": Mistake(
-        f"broker.resources.requests.cpu=1000,{GIVE_UP_SOON}", NOT_READY, stops_a_broker=True
+        f"broker.resources.requests.cpu=1000000m,{GIVE_UP_SOON}", NOT_READY, stops_a_broker=True
     ),
     "wrong class": Mistake("broker.persistence.storageClass=fsat", "storageClass"),
 }

@@ -164,13 +164,10 @@ WITHOUT_PODS = (
     "--set=broker.nodeSelector.no=node,reconciler.nodeSelector.no=node",
     "--set=workerDefaults.nodeSelector.no=node",
 )
-HPA = "consumer.autoscaling.type=hpa,consumer.autoscaling"
 JOB = f"workers.{'j' * 40}"
 LEFT_TO_THE_SERVER = [
     ("consumer.resources.requests.cpu=2,consumer.resources.limits.cpu=1", "cpu limit"),
     ("reconciler.resources.requests.cpu=2,reconciler.resources.limits.cpu=1", "cpu limit"),
-    (f"{HPA}.minReplicas=11", "must be greater than or equal to `minReplicas`"),
-    (f"{HPA}.minReplicas=0", "spec.minReplicas: Invalid value: 0"),
     ("broker.service.ipFamilies={IPv4,IPv6}", "'RequireDualStack' or 'PreferDualStack'"),
     (f"workers.{'w' * 64}.role=consumer", "must be no more than 63"),
     (f"{JOB}.role=producer,{JOB}.kind=Job,{JOB}.source=a:b", "must be no more than 63"),
@@ -203,6 +200,19 @@ def test_mistake_without_a_check_is_refused_and_leaves_the_brokers_alone(
     assert error in operator.helm("upgrade", CHART, *WITHOUT_PODS, f"--set={sets}", code=1)
     assert broker_objects() == before
     operator.helm("upgrade", CHART, *WITHOUT_PODS)
+
+
+@pytest.mark.parametrize("profile", ["", "external-broker"])
+def test_every_object_passes_a_client_side_apply(cluster: NodeCluster, profile: str) -> None:
+    operator = Operator(create_target(cluster, f"apply-{profile or 'defaults'}"))
+    values = [f"--values={CHART}/profiles/{profile}.yaml"] if profile else []
+    no_pods = [option for option in WITHOUT_PODS if option.startswith("--set")]
+    manifests = operator.helm("template", CHART, *values, *no_pods)
+
+    output = operator.kubectl("apply", "--filename=-", text=manifests)
+    end(operator.target)
+
+    assert output.count(" created\n") == manifests.count("\nkind: ")
 
 
 def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) -> None:

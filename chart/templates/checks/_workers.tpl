@@ -154,10 +154,16 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports an autoscaler that Kubernetes would accept, but that would never scale. */}}
+{{/* Reports an autoscaler that would never scale. Its Deployment sets no replicas, and so would shrink to one pod. */}}
 {{- define "rabbitmq-workers.checks.autoscaling" -}}
 {{- $root := .root }}
 {{- $scaling := .values.autoscaling }}
+{{- if and (ne $scaling.type "none") (gt (int $scaling.minReplicas) (int $scaling.maxReplicas)) }}
+- {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it, or raise the maximum
+{{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
+- {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod: use at least 1, or set {{ $.path }}.autoscaling.type to keda
+{{- end }}
+
 {{- if and .isJob (ne $scaling.type "none") }}
 - {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}: a Job cannot autoscale; set {{ $.path }}.replicas instead
 {{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .values))) }}
@@ -165,9 +171,6 @@
 {{- else if and (eq $scaling.type "keda") (eq .role "producer") }}
 - {{ $.path }}.autoscaling.type is keda, which scales only consumers: set {{ $.path }}.autoscaling.type to hpa or none
 {{- else if eq $scaling.type "keda" }}
-{{- if gt (int $scaling.minReplicas) (int $scaling.maxReplicas) }}
-- {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it
-{{- end }}
 {{- if not (or $root.facts.hasReconciler (and $scaling.keda.authentication $scaling.keda.managementUrl)) }}
 - {{ $.path }}.autoscaling.type is keda, and broker.enabled is false: set {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl so that KEDA can query the external broker
 {{- else if $scaling.keda.managementUrl }}
