@@ -308,3 +308,10 @@ def test_queue_that_moves_to_another_release_is_no_deletion(
     for pod in (billing.pod, deployment.pod):
         assert pod.reconcile() == []
         assert pod.reconciler.deletions.findings() == []
+
+
+def test_workers_that_move_to_a_user_of_their_own_cause_no_warning(deployment: Deployment) -> None:
+    assert deployment.upgrade({"users": {"app": {}}, "workerDefaults": {"user": "app"}}) == []
+
+    assert deployment.get("permissions", "/", "worker") is None
+    assert deployment.pod.reconciler.deletions.findings() == []

@@ -153,6 +153,7 @@ def test_readme_works_as_typed_in_one_shell(
 
     assert len(set(re.findall(r"^\[pod/(\S+)\] .*Hello World", printed, re.M))) == 3
     assert "snapshots unchanged" in printed
+    assert "roll back" not in printed
 
 
 def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(hello: Target) -> None:

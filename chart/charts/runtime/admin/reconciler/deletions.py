@@ -8,6 +8,7 @@ from admin.common.definitions import Body, Key, key_of, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
+from admin.topology.permissions import SHARED_ROLE
 from admin.topology.plan import Change
 
 LISTED_SECONDS = 3600
@@ -42,6 +43,9 @@ def _may_be_missed(key: Key, actual: Actual) -> bool:
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
     if key.kind == "binding" and _has_twin(key, actual):
+        return False
+    # The values never list these permissions. They go when each worker has a user of its own.
+    if key.kind == "permission" and actual.owned[key] == SHARED_ROLE:
         return False
 
     queue = _generated_for(key, body)
