@@ -75,7 +75,9 @@ def preflight(render: Render, tmp_path: Path) -> Preflight:
 
 @pytest.mark.needs("namespaces", "debian")
 @pytest.mark.parametrize("has_busybox", [False, True])
-def test_every_mistake_in_plugins_and_settings_is_listed(preflight: Preflight, has_busybox: bool) -> None:
+def test_every_mistake_in_plugins_and_settings_is_listed(
+    preflight: Preflight, has_busybox: bool
+) -> None:
     lines = [
         "management.tcp.idle_timout = 1",
         "consumer_timeout = 30m",

@@ -149,7 +149,9 @@ def test_unusual_but_valid_quantity_is_accepted(render_with: Render, quantity: s
 def test_hpa_that_kubernetes_would_refuse_is_refused_before_the_deployment_shrinks(
     render: Render, minimum: int
 ) -> None:
-    (fault,) = faults(render, {"consumer": {"autoscaling": {"type": "hpa", "minReplicas": minimum}}})
+    (fault,) = faults(
+        render, {"consumer": {"autoscaling": {"type": "hpa", "minReplicas": minimum}}}
+    )
     assert fault.startswith(f"consumer.autoscaling.minReplicas is {minimum}, ")
 
 

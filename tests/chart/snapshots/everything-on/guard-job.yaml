@@ -6,7 +6,6 @@ metadata:
     example.com/owner: orders
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
     helm.sh/hook-weight: '1'
   labels:
     app.kubernetes.io/component: guard

@@ -20,6 +20,9 @@ spec:
         - port: 53
           protocol: UDP
         - port: 53
+        - port: 5353
+          protocol: UDP
+        - port: 5353
       to:
         - namespaceSelector: {}
           podSelector:
@@ -55,7 +58,7 @@ spec:
               app.kubernetes.io/instance: release-name
               app.kubernetes.io/name: messaging
     - ports:
-        - port: 5432
+        - port: 636
           protocol: TCP
   ingress:
     - from:

@@ -20,6 +20,9 @@ spec:
         - port: 53
           protocol: UDP
         - port: 53
+        - port: 5353
+          protocol: UDP
+        - port: 5353
       to:
         - namespaceSelector: {}
           podSelector:

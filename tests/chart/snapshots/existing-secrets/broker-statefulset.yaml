@@ -140,6 +140,7 @@ spec:
               mountPath: /run/secrets/rabbitmq-tls
       enableServiceLinks: false
       securityContext:
+        fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault

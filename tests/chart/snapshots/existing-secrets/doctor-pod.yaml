@@ -62,6 +62,7 @@ spec:
   enableServiceLinks: false
   restartPolicy: Never
   securityContext:
+    fsGroupChangePolicy: OnRootMismatch
     runAsNonRoot: true
     seccompProfile:
       type: RuntimeDefault

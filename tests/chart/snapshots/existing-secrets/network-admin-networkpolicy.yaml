@@ -17,10 +17,9 @@ spec:
         - port: 53
           protocol: UDP
         - port: 53
-      to:
-        - namespaceSelector:
-            matchLabels:
-              kubernetes.io/metadata.name: kube-system
+        - port: 5353
+          protocol: UDP
+        - port: 5353
     - ports:
         - port: 8080
       to:
@@ -51,8 +50,6 @@ spec:
             matchLabels:
               app.kubernetes.io/instance: release-name
               app.kubernetes.io/name: rabbitmq-workers
-    - ports:
-        - port: 443
   ingress:
     - from:
         - podSelector:

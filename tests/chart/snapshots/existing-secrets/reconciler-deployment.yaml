@@ -89,6 +89,7 @@ spec:
               mountPath: /run/secrets/rabbitmq
       enableServiceLinks: false
       securityContext:
+        fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault

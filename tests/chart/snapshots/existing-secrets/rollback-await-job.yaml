@@ -6,7 +6,6 @@ metadata:
     argocd.argoproj.io/hook: Skip
     helm.sh/hook: post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
   labels:
     app.kubernetes.io/component: await
     app.kubernetes.io/instance: release-name
@@ -69,6 +68,7 @@ spec:
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
+        fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
         seccompProfile:
           type: RuntimeDefault

@@ -17,10 +17,9 @@ spec:
         - port: 53
           protocol: UDP
         - port: 53
-      to:
-        - namespaceSelector:
-            matchLabels:
-              kubernetes.io/metadata.name: kube-system
+        - port: 5353
+          protocol: UDP
+        - port: 5353
     - ports:
         - port: 5671
         - port: 5672
