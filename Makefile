@@ -126,10 +126,10 @@ docs: .venv/ready ## regenerate the values tables and the rule reference
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages
 	$(BIN)/python -m scripts.vendor $(ARGS)
 
+##@ Now and then:
+
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
-
-##@ Now and then:
 
 # Coverage data looks like a leak, and a file that shadows an import shadows coverage's too.
 # Python 3.11 stalls traced code while a stuck handler's interrupt is pending.
