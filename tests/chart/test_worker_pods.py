@@ -168,7 +168,7 @@ def test_root_vhost_overrides_the_vhost_of_an_external_url(
 ) -> None:
     external = ("broker.enabled=false", "externalBroker.url=amqp://u:p@h/shop")
     secret = render_with(*external, "consumer.vhost=/").get("Secret", "consumer")
-    assert secret.body["stringData"]["MQ_URL"] == "amqp://u:p@h/%2F"
+    assert secret.body["stringData"]["MQ_URL"] == "amqp://u:p@h"
 
 
 @pytest.mark.parametrize("component", ["broker", "producer", "consumer"])

@@ -243,9 +243,9 @@ def test_worker_connects_to_the_vhost_of_its_queue(render: Render) -> None:
             "workers": {"mails": {"role": "producer", "queue": "mails", "vhost": "shop/eu"}},
         }
     )
-    for name, path in (("consumer", "shop%2Feu"), ("mails", "shop%2Feu"), ("producer", "")):
+    for name, path in (("consumer", "/shop%2Feu"), ("mails", "/shop%2Feu"), ("producer", "")):
         url = release.get("Secret", name).body["stringData"]["MQ_URL"]
-        assert url.endswith(f":5672/{path}")
+        assert url.endswith(f":5672{path}")
     queues = {each["name"]: each["vhost"] for each in desired(release)["queues"]}
     assert (queues["orders"], queues["mails"], queues["test"]) == ("shop/eu", "shop/eu", "/")
     (worker,) = (user for user in desired(release)["users"] if user["role"] == "worker")

@@ -141,7 +141,7 @@ With `values`, KEYS are those of its secretKeys.
 
 {{- range .values.envFrom }}
 {{- $theirs := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
-{{- if and $ours $theirs (ne (splitList "@" $ours | last) (splitList "@" $theirs | last)) }}
+{{- if and $ours $theirs (ne (splitList "@" $ours | last | trimSuffix "/") (splitList "@" $theirs | last | trimSuffix "/")) }}
 - {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's: to use it, name a Secret with that key in {{ $.path }}.existingSecret; to ignore it, set {{ $.path }}.env.MQ_URL to ""
 {{- end }}
 {{- end }}
