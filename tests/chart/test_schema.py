@@ -269,7 +269,9 @@ def test_a_workers_list_entries_need_the_fields_that_kubernetes_requires(
         render({"consumer": {key: [{}]}})
 
 
-@pytest.mark.parametrize("quantity", ["1.5Gi", "500M", "1e9", "1500m", ".5Gi", "1073741824"])
+@pytest.mark.parametrize(
+    "quantity", ["1.5Gi", "500M", "1e9", "1288490188800m", ".5Gi", "1073741824"]
+)
 def test_a_quantity_is_any_that_kubernetes_knows(
     render: Callable[..., Release], quantity: str
 ) -> None:
