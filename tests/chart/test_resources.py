@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 import yaml
 
-from chartproof import Release, RenderOptions, load_values
+from chartproof import Release, RenderOptions, ValuesError, load_values
 from devcluster import CHART
 from tests.admin.pod import pod_spec
 from tests.chart.pods import containers, pod_specs
@@ -143,6 +143,14 @@ def test_quantity_with_a_wrong_unit_is_refused_with_the_right_spelling(
 )
 def test_unusual_but_valid_quantity_is_accepted(render_with: Render, quantity: str) -> None:
     assert render_with(f"consumer.resources.requests.{quantity}").manifests
+
+
+@pytest.mark.parametrize("path", ["broker", "reconciler", "consumer"])
+def test_misspelled_limits_are_refused_since_helm_3_would_drop_them(
+    render_with: Render, path: str
+) -> None:
+    with pytest.raises(ValuesError, match=rf"{path}\.resources.*limit"):
+        render_with(f"{path}.resources.limit.memory=2Gi")
 
 
 @pytest.mark.parametrize("minimum", [0, 12])
