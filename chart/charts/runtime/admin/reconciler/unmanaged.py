@@ -93,7 +93,10 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
         )
     else:
         command = _delete_command([key], release)
-        step = f"Use a new name, or empty it and have it declared again: {command}"
+        step = (
+            "Use a new name. Or stop its producers, and its consumers once it is empty. "
+            f"Then delete it, to have it declared again: {command}"
+        )
 
     if setting != "type":
         return Finding("warning", DIFFERS, str(key), message, step)
