@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.cache import cache_dir
+from devcluster.host.cache import cache_dir
 from tests.support.clones import clone_project
 
 SAMPLE = (

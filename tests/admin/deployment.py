@@ -13,7 +13,7 @@ from admin.reconciler.status import Status
 from admin.topology.objects import delay_queue_names
 from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
-from devcluster.broker import install_newest
+from devcluster.host.broker import install_newest
 from tests.admin.pod import Secrets
 from tests.chart.running import ChartBroker
 

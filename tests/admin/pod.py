@@ -20,8 +20,8 @@ from admin.reconciler.status import Status, fetch_status
 from admin.topology.objects import build_topology
 from admin.topology.permissions import build_permissions
 from chartproof import Release
-from devcluster.forward import free_ports
-from devcluster.process_group import ProcessGroup
+from devcluster.host.forward import free_ports
+from devcluster.host.process_group import ProcessGroup
 from tests.support.waiting import wait_until
 
 Secrets = Mapping[str, Mapping[str, str]]

@@ -28,7 +28,7 @@ from hypothesis.stateful import (
 from admin.common.findings import EDITED, LEFTOVER, REFUSED
 from admin.reconciler.pause import pause, resume
 from admin.topology.policies import name_without_limits
-from devcluster.broker import install_newest
+from devcluster.host.broker import install_newest
 from tests.admin.deployment import ALWAYS_THERE, EVERYTHING, OPERATOR, Deployment, Values
 
 PASSWORDS = ("one", "two", "three")

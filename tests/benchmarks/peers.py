@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 from tests.benchmarks.measure import Command
 from tests.support.go import go
 from tests.support.go_modules import HELM_UNITTEST

@@ -19,9 +19,9 @@ from typing import Any
 from chartproof.chart.values import merge
 from chartproof.errors import ChartproofError
 from devcluster import CHART
-from devcluster.ledger import Ledger
-from devcluster.logs import Line
-from devcluster.watch import COMPONENT, Watch, name
+from devcluster.release.ledger import Ledger
+from devcluster.release.logs import Line
+from devcluster.release.watch import COMPONENT, Watch, name
 from tests.cluster import addons
 from tests.cluster.node_logs import following
 from tests.cluster.nodes import private_cluster

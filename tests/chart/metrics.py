@@ -15,7 +15,7 @@ from admin.reconciler import server
 from admin.reconciler.loop import Loop
 from admin.reconciler.reconciler import Reconciler
 from chartproof import Release
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from tests.rabbitmq_workers.worker_process import WorkerProcess, ask
 from tests.support import promql
 from tests.support.broker import Broker

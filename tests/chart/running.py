@@ -15,7 +15,7 @@ from pika.exceptions import AMQPConnectionError
 from admin.common.findings import Finding
 from admin.reconciler.status import Status
 from chartproof import Release
-from devcluster.processes import BROKER_HOME, SECRETS
+from devcluster.engines.processes import BROKER_HOME, SECRETS
 from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted
 from tests.support.broker import Broker
 

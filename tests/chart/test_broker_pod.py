@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release
-from devcluster.broker import install_newest
+from devcluster.host.broker import install_newest
 from tests.chart.pods import container
 from tests.chart.running import erlang
 

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from chartproof import Release
-from devcluster.pods import Body, read_variables, write_volumes
-from devcluster.standin import is_broker
+from devcluster.engines.pods import Body, read_variables, write_volumes
+from devcluster.host.standin import is_broker
 from tests.admin.pod import pod_spec
 from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces
 from tests.support.container import Container, Mount, start

@@ -15,7 +15,7 @@ import yaml
 
 from chartproof import Chart, merge, render
 from chartproof.paths import dig
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from tests.support.charts import rendering_cases
 from tests.support.tools import HELM3, HELM4, KUBE_SCORE
 from tests.support.words import Words

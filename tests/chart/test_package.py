@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from chartproof import Chart, Release
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from tests.admin.pod import pod_spec
 from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words

@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from chartproof import Chart, Release, load_values, render
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases
 from tests.support.tools import HELM3, HELM4, KUBECONFORM, kubernetes_schemas

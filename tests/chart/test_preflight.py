@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from chartproof import Manifest, Release, RenderOptions
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from tests.support import container
 from tests.support.broker import Broker
 from tests.support.container import Container, Mount

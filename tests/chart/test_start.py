@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import Release
-from devcluster.broker import install_newest
+from devcluster.host.broker import install_newest
 from tests.chart.running import ChartBroker
 from tests.support.tools import install_busybox
 

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from installer import wait_for_login
 from tests.support.broker import Broker
 

@@ -9,7 +9,7 @@ import venv
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 
 PROGRAMS = Path(__file__).with_name("programs")
 PYTHON_LIBRARIES = ("celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2")

@@ -11,8 +11,8 @@ from typing import Any
 import yaml
 
 from chartproof.chart.values import merge
-from devcluster.pods import pod_spec, read_variables
-from devcluster.process_group import ProcessGroup
+from devcluster.engines.pods import pod_spec, read_variables
+from devcluster.host.process_group import ProcessGroup
 from tests.admin.deployment import Deployment
 from tests.clients.libraries import PROGRAMS
 from tests.docs.guide import read_files

@@ -15,16 +15,16 @@ from typing import Any
 
 import yaml
 
-from devcluster import oci
 from devcluster.engine import Image
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.files import CONFIG
-from devcluster.node.layout import SERVICES
-from devcluster.node.machine import ENVIRONMENT, inside
-from devcluster.node.pki import kubeconfig, save_secret
-from devcluster.oci import Entry
-from devcluster.watch import connect
+from devcluster.engines import oci
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.files import CONFIG
+from devcluster.engines.node.layout import SERVICES
+from devcluster.engines.node.machine import ENVIRONMENT, inside
+from devcluster.engines.node.pki import kubeconfig, save_secret
+from devcluster.engines.oci import Entry
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import connect
 from tests.cluster.releases import helm
 from tests.support import programs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, GoModule

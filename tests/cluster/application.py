@@ -15,7 +15,7 @@ import yaml
 from chartproof.chart.values import merge
 from chartproof.paths import dig
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.argo_cd import argo_cd
 from tests.cluster.operators import Operator
 from tests.cluster.reader import reader

@@ -11,10 +11,10 @@ from typing import Any
 
 import yaml
 
-from devcluster.forward import free_ports
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.machine import init_pid
-from devcluster.node.pki import kubeconfig, save_secret
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.machine import init_pid
+from devcluster.engines.node.pki import kubeconfig, save_secret
+from devcluster.host.forward import free_ports
 from tests.cluster.operators import Operator
 from tests.cluster.releases import create_target, end
 from tests.support.helm import homes

@@ -12,10 +12,10 @@ from typing import IO
 
 import pytest
 
-from devcluster.cache import cache_dir, locked
-from devcluster.debian import install_missing
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.engine import NodeEngine
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.engine import NodeEngine
+from devcluster.host.cache import cache_dir, locked
+from devcluster.host.debian import install_missing
 from tests.cluster import addons
 from tests.cluster.nodes import named, start_nodes
 from tests.support import schedule

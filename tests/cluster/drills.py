@@ -17,15 +17,17 @@ import pytest
 import yaml
 
 from chartproof.shell import run
-from devcluster import CHART, oci, standin
+from devcluster import CHART
 from devcluster.engine import Image
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.files import VOLUMES
-from devcluster.node.images import BROKER_ROOT
-from devcluster.node.machine import inside
-from devcluster.node.volumes import SELECTED_NODE
-from devcluster.programs import Program
-from devcluster.watch import COMPONENT, name
+from devcluster.engines import oci
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.files import VOLUMES
+from devcluster.engines.node.images import BROKER_ROOT
+from devcluster.engines.node.machine import inside
+from devcluster.engines.node.volumes import SELECTED_NODE
+from devcluster.host import standin
+from devcluster.host.programs import Program
+from devcluster.release.watch import COMPONENT, name
 from tests.cluster.nodes import private_cluster
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.reader import FULLNAME, Reader, reader

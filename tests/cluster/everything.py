@@ -20,12 +20,12 @@ from kr8s.objects import (
 
 from chartproof import Chart
 from chartproof.shell import run
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.files import PAUSE_IMAGE
-from devcluster.node.machine import ctr
-from devcluster.node.volumes import PROVISIONER
-from devcluster.watch import connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.files import PAUSE_IMAGE
+from devcluster.engines.node.machine import ctr
+from devcluster.engines.node.volumes import PROVISIONER
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import worker_image_name
 from tests.support.custom_resources import definition

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.watch import Watch
 from tests.cluster.application import Application, application
 from tests.cluster.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
 from tests.support.certificates import Authority

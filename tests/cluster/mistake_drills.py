@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
 from tests.cluster.drills import OnCall
 from tests.cluster.mistakes import GIVE_UP_SOON, MISTAKES, NOT_READY, Maintainer, installed
 from tests.cluster.operators import WAIT_OPTIONS

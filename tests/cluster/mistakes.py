@@ -7,7 +7,7 @@ import shlex
 from dataclasses import dataclass
 
 from devcluster import CHART
-from devcluster.helm import Target
+from devcluster.release.helm import Target
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.releases import GENTLE_RATE, worker_image
 

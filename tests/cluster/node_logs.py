@@ -16,8 +16,8 @@ from itertools import product
 from pathlib import Path
 from typing import BinaryIO
 
-from devcluster.logs import Line
-from devcluster.node.layout import ClusterLayout
+from devcluster.engines.node.layout import ClusterLayout
+from devcluster.release.logs import Line
 
 POLL_SECONDS = 0.2
 

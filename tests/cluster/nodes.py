@@ -11,10 +11,10 @@ import yaml
 from chartproof import Chart
 from chartproof.chart.rendering.render import render
 from devcluster import CHART
-from devcluster.images import build_worker_image, image_references, image_values
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.engine import NodeEngine
-from devcluster.node.layout import ClusterLayout, cluster_layout
+from devcluster.engines.images import build_worker_image, image_references, image_values
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.engine import NodeEngine
+from devcluster.engines.node.layout import ClusterLayout, cluster_layout
 from devcluster.progress import Progress
 from tests.cluster.releases import worker_image
 

@@ -8,9 +8,9 @@ import tempfile
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster import images
-from devcluster.debian import install_missing
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines import images
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.debian import install_missing
 from tests.docs.guide import Command, read_page, section, steps
 from tests.support import programs
 from tests.support.make import make

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from devcluster import CHART
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.own_images import FULLNAME, load_images
 from tests.cluster.releases import create_target, end, rabbitmqctl, wait_for

@@ -8,11 +8,11 @@ import tempfile
 from kr8s.objects import Pod, Service
 
 from chartproof.shell import run
-from devcluster.cache import locked
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.images import PYTHON_VERSION
-from devcluster.watch import connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.images import PYTHON_VERSION
+from devcluster.host.cache import locked
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import connect
 from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
 from tests.cluster.visitors import NON_ROOT_USER, RESTRICTED
 from tests.support.tools import KUBECTL

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end, wait_for, worker_image
 from tests.docs.guide import read_files

@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.helm import Target
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.programs import Program
-from devcluster.watch import Watch, connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.programs import Program
+from devcluster.release.helm import Target
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
 from tests.docs.guide import Outcome, follow
 from tests.support.helm import homes

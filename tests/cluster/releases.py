@@ -16,13 +16,13 @@ from kr8s.objects import Namespace, Pod, Secret
 
 from chartproof import shell
 from devcluster.engine import Cluster
-from devcluster.helm import Target
-from devcluster.install import ensure_namespace
-from devcluster.ledger import Ledger
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.machine import ctr
-from devcluster.programs import Program
-from devcluster.watch import Watch, connect, container_statuses
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.machine import ctr
+from devcluster.host.programs import Program
+from devcluster.release.helm import Target
+from devcluster.release.install import ensure_namespace
+from devcluster.release.ledger import Ledger
+from devcluster.release.watch import Watch, connect, container_statuses
 from tests.cluster.node_logs import following
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
-from devcluster.programs import Program
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.programs import Program
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image

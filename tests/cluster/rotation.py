@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from devcluster.helm import Target
-from devcluster.watch import Watch
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.releases import loses_nothing, rabbitmqctl, wait_for
 
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, worker_image
 from tests.docs.guide import read_page

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster import addons
 from tests.cluster.releases import sizes, wait_for
 from tests.cluster.shared_broker import platform_reader, read_guide

@@ -21,7 +21,7 @@ from chartproof.lint.options import LintOptions
 from chartproof.lint.release_size import secret_size
 from chartproof.lint.run import lint
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.drills import BROKER, OnCall
 from tests.cluster.operators import Operator

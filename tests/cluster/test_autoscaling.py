@@ -10,9 +10,9 @@ import pytest
 import yaml
 from kr8s.objects import HorizontalPodAutoscaler, new_class
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (

@@ -10,9 +10,9 @@ import yaml
 from cryptography import x509
 from kr8s.objects import Pod, Secret, new_class
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch, connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch, connect
 from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import GENTLE_RATE, create_target, end, helm, wait_for, worker_image

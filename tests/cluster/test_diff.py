@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from kr8s.objects import Deployment
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.programs import Program
-from devcluster.watch import connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.programs import Program
+from devcluster.release.helm import Target
+from devcluster.release.watch import connect
 from tests.chartproof.diff.planted import planted
 from tests.cluster.releases import create_target
 from tests.support.inline import write_chart

@@ -12,9 +12,9 @@ import pytest
 import yaml
 
 from chartproof.chart.values import load_values, merge
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster import everything
 from tests.cluster.everything import CHART, SIZES
 from tests.cluster.package_index import package_index

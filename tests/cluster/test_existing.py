@@ -7,8 +7,8 @@ import subprocess
 import pytest
 from kr8s.objects import PersistentVolumeClaim
 
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import create_target
 from tests.support.tools import HELM4

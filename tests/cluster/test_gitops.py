@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.application import PAGE, application
 from tests.cluster.operators import Operator
 from tests.cluster.reader import reader

@@ -11,9 +11,9 @@ import pytest
 import yaml
 from kr8s.objects import Pod
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import create_target, end, helm, wait_for, worker_image
 from tests.rabbitmq_workers.handlers import hanging

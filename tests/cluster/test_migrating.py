@@ -19,9 +19,9 @@ from kr8s.objects import Pod
 
 from chartproof import Chart
 from chartproof.chart.rendering.render import render
-from devcluster.images import image_references
-from devcluster.node.cluster import NodeCluster
-from devcluster.standin import is_broker
+from devcluster.engines.images import image_references
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.standin import is_broker
 from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETRY, Arrival

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.mistakes import MISTAKES, Maintainer, installed
 from tests.cluster.releases import create_target, end, loses_nothing
 

@@ -17,16 +17,16 @@ from kr8s.objects import Node, PersistentVolume, PersistentVolumeClaim, Pod, Ser
 
 from chartproof.errors import ChartproofError
 from devcluster.engine import requested_version
-from devcluster.node import network
-from devcluster.node.api import Api
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.engine import NodeEngine
-from devcluster.node.images import PYTHON_BASE, python_image
-from devcluster.node.layout import cluster_layout
-from devcluster.node.machine import init_pid
-from devcluster.programs import DEFAULT_KUBERNETES
+from devcluster.engines.node import network
+from devcluster.engines.node.api import Api
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.engine import NodeEngine
+from devcluster.engines.node.images import PYTHON_BASE, python_image
+from devcluster.engines.node.layout import cluster_layout
+from devcluster.engines.node.machine import init_pid
+from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
-from devcluster.watch import connect
+from devcluster.release.watch import connect
 from tests.cluster.conftest import CLUSTER_NAME, traces
 from tests.cluster.nodes import named
 from tests.cluster.releases import TIMEOUT_SECONDS, wait_for

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from devcluster.node import network
-from devcluster.node.layout import cluster_layout
+from devcluster.engines.node import network
+from devcluster.engines.node.layout import cluster_layout
 
 
 @pytest.mark.needs("cluster")

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.own_images import FULLNAME, PAGE, load_images
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end, wait_for

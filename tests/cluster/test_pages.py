@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from kr8s.objects import PersistentVolumeClaim, Pod
 
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import end, wait_for, worker_image

@@ -14,9 +14,9 @@ import pytest
 
 from chartproof.publish.package import SigningKey, package
 from chartproof.shell import run
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.package_index import package_index
 from tests.cluster.releases import wait_for

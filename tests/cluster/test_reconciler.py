@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster import operators
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.releases import (

@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
-from devcluster.programs import Program
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.programs import Program
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.reader import FULLNAME, Reader, reader
 from tests.cluster.releases import end

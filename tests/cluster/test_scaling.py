@@ -17,9 +17,9 @@ import yaml
 
 from chartproof.chart.values import merge
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.volumes import SELECTED_NODE
-from devcluster.watch import Watch, name, pod_status
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.volumes import SELECTED_NODE
+from devcluster.release.watch import Watch, name, pod_status
 from tests.cluster import operators
 from tests.cluster.operators import WAIT_OPTIONS
 from tests.cluster.releases import (

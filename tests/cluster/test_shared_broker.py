@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.helm import Target
-from devcluster.logs import Line
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.logs import Line
 from tests.cluster.node_logs import following
 from tests.cluster.reader import Reader
 from tests.cluster.releases import GENTLE_RATE, loses_nothing, wait_for

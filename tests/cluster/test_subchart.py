@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.reader import Reader, reader
 from tests.cluster.releases import end
 from tests.docs.guide import read_page, section

@@ -11,12 +11,12 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.clients import write_clients
-from devcluster.forward import free_ports
-from devcluster.images import build_worker_image, extend_worker_image
-from devcluster.node.cluster import NodeCluster
-from devcluster.programs import DEFAULT_KUBERNETES
+from devcluster.engines.images import build_worker_image, extend_worker_image
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.host.forward import free_ports
+from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
+from devcluster.release.clients import write_clients
 from tests.cluster.everything import tag
 from tests.cluster.reader import FULLNAME
 from tests.cluster.releases import create_target, end, wait_for

@@ -18,14 +18,14 @@ import pytest
 import yaml
 from kr8s.objects import ConfigMap
 
-from devcluster.helm import Target
-from devcluster.images import build_worker_image, image_values
-from devcluster.ledger import auditing
-from devcluster.node.cluster import NodeCluster
-from devcluster.node.layout import ClusterLayout
-from devcluster.node.machine import init_pid
+from devcluster.engines.images import build_worker_image, image_values
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engines.node.layout import ClusterLayout
+from devcluster.engines.node.machine import init_pid
 from devcluster.progress import Progress
-from devcluster.watch import COMPONENT, Watch
+from devcluster.release.helm import Target
+from devcluster.release.ledger import auditing
+from devcluster.release.watch import COMPONENT, Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
 from tests.cluster.nodes import named
 from tests.cluster.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for

@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 import yaml
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch, name
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import reader
 from tests.cluster.releases import (

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from kr8s.objects import Pod
 
-from devcluster.install import ensure_namespace
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import connect
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.install import ensure_namespace
+from devcluster.release.watch import connect
 from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
 
 # Connects to each HOST:PORT it is given and prints those that answer.

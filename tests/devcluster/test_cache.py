@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.cache import locked, once, private
+from devcluster.host.cache import locked, once, private
 
 
 def test_private_folder_is_readable_only_by_its_owner(tmp_path: Path) -> None:

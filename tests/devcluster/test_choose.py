@@ -9,11 +9,11 @@ import pytest
 import yaml
 
 from chartproof.errors import InputError
-from devcluster import choose as module
-from devcluster.choose import NoClusterError, candidates, choose, running_engine
-from devcluster.context import find
 from devcluster.down import remove_clusters, remove_release
 from devcluster.engine import Problem
+from devcluster.engines import choose as module
+from devcluster.engines.choose import NoClusterError, candidates, choose, running_engine
+from devcluster.engines.context import find
 from devcluster.progress import Progress
 from tests.devcluster.conftest import printed
 

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from chartproof.errors import ChartproofError, InputError
-from devcluster.choose import candidates, choose
-from devcluster.debian import Root, install_missing, mirror
+from devcluster.engines.choose import candidates, choose
 from devcluster.errors import DownloadError
+from devcluster.host.debian import Root, install_missing, mirror
 from tests.devcluster.standins import StandIns
 
 pytestmark = pytest.mark.usefixtures("cache")

@@ -6,10 +6,10 @@ from pathlib import Path
 import pytest
 
 from chartproof.errors import ChartproofError
-from devcluster.choose import candidates, choose
-from devcluster.docker import K3dEngine, KindEngine
 from devcluster.engine import Image, Problem
-from devcluster.programs import KIND
+from devcluster.engines.choose import candidates, choose
+from devcluster.engines.docker import K3dEngine, KindEngine
+from devcluster.host.programs import KIND
 from devcluster.progress import Progress
 from tests.devcluster.standins import StandIns
 

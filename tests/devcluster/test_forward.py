@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from devcluster.forward import LOOPBACK, forward_in_background, free_ports, listen
+from devcluster.host.forward import LOOPBACK, forward_in_background, free_ports, listen
 
 
 def test_free_port_that_no_server_has_bound_yet_is_not_given_out_again(

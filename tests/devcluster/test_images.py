@@ -6,7 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.images import build_arguments, build_worker_image, context_hash, extend_worker_image
+from devcluster.engines.images import (
+    build_arguments,
+    build_worker_image,
+    context_hash,
+    extend_worker_image,
+)
 from devcluster.progress import Progress
 from tests.devcluster.standins import StandIns
 

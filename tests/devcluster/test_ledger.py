@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from devcluster.ledger import Ledger, Result, format_result
-from devcluster.logs import Line
+from devcluster.release.ledger import Ledger, Result, format_result
+from devcluster.release.logs import Line
 
 
 def line_of(entry: dict[str, object], *, whole: bool = True, early: bool = False) -> Line:
@@ -132,5 +132,5 @@ def test_settle_waits_while_a_slow_consumer_catches_up_and_ignores_later_confirm
         polls.append(seconds)
 
     clock = SimpleNamespace(sleep=sleep, monotonic=lambda: 40 * len(polls))
-    monkeypatch.setattr("devcluster.ledger.time", clock)
+    monkeypatch.setattr("devcluster.release.ledger.time", clock)
     assert ledger.settle(timeout_s=60).lost_ranges == ["5f0c-6"]

@@ -13,8 +13,8 @@ import httpx
 import kr8s
 import pytest
 
-from devcluster import logs as follow
-from devcluster.logs import FileFollower, Line, PodFollower
+from devcluster.release import logs as follow
+from devcluster.release.logs import FileFollower, Line, PodFollower
 from tests.support.waiting import wait_until
 
 

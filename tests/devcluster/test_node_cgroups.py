@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.node.cgroups import is_v2, make_cgroup, remove_cgroup
-from devcluster.node.layout import NodeLayout
+from devcluster.engines.node.cgroups import is_v2, make_cgroup, remove_cgroup
+from devcluster.engines.node.layout import NodeLayout
 
 NODE = NodeLayout("testing", 2, Path("/unused"))
 

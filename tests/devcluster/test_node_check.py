@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from chartproof.errors import ChartproofError
-from devcluster.cache import locked
 from devcluster.engine import Problem
-from devcluster.node.check import namespaces_problem, node_error
-from devcluster.node.engine import NodeEngine
-from devcluster.node.layout import NodeLayout, cluster_layout
+from devcluster.engines.node.check import namespaces_problem, node_error
+from devcluster.engines.node.engine import NodeEngine
+from devcluster.engines.node.layout import NodeLayout, cluster_layout
+from devcluster.host.cache import locked
 
 Usage = namedtuple("Usage", "total used free")
 
@@ -50,9 +50,9 @@ def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPat
     """Give a machine that meets every requirement, with an empty cache."""
     monkeypatch.setenv("DEVCLUSTER_CACHE", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "linux")
-    monkeypatch.setattr("devcluster.node.check.namespaces_problem", lambda: None)
-    monkeypatch.setattr("devcluster.node.check.file_system", lambda _: "xfs")
-    monkeypatch.setattr("devcluster.node.check.packages_problem", lambda: None)
+    monkeypatch.setattr("devcluster.engines.node.check.namespaces_problem", lambda: None)
+    monkeypatch.setattr("devcluster.engines.node.check.file_system", lambda _: "xfs")
+    monkeypatch.setattr("devcluster.engines.node.check.packages_problem", lambda: None)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: Usage(10**12, 0, 10**12))
     return monkeypatch
 
@@ -69,7 +69,7 @@ def test_machine_without_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) ->
 
 
 def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
-    machine.setattr("devcluster.node.check.namespaces_problem", namespaces_problem)
+    machine.setattr("devcluster.engines.node.check.namespaces_problem", namespaces_problem)
     machine.setattr(os, "geteuid", lambda: 1000)
     assert NodeEngine().problem() == Problem("needs root, this is user 1000", "run it with sudo")
 
@@ -77,14 +77,16 @@ def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
 @pytest.mark.needs("namespaces")
 @pytest.mark.parametrize("capability", ["sys_admin", "net_admin"])
 def test_root_without_a_capability_is_sent_to_a_privileged_container(capability: str) -> None:
-    ask = "from devcluster.node.check import namespaces_problem; print(namespaces_problem())"
+    ask = (
+        "from devcluster.engines.node import check; print(check.namespaces_problem())"
+    )
     without = ["setpriv", f"--bounding-set=-{capability}", "--inh-caps=-all"]
     output = subprocess.check_output([*without, sys.executable, "-c", ask], text=True)
     assert "use a privileged container" in output
 
 
 def test_cache_on_overlayfs_is_sent_to_a_volume(machine: pytest.MonkeyPatch) -> None:
-    machine.setattr("devcluster.node.check.file_system", lambda _: "overlayfs")
+    machine.setattr("devcluster.engines.node.check.file_system", lambda _: "overlayfs")
     problem = NodeEngine().problem()
     assert problem
     assert problem.remedy == "set DEVCLUSTER_CACHE to a folder on a disk or a volume"

@@ -11,13 +11,13 @@ import pytest
 import yaml
 
 from chartproof.errors import InputError
-from devcluster.choose import ENGINES
 from devcluster.down import remove_clusters
-from devcluster.node.components import PKI, Software, components, description
-from devcluster.node.engine import NodeEngine, cluster_version
-from devcluster.node.files import CONFIG, config_files
-from devcluster.node.layout import SERVICES, ClusterLayout, NodeLayout, cluster_layout
-from devcluster.node.pki import make_pki
+from devcluster.engines.choose import ENGINES
+from devcluster.engines.node.components import PKI, Software, components, description
+from devcluster.engines.node.engine import NodeEngine, cluster_version
+from devcluster.engines.node.files import CONFIG, config_files
+from devcluster.engines.node.layout import SERVICES, ClusterLayout, NodeLayout, cluster_layout
+from devcluster.engines.node.pki import make_pki
 from devcluster.progress import Progress
 
 CLUSTER = ClusterLayout("testing", Path("/cache/clusters/testing/node"))

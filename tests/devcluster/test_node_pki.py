@@ -13,9 +13,9 @@ from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 from cryptography.x509.verification import PolicyBuilder, Store
 
-from devcluster.node.api import Api
-from devcluster.node.layout import ClusterLayout
-from devcluster.node.pki import kubeconfig, make_pki
+from devcluster.engines.node.api import Api
+from devcluster.engines.node.layout import ClusterLayout
+from devcluster.engines.node.pki import kubeconfig, make_pki
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof.chart.helm.archive import unpack_files
-from devcluster.oci import Entry, layer, manifest_digest, write_archive
+from devcluster.engines.oci import Entry, layer, manifest_digest, write_archive
 
 
 @pytest.fixture

@@ -135,7 +135,7 @@ def test_several_nodes_are_refused_without_kubernetes(progress: Progress) -> Non
 def test_process_group_ends_with_its_children_when_its_owner_is_killed() -> None:
     script = """
 import os, sys
-from devcluster.process_group import ProcessGroup
+from devcluster.host.process_group import ProcessGroup
 group = ProcessGroup()
 group.start(["sh", "-c", "sleep 600 & echo $!; wait"], os.environ, ".", sys.stdout).wait()
 """

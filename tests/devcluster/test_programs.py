@@ -12,7 +12,7 @@ import pytest
 from chartproof.errors import InputError
 from chartproof.shell import run
 from devcluster.errors import DownloadError
-from devcluster.programs import COREDNS, kubectl
+from devcluster.host.programs import COREDNS, kubectl
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("cache")]
 

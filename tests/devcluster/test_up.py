@@ -12,13 +12,15 @@ from rich.console import Console
 from chartproof import Chart
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError, InputError
-from devcluster import CHART, choose, messages
+from devcluster import CHART
 from devcluster.engine import Image, PodStatus
-from devcluster.images import image_references, image_values
-from devcluster.ledger import Ledger
-from devcluster.logs import Line
-from devcluster.messages import check_messages
+from devcluster.engines import choose
+from devcluster.engines.images import image_references, image_values
 from devcluster.progress import Progress
+from devcluster.release import messages
+from devcluster.release.ledger import Ledger
+from devcluster.release.logs import Line
+from devcluster.release.messages import check_messages
 from devcluster.status import Status, table
 from devcluster.up import Request, make_command, up
 from tests.devcluster.conftest import printed

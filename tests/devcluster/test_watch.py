@@ -5,9 +5,9 @@ from typing import Any
 import pytest
 
 from devcluster.engine import PodStatus
-from devcluster.helm import Revision
-from devcluster.install import last_good, reason_to_give_up, summarize
-from devcluster.watch import pod_status, state
+from devcluster.release.helm import Revision
+from devcluster.release.install import last_good, reason_to_give_up, summarize
+from devcluster.release.watch import pod_status, state
 
 
 def pod(

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import check_page
 from tests.support.broker import Broker

@@ -17,8 +17,8 @@ from uuid import uuid4
 import pytest
 from prometheus_client import REGISTRY
 
-from devcluster.forward import free_ports
-from devcluster.wheels import download_wheels
+from devcluster.engines.wheels import download_wheels
+from devcluster.host.forward import free_ports
 from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON

@@ -79,7 +79,7 @@ def _work(
     sys.stdout = os.fdopen(1, "w", closefd=False)
     sys.stderr = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
     if network:
-        from devcluster import linux
+        from devcluster.engines import linux
 
         linux.join(network)
     os.environ.clear()

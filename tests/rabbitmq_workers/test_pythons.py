@@ -12,7 +12,7 @@ import pip
 import pytest
 
 from devcluster import CHART
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from rabbitmq_workers.cli.values.pyproject import PYTHONS
 from tests.rabbitmq_workers.cli.values.test_bundle import write
 from tests.support.wheels import index_folder

@@ -17,7 +17,7 @@ from typing import Any, TypeVar
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from devcluster import linux
+from devcluster.engines import linux
 from tests.rabbitmq_workers import program
 
 WORKERS = program.WORKERS

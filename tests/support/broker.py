@@ -20,9 +20,9 @@ import pika
 from pika.adapters.blocking_connection import BlockingChannel
 from pika.exceptions import AMQPError
 
-from devcluster.broker import Installation, Node, install_from_conda_forge, install_newest
-from devcluster.forward import free_ports
-from devcluster.process_group import ProcessGroup
+from devcluster.host.broker import Installation, Node, install_from_conda_forge, install_newest
+from devcluster.host.forward import free_ports
+from devcluster.host.process_group import ProcessGroup
 from tests.support.certificates import Authority
 
 LOGIN = "guest"

@@ -19,8 +19,9 @@ from pathlib import Path
 from typing import IO
 
 from chartproof.errors import ChartproofError
-from devcluster import REPOSITORY, linux
-from devcluster.linux import Namespace
+from devcluster import REPOSITORY
+from devcluster.engines import linux
+from devcluster.engines.linux import Namespace
 
 FORWARDED_SIGNALS = {signal.SIGTERM: signal.SIGTERM, signal.SIGUSR1: signal.SIGKILL}
 KILL = signal.SIGUSR1

@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 from tests.support.words import Words
 

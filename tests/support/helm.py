@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from tests.support.tools import HELM3, HELM4
 
 HELMS = {"helm 3": HELM3, "helm 4": HELM4}

@@ -5,8 +5,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from devcluster import REPOSITORY, standin
-from devcluster.debian import Root
+from devcluster import REPOSITORY
+from devcluster.host import standin
+from devcluster.host.debian import Root
 from tests.support.container import Mount
 
 # Top-level folders with programs. Which ones exist depends on the architecture.

@@ -16,9 +16,9 @@ from importlib.util import find_spec
 
 import pytest
 
-from devcluster.broker import NEWEST_ON_CONDA_FORGE, install_newest
-from devcluster.debian import packages_problem
-from devcluster.node.check import machine_problem, namespaces_problem
+from devcluster.engines.node.check import machine_problem, namespaces_problem
+from devcluster.host.broker import NEWEST_ON_CONDA_FORGE, install_newest
+from devcluster.host.debian import packages_problem
 
 REQUIRE = "CHARTPROOF_REQUIRE"
 

@@ -9,8 +9,8 @@ from typing import Any
 
 import psycopg
 
-from devcluster.forward import free_ports
-from devcluster.programs import Program
+from devcluster.host.forward import free_ports
+from devcluster.host.programs import Program
 from tests.support import container
 from tests.support.container import Container, Mount
 from tests.support.images import local_image

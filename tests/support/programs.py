@@ -12,7 +12,7 @@ from pathlib import Path
 
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 from tests.support import needs
 from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, NETWORK_POLICIES

@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from tests.support.tools import CADDY, DOCKER_REGISTRY
 from tests.support.waiting import wait_until
 from tests.support.words import Words

@@ -12,8 +12,8 @@ from pathlib import Path
 import kubernetes_validate
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, locked, once
-from devcluster.programs import HELM, Program, kubectl
+from devcluster.host.cache import cache_dir, locked, once
+from devcluster.host.programs import HELM, Program, kubectl
 from tests.support.go import BUILD_ENV, BUILD_FLAGS, go
 
 

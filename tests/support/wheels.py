@@ -7,8 +7,8 @@ from pathlib import Path
 
 from packaging.utils import parse_wheel_filename
 
-from devcluster.cache import once
-from devcluster.wheels import download_wheels
+from devcluster.engines.wheels import download_wheels
+from devcluster.host.cache import once
 
 
 def index_folder(python: str, *requirements: str) -> Path:

@@ -15,10 +15,10 @@ from chartproof.cli.options import Files, Namespace, Release, SetFiles, Sets, Se
 from chartproof.errors import ChartproofError
 from chartproof.terminal import echo
 from devcluster import DEFAULT_NAMESPACE, DEFAULT_RELEASE
-from devcluster.broker import run_broker
 from devcluster.down import remove_clusters, remove_release
+from devcluster.engines.node.layout import MAX_NODES
+from devcluster.host.broker import run_broker
 from devcluster.load import load_image
-from devcluster.node.layout import MAX_NODES
 from devcluster.progress import Progress, console
 from devcluster.status import following, release_status, table
 from devcluster.up import Request

@@ -1,11 +1,11 @@
 """Removes a local cluster, or one release."""
 
-from devcluster.choose import candidates, running_engine
-from devcluster.clients import remove_clients
 from devcluster.engine import cluster_name
-from devcluster.helm import Target
-from devcluster.install import uninstall
+from devcluster.engines.choose import candidates, running_engine
 from devcluster.progress import Progress
+from devcluster.release.clients import remove_clients
+from devcluster.release.helm import Target
+from devcluster.release.install import uninstall
 
 
 def remove_clusters(engine: str | None, progress: Progress) -> bool:

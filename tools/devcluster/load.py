@@ -5,9 +5,9 @@ import tempfile
 from pathlib import Path
 
 from chartproof.errors import ChartproofError, InputError
-from devcluster.choose import require_running_engine
 from devcluster.engine import Image
-from devcluster.images import export_image
+from devcluster.engines.choose import require_running_engine
+from devcluster.engines.images import export_image
 from devcluster.progress import Progress
 
 # As in https://github.com/distribution/reference: a registry is localhost, or has a dot or a port.

@@ -11,11 +11,11 @@ from rich.table import Table
 
 from chartproof.errors import ChartproofError, InputError
 from chartproof.terminal import sanitize
-from devcluster.choose import require_running_engine
 from devcluster.engine import PodStatus
-from devcluster.helm import Helm, Target
-from devcluster.logs import Line, follower
-from devcluster.watch import API_ERRORS, COMPONENT, Watch, is_hook, pod_status
+from devcluster.engines.choose import require_running_engine
+from devcluster.release.helm import Helm, Target
+from devcluster.release.logs import Line, follower
+from devcluster.release.watch import API_ERRORS, COMPONENT, Watch, is_hook, pod_status
 
 METRICS_PORT = 15692
 QUEUED = re.compile(r"^rabbitmq_queue_messages (\d+)", re.MULTILINE)

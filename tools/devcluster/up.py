@@ -18,28 +18,28 @@ from chartproof.chart.values import Override, load_values, merge
 from chartproof.errors import InputError
 from chartproof.paths import fields
 from devcluster import CHART, DEFAULT_NAMESPACE, DEFAULT_RELEASE, REPOSITORY
-from devcluster.choose import PROCESSES, Engine, NoClusterError, candidates, choose
-from devcluster.clients import clients_folder, download_clients, write_clients
-from devcluster.context import ContextEngine
 from devcluster.engine import Cluster, Image, cluster_name, requested_version
-from devcluster.helm import Target
-from devcluster.images import (
+from devcluster.engines.choose import PROCESSES, Engine, NoClusterError, candidates, choose
+from devcluster.engines.context import ContextEngine
+from devcluster.engines.images import (
     build_worker_image,
     extend_worker_image,
     image_references,
     image_values,
 )
-from devcluster.install import install, run_tests
-from devcluster.ledger import auditing
-from devcluster.messages import check_messages, workloads
-from devcluster.node.engine import NodeEngine, cluster_version
-from devcluster.node.layout import cluster_layout
+from devcluster.engines.node.engine import NodeEngine, cluster_version
+from devcluster.engines.node.layout import cluster_layout
+from devcluster.engines.pods import NeedsKubernetesError
+from devcluster.engines.processes import run_as_processes
+from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.parallel import in_parallel
-from devcluster.pods import NeedsKubernetesError
-from devcluster.processes import run_as_processes
-from devcluster.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
-from devcluster.watch import connect
+from devcluster.release.clients import clients_folder, download_clients, write_clients
+from devcluster.release.helm import Target
+from devcluster.release.install import install, run_tests
+from devcluster.release.ledger import auditing
+from devcluster.release.messages import check_messages, workloads
+from devcluster.release.watch import connect
 
 # Enough messages that a loss would show.
 DEFAULT_VALUES = {"producer": {"rate": 100}}

@@ -16,7 +16,7 @@ import yaml
 
 from chartproof.errors import ChartproofError
 from chartproof.shell import run
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 
 CHART = Path(__file__).parents[2] / "chart"
 HELM_DOCS = Program("helm-docs", "helm-docs", "1.14.2")

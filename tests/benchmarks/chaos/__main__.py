@@ -15,7 +15,7 @@ from pathlib import Path
 from random import Random
 
 from chartproof.errors import ChartproofError
-from devcluster.ledger import Result, format_result
+from devcluster.release.ledger import Result, format_result
 from tests.benchmarks.chaos.experiment import Experiment
 from tests.benchmarks.chaos.faults import FAULTS, draw_faults
 from tests.benchmarks.chaos.picture import draw

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from random import Random
 
-from devcluster.ledger import Ledger, Result
-from devcluster.logs import Line
-from devcluster.watch import API_ERRORS, Watch
+from devcluster.release.ledger import Ledger, Result
+from devcluster.release.logs import Line
+from devcluster.release.watch import API_ERRORS, Watch
 from tests.benchmarks.chaos.faults import FAULTS
 from tests.benchmarks.chaos.release import PRODUCERS, Release
 from tests.benchmarks.chaos.timeline import Band, Sample, Timeline

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator
 from random import Random
 
 from chartproof.shell import run
-from devcluster.node import machine
-from devcluster.node.layout import NodeLayout
-from devcluster.watch import COMPONENT, Object, Watch, name
+from devcluster.engines.node import machine
+from devcluster.engines.node.layout import NodeLayout
+from devcluster.release.watch import COMPONENT, Object, Watch, name
 from tests.benchmarks.chaos.release import BROKERS, Release
 from tests.cluster.nodes import start_nodes
 from tests.cluster.releases import kill_pod

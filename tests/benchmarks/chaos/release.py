@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from devcluster import CHART
-from devcluster.node.cluster import NodeCluster
+from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.operators import WAIT_OPTIONS, Operator
 from tests.cluster.releases import wait_for, worker_image, worker_image_name
 from tests.cluster.visitors import RESTRICTED

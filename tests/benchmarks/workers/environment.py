@@ -8,7 +8,7 @@ import venv
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 
 LIBRARIES = (
     "celery==5.7.0",

@@ -11,7 +11,7 @@ import pytest
 from chartproof.diff.reference import Source, load_charts
 from chartproof.errors import InputError
 from chartproof.publish.package import package
-from devcluster.programs import Program
+from devcluster.host.programs import Program
 from tests.support.clones import commit, git
 from tests.support.command_line import CHARTPROOF
 from tests.support.tools import HELM3, HELM4

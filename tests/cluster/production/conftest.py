@@ -10,9 +10,9 @@ import yaml
 from kr8s.objects import Pod
 
 from chartproof.chart.values import merge
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch, name
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.releases import (

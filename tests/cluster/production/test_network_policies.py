@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from kr8s.objects import Pod
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.production.conftest import (
     AMQP,
     BROKER,

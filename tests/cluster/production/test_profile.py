@@ -10,9 +10,9 @@ from random import Random
 import pytest
 from kr8s.objects import Pod
 
-from devcluster.helm import Target
-from devcluster.node.cluster import NodeCluster
-from devcluster.watch import Watch, name
+from devcluster.engines.node.cluster import NodeCluster
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch, name
 from tests.benchmarks.chaos.experiment import Experiment
 from tests.benchmarks.chaos.release import Release
 from tests.cluster.operators import Operator

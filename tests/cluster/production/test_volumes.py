@@ -7,8 +7,8 @@ import json
 import pytest
 from kr8s.objects import PersistentVolumeClaim
 
-from devcluster.helm import Target
-from devcluster.watch import Watch
+from devcluster.release.helm import Target
+from devcluster.release.watch import Watch
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, install
 from tests.cluster.reader import RELEASE, Reader
 from tests.cluster.releases import helm, loses_nothing, rabbitmqctl

@@ -9,7 +9,7 @@ from threading import Thread
 
 import pytest
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session

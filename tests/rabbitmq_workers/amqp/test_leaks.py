@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.connection import Backoff

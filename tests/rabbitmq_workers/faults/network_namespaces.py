@@ -11,8 +11,8 @@ from pathlib import Path
 from types import TracebackType
 from typing import TypeVar
 
-from devcluster import linux
-from devcluster.debian import install_missing
+from devcluster.engines import linux
+from devcluster.host.debian import install_missing
 
 KEPT = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from devcluster.forward import free_ports
+from devcluster.host.forward import free_ports
 from rabbitmq_workers.amqp.session import Role
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker

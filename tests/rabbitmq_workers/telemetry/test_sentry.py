@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.shell import run
-from devcluster.cache import cache_dir, once
+from devcluster.host.cache import cache_dir, once
 from tests.rabbitmq_workers import program
 
 FAIL = """

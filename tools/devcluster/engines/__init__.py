@@ -1,0 +1,1 @@
+"""The engines that run a release, and the images that they need."""

@@ -1,0 +1,121 @@
+"""Images built from Debian packages, for nodes without a registry."""
+
+import hashlib
+import tempfile
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+import certifi
+
+from devcluster.engine import Image
+from devcluster.engines import oci
+from devcluster.engines.node.files import PAUSE_IMAGE
+from devcluster.engines.oci import Entry
+from devcluster.engines.wheels import download_wheels
+from devcluster.host import standin
+from devcluster.host.cache import cache_dir, once
+from devcluster.host.debian import Root
+
+PYTHON_VERSION = "3.13"
+PYTHON_BASE = f"localhost/python:{PYTHON_VERSION}"
+TUTORIAL_REQUIREMENTS = ("sqlalchemy",)
+PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+PYTHON_PACKAGES = (
+    *("base-files", "bash", "coreutils", "dash", "findutils", "grep", "libc-bin", "sed"),
+    *("python3", "python3-pip", "python3-venv"),
+)
+PYTHON_ACCOUNTS = {"etc/passwd": "root:x:0:0::/root:/bin/sh\n", "etc/group": "root:x:0:\n"}
+PYTHON_ROOT = Root("python", "trixie", PYTHON_PACKAGES, PYTHON_ACCOUNTS)
+BROKER_ROOT = Root("rabbitmq", standin.SUITE, standin.PACKAGES, standin.ACCOUNTS)
+
+ENTRYPOINT = f"""\
+#!/bin/sh
+# As the official image's: started as root, the broker still runs as its own user.
+set -eu
+case "$1" in rabbitmq*)
+  if [ "$(id -u)" = 0 ]; then
+    chown -R {standin.USER}:{standin.USER} /var/lib/rabbitmq /etc/rabbitmq
+    exec setpriv --reuid={standin.USER} --regid={standin.USER} --clear-groups "$0" "$@"
+  fi
+esac
+exec "$@"
+"""
+
+
+def pause_image(node_root: Path) -> Image:
+    """Return the image that holds a pod's namespaces. Like Podman's, it runs catatonit."""
+    binary = (node_root / "usr/bin/catatonit").read_bytes()
+    return _image(PAUSE_IMAGE, None, [Entry("pause", binary)], {"Entrypoint": ["/pause", "-P"]})
+
+
+def broker_image(reference: str) -> Image:
+    """Return a stand-in for the official RabbitMQ management image, named `reference`.
+
+    It has the same user, paths, entry point, defaults and plugins.
+    """
+    folders = ["etc/rabbitmq", "etc/rabbitmq/conf.d", "var/log/rabbitmq"]
+    folders += ["var/lib/rabbitmq", "var/lib/rabbitmq/mnesia"]
+    entries = [Entry(folder, mode=0o777, owner=standin.USER) for folder in folders]
+    for path, text in standin.FILES.items():
+        entries.append(Entry(path, text.encode(), mode=0o644, owner=standin.USER))
+    entries.append(Entry("usr/local/bin/docker-entrypoint.sh", ENTRYPOINT.encode()))
+
+    base = BROKER_ROOT.archive()
+    config = {
+        "Entrypoint": ["docker-entrypoint.sh"],
+        "Cmd": ["rabbitmq-server"],
+        "Env": [f"{name}={value}" for name, value in standin.ENVIRONMENT.items()],
+        "ExposedPorts": {f"{port}/tcp": {} for port in (4369, 5672, 15672, 15692, 25672)},
+        "Volumes": {"/var/lib/rabbitmq": {}},
+    }
+    return _image(reference, base, entries, config)
+
+
+def python_image() -> Image:
+    """Return a stand-in for the official Python image, with pip, for builds to start from."""
+    return _python_image(PYTHON_BASE, [], [])
+
+
+def offline_python_image(reference: str) -> Image:
+    """Return that stand-in for pods, named `reference`. Raises DownloadError.
+
+    Pods can't reach a package index, so it has the wheels that the chart and the tutorial install.
+    """
+    wheels = sorted(download_wheels(PYTHON_VERSION, *TUTORIAL_REQUIREMENTS).iterdir())
+    entries = [Entry("wheels")]
+    entries += [Entry(f"wheels/{wheel.name}", wheel.read_bytes(), mode=0o644) for wheel in wheels]
+    # pip still asks the index once, because a release may name one inside the cluster.
+    return _python_image(reference, entries, ["PIP_FIND_LINKS=/wheels", "PIP_RETRIES=0"])
+
+
+def _python_image(reference: str, files: Sequence[Entry], variables: Sequence[str]) -> Image:
+    base = PYTHON_ROOT.archive()
+    entries = [
+        Entry("usr/local/bin/python", link="/usr/bin/python3"),
+        # Let pip install system-wide.
+        Entry(f"usr/lib/python{PYTHON_VERSION}/.wh.EXTERNALLY-MANAGED", b"", mode=0o644),
+        # pip doesn't start without this file, which Debian's install scripts would write.
+        Entry("etc/ssl/certs/ca-certificates.crt", certifi.contents().encode(), mode=0o644),
+        *files,
+    ]
+    config = {"Cmd": ["python3"], "Env": [f"PATH={PATH}", "LANG=C.UTF-8", *variables]}
+    return _image(reference, base, entries, config)
+
+
+def _image(
+    reference: str, base: Path | None, entries: Sequence[Entry], config: Mapping[str, object]
+) -> Image:
+    """Return a cached image made of a base and one layer."""
+    content = repr((reference, base and base.name, entries, config)).encode()
+    key = hashlib.sha256(content).hexdigest()[:12]
+    repository, _, tag = reference.rpartition(":")
+    name = repository.rpartition("/")[2]
+
+    def write(part: Path) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            layers = [base] if base else []
+            layers.append(oci.layer(Path(folder) / "layer.tar", entries))
+            oci.write_archive(part, reference, layers, config)
+
+    archive = once(cache_dir() / "images" / f"{name}-{key}.tar", write)
+    return Image(repository, tag, archive)

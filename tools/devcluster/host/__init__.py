@@ -1,0 +1,1 @@
+"""Downloads programs into the cache, and runs them on this machine."""

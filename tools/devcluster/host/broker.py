@@ -1,0 +1,144 @@
+"""A real RabbitMQ as a plain process. It needs no root, container or Debian.
+
+`make broker`, the tests and the last resort of `make up` all start theirs here.
+"""
+
+import os
+import select
+import subprocess
+import sys
+from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import IO
+
+from chartproof.errors import ChartproofError
+from devcluster.host import debian, standin
+from devcluster.host.forward import LOOPBACK, free_ports
+from devcluster.host.process_group import ProcessGroup
+from devcluster.host.programs import Program
+
+# Debian's RabbitMQ is only bytecode, but its Erlang needs the C library of Debian testing.
+ERLANG = Program("erl", "erlang", "29.0.1")
+NEWEST_ON_CONDA_FORGE = "4.2.5"
+# An epmd that Erlang starts is a daemon, and would outlive the broker.
+ERLANG_FLAGS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
+POLL_SECONDS = 0.2
+
+
+@dataclass(frozen=True)
+class Installation:
+    """A version of RabbitMQ, the folder of its scripts, and the conda prefix with its Erlang."""
+
+    version: str
+    scripts: Path
+    erlang: Path
+    defaults: str = ""
+    """Lines of rabbitmq.conf that make this build behave like upstream's."""
+
+
+@cache
+def install_newest() -> Installation:
+    """Return Debian's RabbitMQ 4.3, or conda-forge's 4.2 where Debian's can't be had.
+
+    Downloads it on first use. Raises ChartproofError.
+    """
+    try:
+        package = debian.unpack(standin.SUITE, "rabbitmq-server")
+    except ChartproofError:
+        return install_from_conda_forge(NEWEST_ON_CONDA_FORGE)
+
+    ERLANG.path()
+    (home,) = package.glob("usr/lib/rabbitmq/lib/rabbitmq_server-*")
+    version = home.name.removeprefix("rabbitmq_server-")
+    return Installation(version, home / "sbin", ERLANG.prefix, standin.UPSTREAM_DEFAULTS)
+
+
+def install_from_conda_forge(version: str) -> Installation:
+    """Return a version such as 3.13.7, downloading it on first use. Raises ChartproofError."""
+    server = Program("rabbitmq-server", "rabbitmq-server", version)
+    server.path()
+    return Installation(version, server.prefix / "lib/rabbitmq/sbin", server.prefix)
+
+
+class Node:
+    """A broker with the management plugin and the login guest:guest, whose files are in `folder`.
+
+    Before `start`, callers may change `environment`, and write `enabled_plugins`,
+    `advanced.config` and `*.conf` into the folder `settings`.
+    """
+
+    def __init__(
+        self,
+        installation: Installation,
+        folder: Path,
+        amqp_port: int,
+        management_port: int,
+        address: str = LOOPBACK,
+    ) -> None:
+        self.home = folder / "home"
+        self.settings = folder / "settings"
+        self.environment = self._build_environment(installation)
+
+        self.home.mkdir()
+        self.settings.mkdir()
+        (self.settings / "enabled_plugins").write_text("[rabbitmq_management].\n")
+        (self.home / "rabbitmq.conf").write_text(f"log.console = true\n{installation.defaults}")
+        # RabbitMQ reads the files in alphabetical order, and the last one wins.
+        (self.settings / "zz-listeners.conf").write_text(
+            f"listeners.tcp.default = {address}:{amqp_port}\n"
+            f"management.tcp.ip = {address}\n"
+            f"management.tcp.port = {management_port}\n"
+        )
+
+    def start(
+        self, group: ProcessGroup, log: IO[bytes], command: Sequence[str] = ("rabbitmq-server",)
+    ) -> subprocess.Popen[bytes]:
+        """Start it in a group, without waiting. SIGTERM stops the returned process gracefully."""
+        group.start(["epmd"], self.environment, self.home, log)
+        return group.start(command, self.environment, self.home, log)
+
+    def _build_environment(self, installation: Installation) -> dict[str, str]:
+        epmd_port, distribution_port = free_ports(2)
+        path = [str(installation.scripts), str(installation.erlang / "bin"), *os.get_exec_path()]
+        return {
+            "PATH": os.pathsep.join(path),
+            "HOME": str(self.home),
+            "LANG": "C.UTF-8",
+            "ERL_EPMD_ADDRESS": LOOPBACK,
+            "ERL_EPMD_PORT": str(epmd_port),
+            "RABBITMQ_NODENAME": "rabbit@localhost",
+            "RABBITMQ_DIST_PORT": str(distribution_port),
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": ERLANG_FLAGS,
+            "RABBITMQ_CTL_ERL_ARGS": ERLANG_FLAGS,
+            "RABBITMQ_SCHEDULER_BIND_TYPE": "u",  # as in the chart
+            # As in the official image, Erlang replaces the start script.
+            "RUNNING_UNDER_SYSTEMD": "true",
+            # Each default would be a file of a RabbitMQ that is installed on this machine.
+            "RABBITMQ_CONFIG_FILE": str(self.home / "rabbitmq.conf"),
+            "RABBITMQ_CONFIG_FILES": str(self.settings / "*.conf"),
+            "RABBITMQ_ADVANCED_CONFIG_FILE": str(self.settings / "advanced.config"),
+            "RABBITMQ_CONF_ENV_FILE": str(self.settings / "environment.sh"),
+            "RABBITMQ_ENABLED_PLUGINS_FILE": str(self.settings / "enabled_plugins"),
+            "RABBITMQ_MNESIA_BASE": str(self.home / "mnesia"),
+            "RABBITMQ_LOG_BASE": str(self.home / "logs"),
+        }
+
+
+def run_broker(amqp_port: int, management_port: int) -> int:
+    """Run an empty broker on loopback until standard input closes, and delete its data.
+
+    Its log goes to standard output. Returns its exit code if it ends by itself, and otherwise 0.
+    Raises ChartproofError.
+    """
+    with TemporaryDirectory(prefix="broker-") as folder, closing(ProcessGroup()) as group:
+        node = Node(install_newest(), Path(folder), amqp_port, management_port)
+        process = node.start(group, sys.stdout.buffer)
+        while process.poll() is None:
+            is_readable = select.select([sys.stdin], [], [], POLL_SECONDS)[0]
+            if is_readable and not sys.stdin.readline():
+                return 0
+        return process.returncode

@@ -1,0 +1,1 @@
+"""Installs a release with Helm, watches its pods, and counts its messages."""
