@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from kr8s.objects import PersistentVolumeClaim, Pod
@@ -88,17 +89,28 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
 
 
 def restart_consumer(demo: Reader) -> None:
-    """Have the consumer's container end and begin again, so that there is one before it."""
+    """Restart the consumer's container, so that it has a previous log.
+
+    The kubelet's garbage collector keeps one container that isn't running. If it looks while the
+    new container is created but not yet started, it removes the old one, so we restart again.
+    """
     (pod,) = demo.watch.pods("app.kubernetes.io/component=consumer")
-    end = "import os, signal; os.kill(1, signal.SIGTERM)"
-    Pod(dict(pod), api=demo.watch.api).exec(["python", "-c", end], container="consumer")
-    wait_for(lambda: restarts(demo) > 0)
+    stop = "import os, signal; os.kill(1, signal.SIGTERM)"
+
+    def restart_keeps_previous_container() -> bool:
+        restarts = consumer_status(demo)["restartCount"]
+        Pod(dict(pod), api=demo.watch.api).exec(["python", "-c", stop], container="consumer")
+        wait_for(lambda: consumer_status(demo)["restartCount"] > restarts)
+        wait_for(lambda: consumer_status(demo)["ready"])
+        return "terminated" in consumer_status(demo)["lastState"]
+
+    wait_for(restart_keeps_previous_container)
 
 
-def restarts(demo: Reader) -> int:
-    """Count how often the consumer's container has begun again."""
+def consumer_status(demo: Reader) -> Any:
+    """Return the status of the consumer's container."""
     (pod,) = demo.watch.pods("app.kubernetes.io/component=consumer")
-    return int(pod["status"]["containerStatuses"][0]["restartCount"])
+    return pod["status"]["containerStatuses"][0]
 
 
 def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> None:
