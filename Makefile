@@ -136,7 +136,7 @@ site: .venv/ready ## build the documentation site in build/site; fails on a dead
 UNTRACEABLE := test_leaks.py or shadows_an_import or test_restart.py
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage erase
-	$(BIN)/coverage run -m pytest -k "not ($(UNTRACEABLE))" $(or $(ONLY),tests/rabbitmq_workers tests/chart/test_app.py tests/docs/test_workers_page.py)
+	$(BIN)/coverage run -m pytest -k "not ($(UNTRACEABLE))" $(or $(ONLY),tests/rabbitmq_workers tests/chart/workers/test_app.py tests/docs/test_workers_page.py)
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
 

@@ -15,7 +15,7 @@ from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
 from devcluster.host.broker import install_newest
 from tests.admin.pod import Secrets
-from tests.chart.running import ChartBroker
+from tests.chart.support.running import ChartBroker
 
 Values = dict[str, Any]
 AUTH = {

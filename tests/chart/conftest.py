@@ -11,7 +11,7 @@ import pytest
 from chartproof import Chart, Release, RenderOptions, load_values
 from chartproof import render as render_chart
 from chartproof.chart.helm import fake_api
-from tests.chart.running import ChartBroker
+from tests.chart.support.running import ChartBroker
 
 TOPOLOGY = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
 

@@ -11,7 +11,7 @@ import pytest
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
 from chartproof.kubernetes.schemas import parse_version, schemas_for
-from tests.chart.pods import containers, pod_specs, violations
+from tests.chart.support.pods import containers, pod_specs, violations
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases
 

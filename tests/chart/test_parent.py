@@ -14,7 +14,7 @@ import yaml
 
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
-from tests.chart.pods import containers, pod_specs
+from tests.chart.support.pods import containers, pod_specs
 
 Render = Callable[..., Release]
 ALIASES = ("orders", "bills")

@@ -10,9 +10,9 @@ import yaml
 from chartproof import Release, RenderOptions, ValuesError, load_values
 from devcluster import CHART
 from tests.admin.pod import pod_spec
-from tests.chart.pods import containers, pod_specs
-from tests.chart.refusals import faults
-from tests.chart.test_broker import configuration
+from tests.chart.broker.test_broker import configuration
+from tests.chart.support.pods import containers, pod_specs
+from tests.chart.support.refusals import faults
 from tests.docs.guide import read_page, section
 
 Render = Callable[..., Release]

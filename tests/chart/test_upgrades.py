@@ -12,8 +12,8 @@ import pytest
 
 from chartproof import Chart, Release, RenderOptions, merge
 from chartproof import render as render_chart
-from tests.chart.pods import container
-from tests.chart.refusals import faults
+from tests.chart.support.pods import container
+from tests.chart.support.refusals import faults
 
 Render = Callable[..., Release]
 

@@ -14,8 +14,8 @@ import pytest
 
 from chartproof import Chart, Release, RenderOptions, ValuesError, load_values
 from chartproof import render as render_chart
-from tests.chart.pods import containers, pod_specs
-from tests.chart.refusals import faults
+from tests.chart.support.pods import containers, pod_specs
+from tests.chart.support.refusals import faults
 from tests.chart.test_parent import with_aliases
 from tests.chart.test_schema import keys_of_schema
 

@@ -77,9 +77,7 @@ def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
 @pytest.mark.needs("namespaces")
 @pytest.mark.parametrize("capability", ["sys_admin", "net_admin"])
 def test_root_without_a_capability_is_sent_to_a_privileged_container(capability: str) -> None:
-    ask = (
-        "from devcluster.engines.node import check; print(check.namespaces_problem())"
-    )
+    ask = "from devcluster.engines.node import check; print(check.namespaces_problem())"
     without = ["setpriv", f"--bounding-set=-{capability}", "--inh-caps=-all"]
     output = subprocess.check_output([*without, sys.executable, "-c", ask], text=True)
     assert "use a privileged container" in output

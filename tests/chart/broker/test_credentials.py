@@ -1,0 +1,386 @@
+"""One password, the same wherever it stands, and readable wherever it is read."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64encode
+from collections.abc import Callable
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+import pytest
+
+from chartproof import Release, RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from rabbitmq_workers.address import parse_address
+from tests.admin.pod import mounted
+from tests.chart.support.pods import containers, pod_specs
+from tests.chart.support.refusals import faults
+
+AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
+
+Render = Callable[..., Release]
+
+
+def secret(release: Release, name: str) -> dict[str, str]:
+    """Return what a Secret of the release holds."""
+    data: dict[str, str] = release.get("Secret", name).body["stringData"]
+    return data
+
+
+def login(release: Release, deployment: str) -> dict[str, tuple[str, str]]:
+    """Return the files of a worker's login: the Secret and the key that each comes from."""
+    pod = release.get("Deployment", deployment).body["spec"]["template"]["spec"]
+    (volume,) = (each for each in pod["volumes"] if each["name"] == "login")
+    return {
+        item["path"]: (source["secret"]["name"], item["key"])
+        for source in volume["projected"]["sources"]
+        for item in source["secret"]["items"]
+    }
+
+
+@pytest.mark.parametrize("worker", ["producer", "consumer"])
+def test_workers_log_in_with_the_password_of_the_brokers_secret(
+    release: Release, worker: str
+) -> None:
+    url = urlsplit(secret(release, worker)["MQ_URL"])
+    generated = release.get("Secret", "broker").name
+    assert login(release, worker)["MQ_USERNAME"] == (generated, "worker-username")
+    assert login(release, worker)["MQ_PASSWORD"] == (generated, "worker-password")
+    assert url.hostname == release.get("Service", "broker").name
+
+
+def test_generated_password_stands_in_one_secret_that_the_reconciler_mounts(render: Render) -> None:
+    # `secretKeys` only describe an existing Secret.
+    renamed = {"secretKeys": {"password": "other"}}
+    release = render({"broker": {"auth": renamed}, "users": {"shop": {}}})
+    files = mounted(release)
+
+    homes = {"administrator": "broker", "worker": "broker", "shop": "broker-user-shop"}
+    for role, home in homes.items():
+        password = files[f"users/{role}/password"]
+        assert [each.short_name for each in release.manifests if password in each.text] == [home]
+
+
+def test_random_credentials_differ_from_each_other_and_from_render_to_render(
+    render: Render,
+) -> None:
+    keys = ("password", "worker-password", "erlang-cookie")
+    found = [secret(render(), "broker")[key] for key in keys * 2]
+    assert len(set(found)) == len(found)
+    assert all(len(value) >= 32 for value in found)
+
+
+@pytest.mark.parametrize("worker", ["producer", "consumer"])
+def test_any_username_and_password_reach_the_workers(render: Render, worker: str) -> None:
+    auth = {"workerUsername": AWKWARD, "workerPassword": AWKWARD}
+    release = render({"broker": {"auth": auth}})
+    url = secret(release, worker)["MQ_URL"]
+    parts = urlsplit(url)
+    assert parts.username is not None
+    assert unquote(parts.username) == AWKWARD
+    assert parts.port == 5672
+    assert secret(release, "broker")["worker-password"] == AWKWARD
+
+
+def test_with_an_existing_secret_nothing_secret_is_rendered(render: Render) -> None:
+    release = render({"broker": {"auth": {"existingSecret": "mine"}}})
+    with pytest.raises(LookupError):
+        release.get("Secret", "broker")
+    assert urlsplit(secret(release, "producer")["MQ_URL"]).password is None
+    assert login(release, "producer") == {
+        "MQ_URL": (release.get("Secret", "producer").name, "MQ_URL"),
+        "MQ_USERNAME": ("mine", "worker-username"),
+        "MQ_PASSWORD": ("mine", "worker-password"),
+    }
+    assert str(release) == str(render({"broker": {"auth": {"existingSecret": "mine"}}}))
+
+
+def test_with_existing_secrets_every_render_is_the_same(render: Render) -> None:
+    issuer = {"issuerRef": {"name": "private"}}
+    values = {
+        "broker": {
+            "auth": {"existingSecret": "mine"},
+            "tls": {
+                "enabled": True,
+                "verifyClients": True,
+                "source": "certManager",
+                "certManager": issuer,
+            },
+        },
+        "users": {"shop": {"existingSecret": "shop"}},
+        "consumer": {"autoscaling": {"type": "keda"}},
+    }
+    assert str(render(values)) == str(render(values))
+
+
+def test_existing_secret_gives_the_reconciler_its_logins_and_the_broker_only_the_cookie(
+    render: Render,
+) -> None:
+    keys = {"username": "admin-name", "workerUsername": "app-name", "workerPassword": "app-word"}
+    release = render({"broker": {"auth": {"existingSecret": "mine", "secretKeys": keys}}})
+    mine = {"mine": {key: key for key in (*keys.values(), "password", "erlang-cookie")}}
+    assert mounted(release, mine, "broker") == {"erlang-cookie": "erlang-cookie"}
+    files = mounted(release, mine)
+    assert {path: key for path, key in files.items() if not path.endswith(".json")} == {
+        "users/administrator/username": "admin-name",
+        "users/administrator/password": "password",
+        "users/worker/username": "app-name",
+        "users/worker/password": "app-word",
+        "erlang-cookie": "erlang-cookie",
+    }
+    assert login(release, "consumer")["MQ_USERNAME"] == ("mine", "app-name")
+
+
+@pytest.mark.parametrize(
+    ("url", "usable"),
+    [
+        ("amqp://u:p@host", True),
+        ("amqp://u:p@host:5672/", True),
+        ("amqps://u:p@one,two:5671,[::1]:5673/a%2Fb", True),
+        ("amqps://u:p%40%2C%3A@one,two/v", True),
+        ("amqp://u:p@one,,two/", False),
+        ("amqp://u:p@one,u:p@two/", False),
+        ("amqp://u:p@one two/", False),
+        ("amqp://u:p@one,[::1/", False),
+        ("amqp://u:p@::1/", False),
+        ("amqp://u:p@one,two/a/b", False),
+        ("http://u:p@one/", False),
+    ],
+)
+def test_the_chart_lets_through_the_addresses_that_workers_can_use(
+    render: Render, url: str, usable: bool
+) -> None:
+    values = {"broker": {"enabled": False}, "externalBroker": {"url": url}}
+    if usable:
+        given = secret(render(values), "consumer")["MQ_URL"]
+        assert len(parse_address(given).hosts) == 1 + given.count(",")
+    else:
+        (fault,) = faults(render, values)
+        assert "externalBroker.url is not of the form" in fault
+        with pytest.raises(ValueError, match="expected amqp://"):
+            parse_address(url)
+
+
+def test_the_user_and_password_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
+    external = {"url": "amqps://broker.example.com/v", "existingSecret": "theirs"}
+    release = render({"broker": {"enabled": False}, "externalBroker": external})
+    assert secret(release, "consumer") == {"MQ_URL": "amqps://broker.example.com/v"}
+    files = login(release, "consumer")
+    assert files["MQ_USERNAME"] == ("theirs", "username")
+    assert files["MQ_PASSWORD"] == ("theirs", "password")
+
+
+def test_a_secret_with_a_password_alone_leaves_the_user_in_the_address(render: Render) -> None:
+    external = {"url": "amqps://shop@broker.example.com/", "existingSecret": "theirs"}
+    release = render({"broker": {"enabled": False}, "externalBroker": external})
+    assert secret(release, "consumer") == {"MQ_URL": "amqps://shop@broker.example.com/"}
+    pod = release.get("Deployment", "consumer").body["spec"]["template"]["spec"]
+    sources = pod["volumes"][0]["projected"]["sources"]
+    optional = {
+        item["path"]: source["secret"].get("optional", False)
+        for source in sources
+        for item in source["secret"]["items"]
+    }
+    assert optional == {"MQ_URL": False, "MQ_USERNAME": True, "MQ_PASSWORD": False}
+
+
+def test_the_whole_address_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
+    external = {"existingSecret": "theirs", "secretKeys": {"url": "uri"}}
+    release = render({"broker": {"enabled": False}, "externalBroker": external})
+    assert release.of_kind("Secret") == []
+    assert login(release, "producer") == {"MQ_URL": ("theirs", "uri")}
+
+
+def test_a_workers_own_secret_replaces_the_charts_for_all_its_containers(
+    render_with: Callable[..., Release],
+) -> None:
+    release = render_with("consumer.existingSecret=mine")
+    pods = dict(pod_specs(release))
+    for each in containers(pods[release.get("Deployment", "consumer").name]):
+        references = [source.get("secretRef") for source in each["envFrom"]]
+        assert {"name": "mine"} in references
+    assert set(login(release, "consumer").values()) == {
+        ("mine", variable) for variable in ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD")
+    }
+    assert [m.short_name for m in release.of_kind("Secret") if m.short_name == "consumer"] == []
+
+
+@pytest.mark.parametrize("worker", ["producer", "consumer"])
+def test_a_login_is_files_and_no_variable_so_that_a_running_worker_can_read_it_anew(
+    release: Release, worker: str
+) -> None:
+    pod = release.get("Deployment", worker).body["spec"]["template"]["spec"]
+    for each in containers(pod):
+        assert "secret" not in str(each.get("env", []) + each.get("envFrom", [])).lower()
+        (mount,) = (m for m in each["volumeMounts"] if m["name"] == "login")
+        folder = release.get("ConfigMap", worker).body["data"]["MQ_SECRETS_DIR"]
+        assert mount["mountPath"] == folder
+        assert "subPath" not in mount
+
+
+def test_an_existing_secret_without_a_key_is_refused_with_those_it_has(render: Render) -> None:
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
+    data = {"rabbitmq-password": "YQ==", "erlang-cookie": "YQ==", "worker-password": "YQ=="}
+    options = RenderOptions(objects=(json.dumps({**secret, "data": data}),))
+    auth: dict[str, object] = {"existingSecret": "mine"}
+    (fault,) = faults(render, {"broker": {"auth": auth}}, options=options)
+    assert (
+        "mine, which has no key password: add it, or set broker.auth.secretKeys.password" in fault
+    )
+    assert "rabbitmq-password" in fault
+    auth["secretKeys"] = {"password": "rabbitmq-password"}
+    assert render({"broker": {"auth": auth}}, options=options).manifests
+
+
+CERTIFICATE = {"enabled": True, "source": "existingSecret", "existingSecret": "mine"}
+ELSEWHERE = {"enabled": False}
+
+
+@pytest.mark.parametrize(
+    ("values", "fault"),
+    [
+        (
+            {"broker": {"tls": CERTIFICATE}},
+            "broker.tls.existingSecret is mine, which has no key ca.crt",
+        ),
+        (
+            {
+                "broker": ELSEWHERE,
+                "externalBroker": {"url": "amqp://u@h/", "existingSecret": "mine"},
+            },
+            "externalBroker.existingSecret is mine, which has no key password",
+        ),
+        (
+            {"broker": ELSEWHERE, "externalBroker": {"existingSecret": "mine"}},
+            "externalBroker.existingSecret is mine, which has no key MQ_URL",
+        ),
+        (
+            {
+                "broker": ELSEWHERE,
+                "externalBroker": {"url": "amqps://u:p@h/", "tls": {"existingSecret": "mine"}},
+            },
+            "externalBroker.tls.existingSecret is mine, which has no key ca.crt",
+        ),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_pods_are_not_made_to_wait_for_a_key_that_a_secret_has_not_got(
+    render: Render, values: dict[str, Any], fault: str
+) -> None:
+    """One of a public authority has no ca.crt."""
+    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
+    data = {"tls.crt": "YQ==", "tls.key": "YQ==", "other-name": "YQ=="}
+    options = RenderOptions(objects=(json.dumps({**secret, "data": data}),))
+    (found,) = faults(render, values, options=options)
+    assert fault in found
+    assert "other-name" in found
+
+
+def test_nothing_that_others_may_read_is_made_from_a_secret(render: Render) -> None:
+    def public(cookie: str) -> list[object]:
+        auth = {"password": "a", "workerPassword": "b", "erlangCookie": cookie}
+        release = render({"broker": {"auth": auth}})
+        return [each.body for each in release.manifests if each.kind != "Secret"]
+
+    assert public("letmein") == public("other")
+
+
+def as_kept(manifest: Manifest) -> str:
+    """Return a Secret as the API server gives it back."""
+    data = {
+        key: b64encode(text.encode()).decode() for key, text in manifest.body["stringData"].items()
+    }
+    return json.dumps({**manifest.body, "data": data})
+
+
+def test_an_upgrade_keeps_the_passwords_that_were_made(render: Render) -> None:
+    first = render()
+    kept = as_kept(first.get("Secret", "broker"))
+    again = render(options=RenderOptions(is_upgrade=True, objects=(kept,)))
+    assert secret(again, "broker") == secret(first, "broker")
+
+
+def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> None:
+    def values(cookie: str) -> dict[str, object]:
+        return {"broker": {"replicas": 3, "auth": {"erlangCookie": cookie}}}
+
+    running = render(values("old"))
+    objects = (
+        as_kept(running.get("Secret", "broker")),
+        json.dumps(running.get("StatefulSet", "broker").body),
+    )
+    options = RenderOptions(is_upgrade=True, objects=objects)
+    assert render(values("old"), options=options).manifests
+    (fault,) = faults(render, values("new"), options=options)
+    assert "broker.auth.erlangCookie differs" in fault
+
+
+def upgrade_from_generated(render: Render, name: str, **metadata: object) -> RenderOptions:
+    """Describe three brokers with a generated Secret, and a Secret `name` with another cookie."""
+    running = render({"broker": {"replicas": 3}})
+    generated = json.loads(as_kept(running.get("Secret", "broker")))
+    generated["metadata"].update(metadata)
+    data = {**generated["data"], "erlang-cookie": "b3RoZXI="}
+    other = {**generated, "metadata": {"name": name}, "data": data}
+    objects = (generated, other, running.get("StatefulSet", "broker").body)
+    return RenderOptions(is_upgrade=True, objects=tuple(map(json.dumps, objects)))
+
+
+@pytest.mark.parametrize(
+    ("name", "message"), [("typo", "there is no such Secret"), ("mine", "whose cookie differs")]
+)
+def test_switch_to_a_secret_that_would_stop_a_broker_is_refused(
+    render: Render, name: str, message: str
+) -> None:
+    values = {"broker": {"auth": {"existingSecret": name}}}
+    (fault,) = faults(render, values, options=upgrade_from_generated(render, "mine"))
+    assert message in fault
+
+
+@pytest.mark.parametrize(
+    "extra",
+    [
+        "{apiVersion: v1, kind: Secret, metadata: {name: {{ .Release.Name }}-new, namespace: a}}",
+        {
+            "apiVersion": "external-secrets.io/v1",
+            "kind": "ExternalSecret",
+            "metadata": {"name": "vault"},
+            "spec": {"target": {"name": "release-name-new"}},
+        },
+    ],
+    ids=["Secret", "ExternalSecret"],
+)
+def test_switch_to_a_missing_secret_passes_only_if_extra_objects_bring_it(
+    render: Render, extra: object
+) -> None:
+    def naming(secret: str) -> dict[str, object]:
+        return {"broker": {"auth": {"existingSecret": secret}}, "extraObjects": [extra]}
+
+    options = upgrade_from_generated(render, "mine")
+    assert render(naming("release-name-new"), options).manifests
+
+    (fault,) = faults(render, naming("release-name"), options=options)
+    assert "there is no such Secret" in fault
+
+
+def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render: Render) -> None:
+    generated = render({}).get("Secret", "broker")
+    values = {"broker": {"auth": {"existingSecret": generated.name}}}
+    annotations = {"meta.helm.sh/release-name": RenderOptions().release}
+
+    options = upgrade_from_generated(render, "mine", annotations=annotations)
+    (fault,) = faults(render, values, options=options)
+    assert "runbooks.md#keep-the-generated-secret" in fault
+
+    annotations["helm.sh/resource-policy"] = "keep"
+    assert render(values, upgrade_from_generated(render, "mine", annotations=annotations)).manifests
+
+
+@pytest.mark.parametrize("pull_secret", ["regcred", {"name": "regcred"}], ids=str)
+def test_a_pull_secret_is_given_by_its_name_in_either_form(
+    render: Render, pull_secret: object
+) -> None:
+    given = {"global": {"imagePullSecrets": [pull_secret]}, "imagePullSecrets": ["own"]}
+    for _, pod in pod_specs(render(given)):
+        assert pod["imagePullSecrets"] == [{"name": "regcred"}, {"name": "own"}]

@@ -1,0 +1,98 @@
+"""Which ports the broker exposes outside the cluster, and through which Service."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from chartproof import Release, RenderOptions
+from chartproof.chart.rendering.manifest import Manifest
+from tests.chart.support.refusals import faults
+
+Render = Callable[..., Release]
+BROKER = "release-name-rabbitmq-workers-broker"
+ALL_PORTS = {"type": "LoadBalancer"}
+ONLY_AMQP = {"type": "LoadBalancer", "ports": ["amqp"]}
+
+
+def service(values: dict[str, Any], **broker: Any) -> dict[str, Any]:
+    return {"broker": {"service": values, **broker}}
+
+
+def ports(manifest: Manifest) -> list[str]:
+    return [port["name"] for port in manifest.body["spec"]["ports"]]
+
+
+def upgrade_from(release: Release) -> RenderOptions:
+    live = tuple(json.dumps(it.body) for it in release.of_kind("Service"))
+    return RenderOptions(is_upgrade=True, objects=live)
+
+
+def test_service_with_chosen_ports_exposes_only_those(render: Render) -> None:
+    more = {"annotations": {"a": "b"}, "nodePorts": {"amqp": 30000}}
+    more_spec = {"externalTrafficPolicy": "Local", "loadBalancerSourceRanges": ["10.0.0.0/8"]}
+    release = render(service(ONLY_AMQP | more | more_spec))
+    external = release.get("Service", f"{BROKER}-external")
+    assert ports(external) == ["amqp"]
+    assert external.body["spec"].items() >= {"type": "LoadBalancer", **more_spec}.items()
+    assert external.body["spec"]["ports"][0]["nodePort"] == 30000
+    assert external.body["metadata"]["annotations"] == {"a": "b"}
+    internal = release.get("Service", BROKER)
+    assert internal.body == render().get("Service", BROKER).body
+    assert external.body["spec"]["selector"] == internal.body["spec"]["selector"]
+
+
+def test_external_service_with_metrics_is_not_scraped(render: Render) -> None:
+    values = service({"type": "NodePort", "ports": ["metrics"]})
+    release = render(values | {"monitoring": {"serviceMonitor": {"enabled": True}}})
+    wanted = release.get("ServiceMonitor", "broker").body["spec"]["selector"]["matchLabels"]
+    labels = release.get("Service", f"{BROKER}-external").body["metadata"]["labels"]
+    assert not wanted.items() <= labels.items()
+
+
+def test_certificate_covers_external_service_and_alias(render: Render) -> None:
+    tls = {"enabled": True, "source": "certManager", "certManager": {"issuerRef": {"name": "a"}}}
+    values = service({"type": "NodePort", "ports": ["amqps"], "alias": "old"}, tls=tls)
+    names = render(values).get("Certificate", "broker-tls").body["spec"]["dnsNames"]
+    assert {BROKER, f"{BROKER}-external", "old", "old.default.svc.cluster.local"} <= set(names)
+
+
+@pytest.mark.parametrize(
+    ("values", "error"),
+    [
+        (ALL_PORTS | {"ports": ["amqps"]}, "use one of amqp, management, metrics"),
+        (ONLY_AMQP | {"nodePorts": {"metrics": 30000}}, "nodePorts has metrics, but"),
+        (ONLY_AMQP | {"alias": f"{BROKER}-external"}, "already has a Service of that name"),
+    ],
+)
+def test_service_with_conflicting_ports_is_refused(
+    render: Render, values: dict[str, Any], error: str
+) -> None:
+    (fault,) = faults(render, service(values))
+    assert error in fault
+
+
+@pytest.mark.parametrize(("old", "new"), [(ALL_PORTS, ONLY_AMQP), (ONLY_AMQP, ALL_PORTS)])
+def test_upgrade_that_replaces_load_balancer_is_refused(
+    render: Render, old: dict[str, Any], new: dict[str, Any]
+) -> None:
+    (fault,) = faults(render, service(new), upgrade_from(render(service(old))))
+    assert "clients would lose its address" in fault
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ({}, ONLY_AMQP),
+        (ONLY_AMQP, {}),
+        (ALL_PORTS, ALL_PORTS),
+        (ONLY_AMQP, ALL_PORTS | {"ports": ["amqp", "management"]}),
+    ],
+)
+def test_upgrade_that_replaces_no_load_balancer_is_accepted(
+    render: Render, old: dict[str, Any], new: dict[str, Any]
+) -> None:
+    assert render(service(new), upgrade_from(render(service(old)))).manifests

@@ -1,0 +1,156 @@
+"""A release whose volumes were left by an earlier one of the same name."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from chartproof import Release, RenderOptions, ValuesError
+from tests.chart.support.refusals import faults
+
+Render = Callable[..., Release]
+
+BROKER = "demo-rabbitmq-workers-broker"
+CLAIM = f"data-{BROKER}"
+
+
+def left(*ordinals: int, is_upgrade: bool = False) -> RenderOptions:
+    """Describe a cluster in which the claims of these brokers are left."""
+    claims = tuple(
+        json.dumps(
+            {
+                "apiVersion": "v1",
+                "kind": "PersistentVolumeClaim",
+                "metadata": {"name": f"{CLAIM}-{ordinal}", "namespace": "default"},
+                "spec": {"resources": {"requests": {"storage": "8Gi"}}},
+            }
+        )
+        for ordinal in ordinals
+    )
+    return RenderOptions(release="demo", objects=claims, is_upgrade=is_upgrade)
+
+
+@pytest.mark.parametrize(
+    ("ordinals", "needed"), [((0, 1, 2), 3), ((0, 1), 3), ((0, 2), 3), ((0, 1, 4), 5)]
+)
+def test_fewer_brokers_than_old_claims_are_refused_without_advice_to_delete_one(
+    render: Render, ordinals: tuple[int, ...], needed: int
+) -> None:
+    (fault,) = faults(render, {"broker": {"replicas": 1}}, left(*ordinals))
+    assert f"{CLAIM}-{ordinals[-1]}:" in fault
+    assert f"Set broker.replicas to {needed}," in fault
+    assert "delete" not in fault
+
+
+def stored(replicas: int = 3, **persistence: object) -> dict[str, object]:
+    return {"broker": {"replicas": replicas, "persistence": persistence}}
+
+
+def installed(
+    render: Render, values: dict[str, object], *phases: str, is_upgrade: bool = True
+) -> RenderOptions:
+    """Describe a cluster with a claim in each of these phases. An upgrade finds the brokers too."""
+    brokers = render(values, RenderOptions(release="demo")).get("StatefulSet", "broker").body
+    (template,) = brokers["spec"]["volumeClaimTemplates"]
+    objects = [brokers] if is_upgrade else []
+    for ordinal, phase in enumerate(phases):
+        metadata = {**template["metadata"], "name": f"{CLAIM}-{ordinal}", "namespace": "default"}
+        spec = {"storageClassName": "standard", **template["spec"]}
+        objects.append({**template, "metadata": metadata, "spec": spec, "status": {"phase": phase}})
+    return RenderOptions(
+        release="demo", objects=tuple(map(json.dumps, objects)), is_upgrade=is_upgrade
+    )
+
+
+@pytest.mark.parametrize("is_upgrade", [True, False])
+@pytest.mark.parametrize(
+    ("wrong", "right"),
+    [
+        ({"storageClass": "fsat"}, {"storageClass": "fast"}),
+        ({}, {"storageClass": "fast"}),
+        ({"size": "8Ti"}, {}),
+        ({"accessModes": ["ReadWriteMany"]}, {}),
+    ],
+    ids=str,
+)
+def test_corrected_persistence_links_to_the_runbook_for_unbound_claims(
+    render: Render, wrong: dict[str, Any], right: dict[str, Any], is_upgrade: bool
+) -> None:
+    cluster = installed(render, stored(1, **wrong), "Pending", is_upgrade=is_upgrade)
+    (fault,) = faults(render, stored(1, **right), cluster)
+    assert fault.endswith("runbooks.md#pending-claim")
+
+
+def test_upgrade_from_a_wrong_class_to_the_default_links_to_the_runbook(render: Render) -> None:
+    cluster = installed(render, stored(1, storageClass="fsat"), "Pending")
+    (fault,) = faults(render, stored(1), cluster)
+    assert fault.endswith("runbooks.md#pending-claim")
+
+
+def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
+    cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
+    (fault,) = faults(render, stored(storageClass="fast"), cluster)
+    assert f"the claim {CLAIM}-1, which never got a volume" in fault
+
+
+@pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)
+@pytest.mark.parametrize("is_upgrade", [True, False])
+def test_unbound_claims_that_match_the_values_stop_no_upgrade_or_second_install(
+    render: Render, values: dict[str, object], is_upgrade: bool
+) -> None:
+    cluster = installed(render, values, "Pending", "Pending", "Pending", is_upgrade=is_upgrade)
+    assert render(values, cluster).manifests
+
+
+def test_unbound_claims_of_more_brokers_stop_no_install(render: Render) -> None:
+    phases = ("Bound", "Pending", "Pending")
+    cluster = installed(render, stored(storageClass="fast"), *phases, is_upgrade=False)
+    assert render(stored(1, storageClass="fast"), cluster).manifests
+
+
+@pytest.mark.parametrize("replicas", [3, 5])
+def test_as_many_brokers_as_before_or_more_take_the_volumes_up(
+    render: Render, replicas: int
+) -> None:
+    release = render({"broker": {"replicas": replicas}}, left(0, 1, 2))
+    assert release.get("StatefulSet", "broker").body["spec"]["replicas"] == replicas
+
+
+def test_claims_of_brokers_that_left_a_running_release_are_no_matter(render: Render) -> None:
+    assert render({}, left(0, 1, 2, is_upgrade=True)).manifests
+
+
+def test_brokers_without_volumes_have_nothing_to_take_up(render: Render) -> None:
+    assert render({"broker": {"persistence": {"enabled": False}}}, left(0, 1, 2)).manifests
+
+
+def restoring(*names: str, replicas: int = 3) -> dict[str, object]:
+    """Return values that restore the brokers from these claims."""
+    sources = [{"kind": "PersistentVolumeClaim", "name": name} for name in names]
+    return {"broker": {"replicas": replicas, "persistence": {"restoreFrom": sources}}}
+
+
+def test_restore_gives_each_broker_a_kept_claim_from_its_own_source(render: Render) -> None:
+    claims = render(restoring("a", "b", "c"), left()).of_kind("PersistentVolumeClaim")
+    sources = {claim.name: claim.body["spec"]["dataSource"]["name"] for claim in claims}
+    assert sources == {f"{CLAIM}-0": "a", f"{CLAIM}-1": "b", f"{CLAIM}-2": "c"}
+    assert {claim.annotations["helm.sh/resource-policy"] for claim in claims} == {"keep"}
+
+
+def test_restore_with_too_few_sources_is_refused(render: Render) -> None:
+    with pytest.raises(ValuesError, match=r"has 2 sources, but broker\.replicas is 3"):
+        render(restoring("a", "b"), left())
+
+
+@pytest.mark.parametrize("is_upgrade", [False, True])
+def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: bool) -> None:
+    with pytest.raises(ValuesError, match=f"not be restored, because the claim {CLAIM}-0 exists"):
+        render(restoring("a", replicas=1), left(0, is_upgrade=is_upgrade))
+
+
+def test_restore_from_the_brokers_own_claim_is_not_told_to_delete_it(render: Render) -> None:
+    (fault,) = faults(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
+    assert fault.endswith("remove restoreFrom")

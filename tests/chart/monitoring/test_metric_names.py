@@ -1,0 +1,65 @@
+"""Alerts and dashboards name only what the real broker and the real workers show."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from chartproof import Chart, Release, render
+from tests.chart.support import metrics
+from tests.support.promql import query
+
+CHART = Path(__file__).parents[3] / "chart"
+ON = {"enabled": True}
+EVERYTHING = {"serviceMonitor": ON, "podMonitor": ON, "prometheusRule": ON, "dashboards": ON}
+# What the Prometheus operator and the PodMonitor add to every metric.
+SCRAPED = {"namespace", "service", "pod", "job", "worker"}
+# From its documentation, since the tests don't run it.
+KUBE_STATE_METRICS = {
+    "kube_cronjob_created": {"cronjob"},
+    "kube_cronjob_next_schedule_time": {"cronjob"},
+    "kube_cronjob_status_last_schedule_time": {"cronjob"},
+    "kube_cronjob_status_last_successful_time": {"cronjob"},
+}
+
+
+@pytest.fixture(scope="module")
+def watched() -> Release:
+    schedules = {"digest": {"schedule": "@daily", "queue": "test"}}
+    return render(Chart.load(CHART), {"monitoring": EVERYTHING, "schedules": schedules})
+
+
+@pytest.fixture(scope="module")
+def shown(watched: Release) -> metrics.Shown:
+    return {**metrics.shown(metrics.scraped_paths(watched)), **KUBE_STATE_METRICS}
+
+
+@pytest.mark.needs("broker")
+def test_every_queried_metric_is_exported(watched: Release, shown: metrics.Shown) -> None:
+    unknown = {
+        place: missing
+        for place, expression in metrics.expressions(watched)
+        if (missing := query(expression).metrics - shown.keys())
+    }
+    assert unknown == {}
+
+
+@pytest.mark.needs("broker")
+def test_every_queried_label_exists_on_its_metric(watched: Release, shown: metrics.Shown) -> None:
+    unknown = {
+        place: missing
+        for place, expression in metrics.expressions(watched)
+        if (missing := query(expression).labels - SCRAPED - _labels(expression, shown))
+    }
+    assert unknown == {}
+
+
+def test_unknown_metric_is_detected() -> None:
+    assert query('sum by (pod) (rate(rabbitmq_old_name{queue="q"}[5m]))').metrics == {
+        "rabbitmq_old_name"
+    }
+
+
+def _labels(expression: str, shown: metrics.Shown) -> set[str]:
+    return set().union(*(shown.get(metric, set()) for metric in query(expression).metrics))
