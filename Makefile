@@ -144,7 +144,7 @@ faults: .venv/ready ## inject broker, network and worker faults; select with ONL
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
 drills: .venv/ready ## try other clients, the runbooks and mistakes (2 hours); select with ONLY=name
-	$(PYTEST) tests/clients/drills.py tests/cluster/*drills.py $(if $(ONLY),-k "$(ONLY)")
+	$(PYTEST) tests/clients/drills.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:
 

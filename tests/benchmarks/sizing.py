@@ -22,11 +22,11 @@ from devcluster import CHART
 from devcluster.release.ledger import Ledger
 from devcluster.release.logs import Line
 from devcluster.release.watch import COMPONENT, Watch, name
-from tests.cluster import addons
-from tests.cluster.node_logs import following
-from tests.cluster.nodes import private_cluster
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.releases import create_target, sizes, wait_for, worker_image
+from tests.cluster.support import addons
+from tests.cluster.support.node_logs import following
+from tests.cluster.support.nodes import private_cluster
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.releases import create_target, sizes, wait_for, worker_image
 
 NAME = "sizing"
 WINDOW_S = 15

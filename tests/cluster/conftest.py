@@ -16,8 +16,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.engine import NodeEngine
 from devcluster.host.cache import cache_dir, locked
 from devcluster.host.debian import install_missing
-from tests.cluster import addons
-from tests.cluster.nodes import named, start_nodes
+from tests.cluster.support import addons
+from tests.cluster.support.nodes import named, start_nodes
 from tests.support import schedule
 
 REPOSITORY = Path(__file__).parents[2]

@@ -23,9 +23,9 @@ from chartproof.lint.run import lint
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
-from tests.cluster.drills import BROKER, OnCall
-from tests.cluster.operators import Operator
-from tests.cluster.releases import BROKERS, create_target, end, helm
+from tests.cluster.drills.runbooks import BROKER, OnCall
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.releases import BROKERS, create_target, end, helm
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.waiting import wait_until

@@ -13,9 +13,9 @@ from kr8s.objects import HorizontalPodAutoscaler, new_class
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import (
+from tests.cluster.support import addons
+from tests.cluster.support.releases import (
     TIMEOUT_SECONDS,
     auditing_on_nodes,
     create_target,

@@ -13,10 +13,17 @@ from kr8s.objects import Pod, Secret, new_class
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, connect
-from tests.cluster import addons
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import GENTLE_RATE, create_target, end, helm, wait_for, worker_image
-from tests.cluster.rotation import rotates_without_loss
+from tests.cluster.support import addons
+from tests.cluster.support.releases import (
+    GENTLE_RATE,
+    create_target,
+    end,
+    helm,
+    wait_for,
+    worker_image,
+)
+from tests.cluster.support.rotation import rotates_without_loss
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

@@ -15,7 +15,7 @@ from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.watch import connect
 from tests.chartproof.diff.planted import planted
-from tests.cluster.releases import create_target
+from tests.cluster.support.releases import create_target
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words

@@ -15,10 +15,10 @@ from chartproof.chart.values import load_values, merge
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster import everything
-from tests.cluster.everything import CHART, SIZES
-from tests.cluster.package_index import package_index
-from tests.cluster.releases import (
+from tests.cluster.support import everything
+from tests.cluster.support.everything import CHART, SIZES
+from tests.cluster.support.package_index import package_index
+from tests.cluster.support.releases import (
     GENTLE_RATE,
     end,
     helm,

@@ -10,7 +10,7 @@ from kr8s.objects import PersistentVolumeClaim
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import create_target
+from tests.cluster.support.releases import create_target
 from tests.support.tools import HELM4
 from tests.support.words import Words
 

@@ -1,4 +1,4 @@
-"""The chart under a real Argo CD. gitops_drills.py goes on to changes and mistakes."""
+"""The chart under a real Argo CD. drills/gitops.py goes on to changes and mistakes."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ import yaml
 
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.application import PAGE, application
-from tests.cluster.operators import Operator
-from tests.cluster.reader import reader
-from tests.cluster.releases import end, worker_image
+from tests.cluster.support.application import PAGE, application
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.reader import reader
+from tests.cluster.support.releases import end, worker_image
 from tests.docs.guide import section
 from tests.support.tools import HELM3
 

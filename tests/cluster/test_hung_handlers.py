@@ -15,7 +15,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import create_target, end, helm, wait_for, worker_image
+from tests.cluster.support.releases import create_target, end, helm, wait_for, worker_image
 from tests.rabbitmq_workers.handlers import hanging
 from tests.support.tools import HELM4
 

@@ -22,12 +22,12 @@ from chartproof.chart.rendering.render import render
 from devcluster.engines.images import image_references
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.standin import is_broker
-from tests.cluster import migrating_clients as clients
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETRY, Arrival
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import TIMEOUT_SECONDS, end, helm, wait_for
-from tests.cluster.visitors import reached, visitor
+from tests.cluster.support import migrating_clients as clients
+from tests.cluster.support.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETRY, Arrival
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import TIMEOUT_SECONDS, end, helm, wait_for
+from tests.cluster.support.visitors import reached, visitor
 from tests.docs.guide import read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4

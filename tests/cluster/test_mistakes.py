@@ -1,4 +1,4 @@
-"""Three cells of the table in docs/operations/upgrade.md. mistake_drills.py has all."""
+"""Three cells of the table in docs/operations/upgrade.md. drills/mistakes.py has all."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.mistakes import MISTAKES, Maintainer, installed
-from tests.cluster.releases import create_target, end, loses_nothing
+from tests.cluster.support.mistakes import MISTAKES, Maintainer, installed
+from tests.cluster.support.releases import create_target, end, loses_nothing
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

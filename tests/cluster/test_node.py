@@ -28,9 +28,9 @@ from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from devcluster.release.watch import connect
 from tests.cluster.conftest import CLUSTER_NAME, traces
-from tests.cluster.nodes import named
-from tests.cluster.releases import TIMEOUT_SECONDS, wait_for
-from tests.cluster.visitors import NON_ROOT_USER, RESTRICTED
+from tests.cluster.support.nodes import named
+from tests.cluster.support.releases import TIMEOUT_SECONDS, wait_for
+from tests.cluster.support.visitors import NON_ROOT_USER, RESTRICTED
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster")]
 

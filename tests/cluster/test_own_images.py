@@ -11,9 +11,9 @@ import pytest
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.own_images import FULLNAME, PAGE, load_images
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import end, wait_for
+from tests.cluster.support.own_images import FULLNAME, PAGE, load_images
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import end, wait_for
 from tests.docs.commands import shell_lines
 from tests.docs.guide import section
 from tests.support.tools import KUBECTL

@@ -12,8 +12,8 @@ from kr8s.objects import PersistentVolumeClaim, Pod
 
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
-from tests.cluster.releases import end, wait_for, worker_image
+from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
+from tests.cluster.support.releases import end, wait_for, worker_image
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.guide import read_page, section
 from tests.support.certificates import Authority

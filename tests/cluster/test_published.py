@@ -18,8 +18,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.package_index import package_index
-from tests.cluster.releases import wait_for
+from tests.cluster.support.package_index import package_index
+from tests.cluster.support.releases import wait_for
 from tests.docs.guide import follow, section
 from tests.docs.test_publishing_page import REGISTRY, USERS_PAGE
 from tests.support import servers

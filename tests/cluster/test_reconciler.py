@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster import operators
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import (
+from tests.cluster.support import operators
+from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     create_target,

@@ -1,4 +1,4 @@
-"""A rollback passes, or has a way out. rollback_drills.py goes on to three brokers and a quota."""
+"""A rollback passes, or has a way out. drills/rollback.py goes on to three brokers and a quota."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ import pytest
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.reader import FULLNAME, Reader, reader
-from tests.cluster.releases import end
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.reader import FULLNAME, Reader, reader
+from tests.cluster.support.releases import end
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
 

@@ -20,9 +20,9 @@ from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.volumes import SELECTED_NODE
 from devcluster.release.watch import Watch, name, pod_status
-from tests.cluster import operators
-from tests.cluster.operators import WAIT_OPTIONS
-from tests.cluster.releases import (
+from tests.cluster.support import operators
+from tests.cluster.support.operators import WAIT_OPTIONS
+from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     create_target,
@@ -33,13 +33,13 @@ from tests.cluster.releases import (
     worker_image,
     worker_image_name,
 )
-from tests.cluster.visitors import RESTRICTED
+from tests.cluster.support.visitors import RESTRICTED
 from tests.support.tools import HELM4, KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 SIZES = [int(size) for size in os.environ.get("SIZES", "3").split()]
-CLIENT = Path(__file__).with_name("stream_client.py").read_text()
+CLIENT = (Path(__file__).parent / "support/stream_client.py").read_text()
 VALUES = {
     "fullnameOverride": "mq",
     "audit": True,

@@ -17,10 +17,10 @@ import pytest
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.logs import Line
-from tests.cluster.node_logs import following
-from tests.cluster.reader import Reader
-from tests.cluster.releases import GENTLE_RATE, loses_nothing, wait_for
-from tests.cluster.shared_broker import platform_reader, read_guide
+from tests.cluster.support.node_logs import following
+from tests.cluster.support.reader import Reader
+from tests.cluster.support.releases import GENTLE_RATE, loses_nothing, wait_for
+from tests.cluster.support.shared_broker import platform_reader, read_guide
 from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

@@ -9,8 +9,8 @@ import pytest
 import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import end
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import end
 from tests.docs.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

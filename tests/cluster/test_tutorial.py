@@ -17,9 +17,9 @@ from devcluster.host.forward import free_ports
 from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from devcluster.release.clients import write_clients
-from tests.cluster.everything import tag
-from tests.cluster.reader import FULLNAME
-from tests.cluster.releases import create_target, end, wait_for
+from tests.cluster.support.everything import tag
+from tests.cluster.support.reader import FULLNAME
+from tests.cluster.support.releases import create_target, end, wait_for
 from tests.docs.commands import shell_lines
 from tests.docs.guide import File, read_page, section, steps
 from tests.docs.shell import Shell

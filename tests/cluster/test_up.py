@@ -27,8 +27,8 @@ from devcluster.release.helm import Target
 from devcluster.release.ledger import auditing
 from devcluster.release.watch import COMPONENT, Watch
 from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
-from tests.cluster.nodes import named
-from tests.cluster.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
+from tests.cluster.support.nodes import named
+from tests.cluster.support.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
 from tests.docs.shell import Shell
 from tests.support.clones import clone_project
 from tests.support.make import make

@@ -18,8 +18,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.reader import reader
-from tests.cluster.releases import (
+from tests.cluster.support.reader import reader
+from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     certificate,

@@ -1,4 +1,4 @@
-"""Schedules are read as Kubernetes reads them. tests/cluster/periodic_drills.py asks a real one."""
+"""Schedules are read as Kubernetes reads them. tests/cluster/drills/periodic.py asks a real one."""
 
 from __future__ import annotations
 

@@ -21,10 +21,10 @@ from tests.benchmarks.chaos.faults import FAULTS, draw_faults
 from tests.benchmarks.chaos.picture import draw
 from tests.benchmarks.chaos.release import Release
 from tests.benchmarks.chaos.timeline import Timeline
-from tests.cluster.node_logs import log_files
-from tests.cluster.nodes import private_cluster
-from tests.cluster.operators import Operator
-from tests.cluster.releases import create_target
+from tests.cluster.support.node_logs import log_files
+from tests.cluster.support.nodes import private_cluster
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.releases import create_target
 
 NAME = "chaos"
 RATE = 800

@@ -15,8 +15,8 @@ from devcluster.release.watch import API_ERRORS, Watch
 from tests.benchmarks.chaos.faults import FAULTS
 from tests.benchmarks.chaos.release import PRODUCERS, Release
 from tests.benchmarks.chaos.timeline import Band, Sample, Timeline
-from tests.cluster.node_logs import following
-from tests.cluster.releases import sizes, wait_for
+from tests.cluster.support.node_logs import following
+from tests.cluster.support.releases import sizes, wait_for
 
 SAMPLE_S = 2.0
 CALM_S = 5.0

@@ -14,8 +14,8 @@ from devcluster.engines.node import machine
 from devcluster.engines.node.layout import NodeLayout
 from devcluster.release.watch import COMPONENT, Object, Watch, name
 from tests.benchmarks.chaos.release import BROKERS, Release
-from tests.cluster.nodes import start_nodes
-from tests.cluster.releases import kill_pod
+from tests.cluster.support.nodes import start_nodes
+from tests.cluster.support.releases import kill_pod
 from tests.support.tools import KUBECTL
 
 # Kubernetes notices a lost node after 50 s, so some outages end before that, and some after.

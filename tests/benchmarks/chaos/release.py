@@ -8,9 +8,9 @@ from pathlib import Path
 
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.releases import wait_for, worker_image, worker_image_name
-from tests.cluster.visitors import RESTRICTED
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.releases import wait_for, worker_image, worker_image_name
+from tests.cluster.support.visitors import RESTRICTED
 
 BROKERS = 3
 PRODUCERS = 2

@@ -14,8 +14,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.reader import FULLNAME, RELEASE, Reader, reader
-from tests.cluster.releases import (
+from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
+from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     certificate,
@@ -25,8 +25,8 @@ from tests.cluster.releases import (
     wait_for,
     worker_image,
 )
-from tests.cluster.rotation import rotates_without_loss
-from tests.cluster.visitors import reached, visitor
+from tests.cluster.support.rotation import rotates_without_loss
+from tests.cluster.support.visitors import reached, visitor
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM4
 

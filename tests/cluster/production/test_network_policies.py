@@ -17,8 +17,8 @@ from tests.cluster.production.conftest import (
     SCRAPERS,
     addresses,
 )
-from tests.cluster.releases import BROKERS, ask_broker
-from tests.cluster.visitors import reached, visitor
+from tests.cluster.support.releases import BROKERS, ask_broker
+from tests.cluster.support.visitors import reached, visitor
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

@@ -15,10 +15,10 @@ from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name
 from tests.benchmarks.chaos.experiment import Experiment
 from tests.benchmarks.chaos.release import Release
-from tests.cluster.operators import Operator
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, PreservedState
-from tests.cluster.reader import RELEASE
-from tests.cluster.releases import BROKERS, ask_broker, rabbitmqctl, sizes
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.reader import RELEASE
+from tests.cluster.support.releases import BROKERS, ask_broker, rabbitmqctl, sizes
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.words import Words
 

@@ -10,8 +10,8 @@ from kr8s.objects import PersistentVolumeClaim
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, install
-from tests.cluster.reader import RELEASE, Reader
-from tests.cluster.releases import helm, loses_nothing, rabbitmqctl
+from tests.cluster.support.reader import RELEASE, Reader
+from tests.cluster.support.releases import helm, loses_nothing, rabbitmqctl
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

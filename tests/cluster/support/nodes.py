@@ -16,7 +16,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.engine import NodeEngine
 from devcluster.engines.node.layout import ClusterLayout, cluster_layout
 from devcluster.progress import Progress
-from tests.cluster.releases import worker_image
+from tests.cluster.support.releases import worker_image
 
 
 @contextmanager

@@ -16,10 +16,10 @@ from chartproof.chart.values import merge
 from chartproof.paths import dig
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.argo_cd import argo_cd
-from tests.cluster.operators import Operator
-from tests.cluster.reader import reader
-from tests.cluster.releases import TIMEOUT_SECONDS, end, wait_for
+from tests.cluster.support.argo_cd import argo_cd
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.reader import reader
+from tests.cluster.support.releases import TIMEOUT_SECONDS, end, wait_for
 from tests.docs.guide import read_files, read_page, section
 from tests.support.clones import commit, git
 

@@ -12,9 +12,9 @@ import pytest
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image
 from tests.cluster.test_rollback import (
     BAD_POLICY,
     BROKER,

@@ -11,8 +11,8 @@ import pytest
 import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.reader import FULLNAME, Reader, reader
-from tests.cluster.releases import end, wait_for, worker_image
+from tests.cluster.support.reader import FULLNAME, Reader, reader
+from tests.cluster.support.releases import end, wait_for, worker_image
 from tests.docs.guide import read_files
 from tests.rabbitmq_workers.test_periodic import ACCEPTED, REFUSED, USELESS
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
-from tests.cluster.reader import Reader, reader
-from tests.cluster.releases import end, worker_image
+from tests.cluster.support.reader import Reader, reader
+from tests.cluster.support.releases import end, worker_image
 from tests.docs.guide import read_page
 
 

@@ -13,8 +13,8 @@ import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.watch import Watch
-from tests.cluster.application import Application, application
-from tests.cluster.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
+from tests.cluster.support.application import Application, application
+from tests.cluster.support.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
 from tests.support.certificates import Authority
 
 pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")

@@ -28,10 +28,10 @@ from devcluster.engines.node.volumes import SELECTED_NODE
 from devcluster.host import standin
 from devcluster.host.programs import Program
 from devcluster.release.watch import COMPONENT, name
-from tests.cluster.nodes import private_cluster
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.reader import FULLNAME, Reader, reader
-from tests.cluster.releases import (
+from tests.cluster.support.nodes import private_cluster
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.reader import FULLNAME, Reader, reader
+from tests.cluster.support.releases import (
     BROKERS,
     TIMEOUT_SECONDS,
     end,

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from devcluster import CHART
 from devcluster.release.helm import Target
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.releases import GENTLE_RATE, worker_image
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.releases import GENTLE_RATE, worker_image
 
 # Where Helm must wait in vain, it needn't wait for minutes.
 GIVE_UP_SOON = "reconciler.timeoutSeconds=45"

@@ -12,7 +12,7 @@ from typing import Any
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name, pod_status
-from tests.cluster.releases import BROKERS, wait_for
+from tests.cluster.support.releases import BROKERS, wait_for
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 

@@ -10,10 +10,10 @@ import pytest
 
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
-from tests.cluster.drills import OnCall
-from tests.cluster.mistakes import GIVE_UP_SOON, MISTAKES, NOT_READY, Maintainer, installed
-from tests.cluster.operators import WAIT_OPTIONS
-from tests.cluster.releases import create_target, end, loses_nothing
+from tests.cluster.drills.runbooks import OnCall
+from tests.cluster.support.mistakes import GIVE_UP_SOON, MISTAKES, NOT_READY, Maintainer, installed
+from tests.cluster.support.operators import WAIT_OPTIONS
+from tests.cluster.support.releases import create_target, end, loses_nothing
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 

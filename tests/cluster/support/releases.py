@@ -23,7 +23,7 @@ from devcluster.release.helm import Target
 from devcluster.release.install import ensure_namespace
 from devcluster.release.ledger import Ledger
 from devcluster.release.watch import Watch, connect, container_statuses
-from tests.cluster.node_logs import following
+from tests.cluster.support.node_logs import following
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
 # Far more than anything takes, also where other tests share the processors.

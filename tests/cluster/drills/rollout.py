@@ -15,7 +15,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import (
+from tests.cluster.support.releases import (
     GENTLE_RATE,
     create_target,
     end,

@@ -6,7 +6,7 @@ from typing import Any
 
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.releases import loses_nothing, rabbitmqctl, wait_for
+from tests.cluster.support.releases import loses_nothing, rabbitmqctl, wait_for
 
 
 def rotates_without_loss(target: Target, change: Any, password: str) -> None:

@@ -27,7 +27,7 @@ from devcluster.engines.node.volumes import PROVISIONER
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.releases import worker_image_name
+from tests.cluster.support.releases import worker_image_name
 from tests.support.custom_resources import definition
 
 CHART = REPOSITORY / "chart"

@@ -25,7 +25,7 @@ from devcluster.engines.node.pki import kubeconfig, save_secret
 from devcluster.engines.oci import Entry
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
-from tests.cluster.releases import helm
+from tests.cluster.support.releases import helm
 from tests.support import programs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, GoModule
 from tests.support.tools import HELM4

@@ -7,7 +7,7 @@ from kr8s.objects import Pod
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
-from tests.cluster.releases import TIMEOUT_SECONDS, worker_image_name
+from tests.cluster.support.releases import TIMEOUT_SECONDS, worker_image_name
 
 # Connects to each HOST:PORT it is given and prints those that answer.
 PRINT_REACHABLE = """

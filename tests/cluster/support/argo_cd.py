@@ -15,8 +15,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.machine import init_pid
 from devcluster.engines.node.pki import kubeconfig, save_secret
 from devcluster.host.forward import free_ports
-from tests.cluster.operators import Operator
-from tests.cluster.releases import create_target, end
+from tests.cluster.support.operators import Operator
+from tests.cluster.support.releases import create_target, end
 from tests.support.helm import homes
 from tests.support.tools import ARGO_CD, HELM3, REDIS
 from tests.support.words import Words

@@ -12,9 +12,9 @@ from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.operators import WAIT_OPTIONS, Operator
-from tests.cluster.own_images import FULLNAME, load_images
-from tests.cluster.releases import create_target, end, rabbitmqctl, wait_for
+from tests.cluster.support.operators import WAIT_OPTIONS, Operator
+from tests.cluster.support.own_images import FULLNAME, load_images
+from tests.cluster.support.releases import create_target, end, rabbitmqctl, wait_for
 from tests.docs.guide import read_files
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "go")

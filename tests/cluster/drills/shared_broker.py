@@ -9,9 +9,9 @@ import pytest
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster import addons
-from tests.cluster.releases import sizes, wait_for
-from tests.cluster.shared_broker import platform_reader, read_guide
+from tests.cluster.support import addons
+from tests.cluster.support.releases import sizes, wait_for
+from tests.cluster.support.shared_broker import platform_reader, read_guide
 from tests.docs.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
