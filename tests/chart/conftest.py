@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from chartproof import Chart, Release, RenderOptions, load_values
+from chartproof import Chart, RenderOptions, load_values
 from chartproof import render as render_chart
 from chartproof.chart.helm import fake_api
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 
 TOPOLOGY = Path(__file__).parents[2] / "chart/ci/topology-values.yaml"
 
 
 @pytest.fixture
-def render_with(render: Callable[..., Release]) -> Callable[..., Release]:
+def render_with(render: Render) -> Render:
     """Render the chart with `--set` expressions."""
     return lambda *sets: render(load_values(sets=sets))
 

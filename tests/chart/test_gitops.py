@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 
 from admin.guard.__main__ import main
 from chartproof import Release, RenderOptions, load_values
 from tests.admin.pod import pod_spec
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 PINNED = "broker.auth.password=a,broker.auth.workerPassword=b,broker.auth.erlangCookie=c"
 

@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions
+from chartproof import RenderOptions
+from tests.chart.support.rendering import Render
 
 # What Kubernetes reads as a number and as a truth value, each a name that it allows.
 NUMBER, TRUTH = "1e3", "true"
@@ -102,7 +103,7 @@ def elsewhere(name: str, _: str) -> dict[str, Any]:
 
 @pytest.mark.parametrize("values", [made_here, there_already, elsewhere])
 def test_a_name_that_reads_as_a_number_stays_a_text(
-    render: Callable[..., Release], values: Callable[[str, str], dict[str, Any]]
+    render: Render, values: Callable[[str, str], dict[str, Any]]
 ) -> None:
     def found(name: str, worker: str) -> set[tuple[str, type]]:
         given = {"fullnameOverride": "shop", **values(name, worker)}

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Callable
 from pathlib import Path
 from textwrap import dedent
 
@@ -14,10 +13,10 @@ import yaml
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
 from devcluster import CHART
+from tests.chart.support.rendering import Render
 from tests.support.charts import rendering_cases
 from tests.support.tools import HELM3, KUBECTL
 
-Render = Callable[..., Release]
 SHOP = RenderOptions(namespace="shop")
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -12,6 +11,7 @@ from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
 from chartproof.kubernetes.schemas import parse_version, schemas_for
 from tests.chart.support.pods import containers, pod_specs, violations
+from tests.chart.support.rendering import Render
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases
 
@@ -21,8 +21,6 @@ ANNOTATION_BYTES = 256 * 1024
 """What the API server allows for all of an object's annotations."""
 SPARE_BYTES = 8 * 1024
 """Room for a user's labels and annotations."""
-
-Render = Callable[..., Release]
 
 
 @pytest.fixture(scope="module", params=CASES, ids=lambda case: case.name)

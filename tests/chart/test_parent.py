@@ -6,7 +6,6 @@ import json
 import re
 import shutil
 from collections import Counter
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -15,8 +14,8 @@ import yaml
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 ALIASES = ("orders", "bills")
 REGISTRY = "registry.example.com:5000"
 

@@ -17,8 +17,7 @@ from chartproof.lint.release_size import secret_size
 from devcluster import REPOSITORY
 from rabbitmq_workers.cli.values.bundle import KIB, _check_size
 from rabbitmq_workers.errors import ConfigError
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 # Helm's Secrets are up to 4% above the estimate: see tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 import yaml
 
-from chartproof import Release, RenderOptions, ValuesError, load_values
+from chartproof import RenderOptions, ValuesError, load_values
 from devcluster import CHART
 from tests.admin.pod import pod_spec
 from tests.chart.broker.test_broker import configuration
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.docs.guide import read_page, section
-
-Render = Callable[..., Release]
 
 KIB, MIB, GIB = 2**10, 2**20, 2**30
 

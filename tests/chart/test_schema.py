@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-from chartproof import Chart, Release, ValuesError, load_values
+from chartproof import Chart, ValuesError, load_values
+from tests.chart.support.rendering import Render
 
 ROOT = Path(__file__).parents[2]
 # For a parent chart's condition, the library subchart, and the entries of `workers`.
@@ -113,7 +114,7 @@ def test_every_value_is_described_and_the_schema_says_the_same(
 
 
 def test_a_typo_anywhere_fails_with_its_path(
-    schema: dict[str, dict[str, Any]], render: Callable[..., Release]
+    schema: dict[str, dict[str, Any]], render: Render
 ) -> None:
     strict = [key for key, node in schema.items() if node.get("additionalProperties") is False]
     for path in ("", *(f"{key}." for key in strict)):
@@ -165,9 +166,7 @@ def test_a_typo_anywhere_fails_with_its_path(
         "queueDefaults.deliveryLimit=-2",
     ],
 )
-def test_a_wrong_value_fails_with_its_path(
-    render_with: Callable[..., Release], expression: str
-) -> None:
+def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition("=")[0] in str(fault.value)
@@ -229,7 +228,7 @@ def test_a_wrong_value_fails_with_its_path(
     ],
 )
 def test_conflicting_values_and_invalid_names_fail_with_what_is_expected(
-    render_with: Callable[..., Release], sets: str, error: str
+    render_with: Render, sets: str, error: str
 ) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(sets)
@@ -253,7 +252,7 @@ def test_conflicting_values_and_invalid_names_fail_with_what_is_expected(
     ],
 )
 def test_entry_that_could_have_no_effect_is_refused(
-    render: Callable[..., Release], values: str, error: str
+    render: Render, values: str, error: str
 ) -> None:
     with pytest.raises(ValuesError, match=error):
         render(yaml.safe_load(values))
@@ -263,7 +262,7 @@ def test_entry_that_could_have_no_effect_is_refused(
     ("key", "missing"), [("extraContainers", "name"), ("topologySpreadConstraints", "maxSkew")]
 )
 def test_a_workers_list_entries_need_the_fields_that_kubernetes_requires(
-    render: Callable[..., Release], key: str, missing: str
+    render: Render, key: str, missing: str
 ) -> None:
     with pytest.raises(ValuesError, match=rf"consumer\.{key}.*{missing}"):
         render({"consumer": {key: [{}]}})
@@ -272,9 +271,7 @@ def test_a_workers_list_entries_need_the_fields_that_kubernetes_requires(
 @pytest.mark.parametrize(
     "quantity", ["1.5Gi", "500M", "1e9", "1288490188800m", ".5Gi", "1073741824"]
 )
-def test_a_quantity_is_any_that_kubernetes_knows(
-    render: Callable[..., Release], quantity: str
-) -> None:
+def test_a_quantity_is_any_that_kubernetes_knows(render: Render, quantity: str) -> None:
     limits = {"resources": {"requests": None, "limits": {"memory": quantity}}}
     release = render({"consumer": limits})
     pod = release.get("Deployment", "consumer").body["spec"]["template"]["spec"]
@@ -282,9 +279,7 @@ def test_a_quantity_is_any_that_kubernetes_knows(
 
 
 @pytest.mark.parametrize("expression", ["global.theirs=1", "enabled=true"])
-def test_what_a_parent_chart_passes_is_let_through(
-    render_with: Callable[..., Release], expression: str
-) -> None:
+def test_what_a_parent_chart_passes_is_let_through(render_with: Render, expression: str) -> None:
     assert render_with(expression).manifests
 
 

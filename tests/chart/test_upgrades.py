@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,8 +14,7 @@ from chartproof import Chart, Release, RenderOptions, merge
 from chartproof import render as render_chart
 from tests.chart.support.pods import container
 from tests.chart.support.refusals import faults
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 BROKER = "release-name-rabbitmq-workers-broker"
 PINNED = {

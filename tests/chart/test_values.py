@@ -5,21 +5,19 @@ from __future__ import annotations
 import base64
 import json
 import re
-from collections.abc import Callable
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from chartproof import Chart, Release, RenderOptions, ValuesError, load_values
+from chartproof import Chart, RenderOptions, ValuesError, load_values
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.test_parent import with_aliases
 from tests.chart.test_schema import keys_of_schema
-
-Render = Callable[..., Release]
 
 PINNED = {"password": "a", "workerPassword": "b", "erlangCookie": "c"}
 FULL: dict[str, Any] = {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -19,12 +19,11 @@ from rabbitmq_workers.address import Address
 from rabbitmq_workers.settings import load_connection
 from tests.chart.support.pods import helm_test_pod
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 from tests.chart.support.workers import pod, queue_settings, settings
 from tests.docs.guide import read_files
 from tests.rabbitmq_workers import program
-
-Render = Callable[..., Release]
 
 WEB_VALUES = read_files("guides/workers/web-app.md")["values-web.yaml"]
 WEB_USER = yaml.safe_load(WEB_VALUES)["users"]["web"]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Callable
 from decimal import Decimal
 from typing import Any
 
@@ -15,8 +14,7 @@ from hypothesis import strategies as st
 
 from chartproof import Release
 from tests.admin.pod import desired
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 
 def configuration(release: Release) -> dict[str, str]:

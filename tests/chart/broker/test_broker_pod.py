@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -13,9 +12,8 @@ import pytest
 from chartproof import Release
 from devcluster.host.broker import install_newest
 from tests.chart.support.pods import container
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import erlang
-
-Render = Callable[..., Release]
 
 MQTT = {"name": "mqtt", "port": 1883}
 BIND_TYPE = "RABBITMQ_SCHEDULER_BIND_TYPE"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from base64 import b64encode
-from collections.abc import Callable
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
@@ -16,10 +15,9 @@ from rabbitmq_workers.address import parse_address
 from tests.admin.pod import mounted
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
-
-Render = Callable[..., Release]
 
 
 def secret(release: Release, name: str) -> dict[str, str]:
@@ -193,7 +191,7 @@ def test_the_whole_address_of_an_external_broker_may_stand_in_a_secret(render: R
 
 
 def test_a_workers_own_secret_replaces_the_charts_for_all_its_containers(
-    render_with: Callable[..., Release],
+    render_with: Render,
 ) -> None:
     release = render_with("consumer.existingSecret=mine")
     pods = dict(pod_specs(release))

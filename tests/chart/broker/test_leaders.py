@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
@@ -13,12 +13,11 @@ from chartproof import Release
 from devcluster.engines.pods import Body, read_variables, write_volumes
 from devcluster.host.standin import is_broker
 from tests.admin.pod import pod_spec
+from tests.chart.support.rendering import Render
 from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces
 from tests.support.container import Container, Mount, start
 from tests.support.images import broker_image, local_image
 from tests.support.waiting import wait_until
-
-Render = Callable[..., Release]
 
 WITHIN_S = 180
 PODS = {"0": "broker", "1": "broker", "2": "broker", "r": "reconciler", "p": "producer"}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -11,8 +10,8 @@ import pytest
 from chartproof import Release, RenderOptions
 from tests.chart.support.pods import container
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 Values = dict[str, Any]
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -11,8 +10,8 @@ import pytest
 from chartproof import Release, RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 BROKER = "release-name-rabbitmq-workers-broker"
 ALL_PORTS = {"type": "LoadBalancer"}
 ONLY_AMQP = {"type": "LoadBalancer", "ports": ["amqp"]}

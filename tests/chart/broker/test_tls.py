@@ -6,7 +6,6 @@ import json
 import re
 import ssl
 from base64 import b64encode
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +17,9 @@ from rabbitmq_workers.settings import variables
 from tests.admin.pod import pod_spec
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import erlang
 
-Render = Callable[..., Release]
 Values = dict[str, Any]
 
 PLAIN, ENCRYPTED = {5672, 15672, 15692}, {5671, 15671, 15691}

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 from pika.exceptions import AMQPError
 
-from chartproof import Release, ValuesError
+from chartproof import ValuesError
+from tests.chart.support.rendering import Render
 from tests.support.broker import Broker
-
-Render = Callable[..., Release]
 
 SILENTLY_ACCEPTED = [
     ("x-overflow", "reject-publish-dlx"),

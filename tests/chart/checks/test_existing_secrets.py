@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 from base64 import b64encode
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions, load_values
+from chartproof import RenderOptions, load_values
 from tests.chart.support.refusals import faults
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 OTHER_BROKER = "amqp://anna:s3cret@elsewhere/"
 OWN_BROKER = "amqp://anna:s3cret@release-name-rabbitmq-workers-broker:5672/"

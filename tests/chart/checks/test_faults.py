@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 
-from chartproof import Release, ValuesError
+from chartproof import ValuesError
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
 EXTERNAL = "broker.enabled=false"
 EXTERNAL_LOGIN = "externalBroker.url=amqps://u:p@h/v"
@@ -217,9 +216,7 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
     ],
     ids=lambda value: " ".join(value) if "=" in value[0] else "",
 )
-def test_a_fault_names_its_values(
-    render_with: Callable[..., Release], sets: list[str], named: list[str]
-) -> None:
+def test_a_fault_names_its_values(render_with: Render, sets: list[str], named: list[str]) -> None:
     (found,) = faults(render_with, *sets)
     assert all(part in found for part in named), found
 
@@ -234,7 +231,7 @@ def test_a_fault_names_its_values(
     ],
 )
 def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
-    render_with: Callable[..., Release], key: str
+    render_with: Render, key: str
 ) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(f"broker.extraConfig=heartbeat = 20\n{key} = hunter2")
@@ -253,7 +250,7 @@ def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
     ],
 )
 def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
-    render_with: Callable[..., Release], component: str, volume: str, path: str
+    render_with: Render, component: str, volume: str, path: str
 ) -> None:
     volumes, mounts = f"{component}.extraVolumes", f"{component}.extraVolumeMounts"
     own = [f"{volumes}[0].name={volume}", f"{mounts}[0].name=x", f"{mounts}[0].mountPath={path}"]
@@ -274,7 +271,7 @@ def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
     ],
 )
 def test_a_mount_in_what_cannot_be_written_is_refused(
-    render_with: Callable[..., Release], component: str, path: str, named: str
+    render_with: Render, component: str, path: str, named: str
 ) -> None:
     own = [f"{component}.extraVolumes[0].name=x", f"{component}.extraVolumeMounts[0].name=x"]
     found = faults(render_with, *own, f"{component}.extraVolumeMounts[0].mountPath={path}")
@@ -283,7 +280,7 @@ def test_a_mount_in_what_cannot_be_written_is_refused(
 
 
 def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
-    render_with: Callable[..., Release],
+    render_with: Render,
 ) -> None:
     mounts = "consumer.extraVolumeMounts[0]"
     found = faults(render_with, f"{mounts}.name=orders", f"{mounts}.mountPath=/orders")
@@ -293,7 +290,7 @@ def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
     ), found
 
 
-def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> None:
+def test_all_faults_are_shown_at_once(render_with: Render) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(
             "broker.auth.username=guest",
@@ -382,9 +379,7 @@ def test_all_faults_are_shown_at_once(render_with: Callable[..., Release]) -> No
     ],
     ids=" ".join,
 )
-def test_values_just_on_the_good_side_render(
-    render_with: Callable[..., Release], sets: list[str]
-) -> None:
+def test_values_just_on_the_good_side_render(render_with: Render, sets: list[str]) -> None:
     assert render_with(*sets).manifests
 
 
@@ -398,7 +393,7 @@ def test_values_just_on_the_good_side_render(
     ],
 )
 def test_policy_that_would_delete_messages_is_refused_until_corrected(
-    render_with: Callable[..., Release], mistake: str, error: str, correction: str
+    render_with: Render, mistake: str, error: str, correction: str
 ) -> None:
     policy = f"policies.p.pattern=.*,policies.p.priority=1,policies.p.definition.{mistake}"
     with pytest.raises(ValuesError, match=error):

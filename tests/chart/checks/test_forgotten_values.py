@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 from base64 import b64encode
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
 from tests.chart.support.refusals import faults
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 KEPT = "broker.replicas is not set, so the release keeps its 3 brokers"
 

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions, ValuesError
+from chartproof import RenderOptions, ValuesError
 from tests.chart.support.refusals import faults
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 BROKER = "demo-rabbitmq-workers-broker"
 CLAIM = f"data-{BROKER}"

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from chartproof import Chart, Release, RenderOptions, ValuesError
+from chartproof import Chart, RenderOptions, ValuesError
 from chartproof import render as render_chart
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.test_parent import with_aliases
-
-Render = Callable[..., Release]
 
 
 def other(

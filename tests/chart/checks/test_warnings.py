@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable
 
 import pytest
 
 from chartproof import Chart, Release, RenderOptions, load_values
+from tests.chart.support.rendering import Render
 
 IMAGE = "workerDefaults.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", IMAGE)
@@ -23,7 +23,7 @@ def warnings(release: Release) -> list[str]:
     return re.findall(r"^WARNING: (.+)$", release.notes, re.MULTILINE)
 
 
-def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., Release]) -> None:
+def test_values_that_take_no_risk_are_not_warned_of(render_with: Render) -> None:
     notes = render_with(*SAFE).notes
     assert "WARNING" not in notes
     assert "NOTE" not in notes.replace("NOTES", "")
@@ -103,9 +103,7 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Callable[..., R
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
-def test_each_risk_is_warned_of_alone(
-    render_with: Callable[..., Release], sets: list[str], warned: str
-) -> None:
+def test_each_risk_is_warned_of_alone(render_with: Render, sets: list[str], warned: str) -> None:
     (warning,) = warnings(render_with(*SAFE, *sets))
     assert warned in warning
 
@@ -115,14 +113,14 @@ def test_each_risk_is_warned_of_alone(
     ["policies.all.priority=0", "policies.all.pattern=^mails", "policies.all.vhost=a,vhosts={a}"],
 )
 def test_a_policy_that_does_not_count_for_a_workers_queue_is_no_risk(
-    render_with: Callable[..., Release], narrower: str
+    render_with: Render, narrower: str
 ) -> None:
     policy = ("policies.all.pattern=.*", "policies.all.priority=1")
     limits = "policies.all.definition.max-length=9"
     assert warnings(render_with(*SAFE, *policy, limits, narrower)) == []
 
 
-def test_a_plugin_that_listens_by_tls_is_no_risk(render_with: Callable[..., Release]) -> None:
+def test_a_plugin_that_listens_by_tls_is_no_risk(render_with: Render) -> None:
     encrypted = "broker.extraConfig=mqtt.listeners.ssl.default = 8883"
     assert warnings(render_with(*SAFE, "broker.tls.enabled=true", *MQTT, encrypted)) == []
 
@@ -132,7 +130,7 @@ def test_a_plugin_that_listens_by_tls_is_no_risk(render_with: Callable[..., Rele
     [({}, "admin, unless the Secret mine has another username"), ({"username": "b3Bz"}, "ops")],
 )
 def test_notes_name_the_administrator_of_an_existing_secret(
-    render: Callable[..., Release], more: dict[str, str], username: str
+    render: Render, more: dict[str, str], username: str
 ) -> None:
     data = dict.fromkeys(("password", "worker-password", "erlang-cookie"), "eA==") | more
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}, "data": data}
@@ -148,7 +146,7 @@ def test_notes_name_the_administrator_of_an_existing_secret(
     [("ha", []), ("external-broker", []), ("dev", ["broker.replicas is 1"])],
 )
 def test_a_profile_takes_no_risk_but_the_one_it_is_for(
-    render: Callable[..., Release], chart: Chart, profile: str, warned: list[str]
+    render: Render, chart: Chart, profile: str, warned: list[str]
 ) -> None:
     values = load_values(files=[chart.path / "profiles" / f"{profile}.yaml"], sets=[IMAGE])
     release = render(values)
@@ -156,7 +154,7 @@ def test_a_profile_takes_no_risk_but_the_one_it_is_for(
 
 
 def test_a_consumers_classic_queue_without_dead_lettering_is_warned_of(
-    render_with: Callable[..., Release],
+    render_with: Render,
 ) -> None:
     classic = "queues.orders.type=classic,queues.orders.deadLetter.enabled=false"
     crashes, drops = warnings(render_with(*SAFE, "consumer.queues={orders}", classic))
@@ -165,6 +163,6 @@ def test_a_consumers_classic_queue_without_dead_lettering_is_warned_of(
 
 
 def test_load_balancer_with_only_tls_ports_gets_no_warning_about_plain_listeners(
-    render_with: Callable[..., Release],
+    render_with: Render,
 ) -> None:
     assert warnings(render_with(*SAFE, EXPOSED, "broker.service.ports={amqps}")) == []

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import subprocess
 import sys
-from collections.abc import Callable
 from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Any
@@ -14,9 +13,8 @@ import pytest
 from chartproof import Release, RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from tests.chart.support.pods import violations
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod
-
-Render = Callable[..., Release]
 
 CODE = {"code": {"files": {"orders.py": "def handle(message): ...\n"}}}
 

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions
+from chartproof import RenderOptions
 from rabbitmq_workers.cli import wait
 from tests.chart.support.pods import container, containers, helm_test_pod
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 CLAIM = {"name": "data", "persistentVolumeClaim": {"claimName": "data"}}
 ON_CLAIM = {"extraVolumes": [CLAIM], "extraVolumeMounts": [{"name": "data", "mountPath": "/data"}]}

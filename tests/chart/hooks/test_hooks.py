@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -12,9 +11,8 @@ import yaml
 from chartproof import Manifest, Release, RenderOptions, load_values
 from devcluster import CHART
 from tests.admin.pod import pod_spec
+from tests.chart.support.rendering import Render
 from tests.support.helm import HELMS, Helm
-
-Render = Callable[..., Release]
 
 LOG_POLICY = "helm.sh/hook-output-log-policy"
 CODE = r"workerDefaults.code.files.shop\.py=pass"

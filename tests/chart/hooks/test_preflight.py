@@ -12,13 +12,13 @@ import pytest
 
 from chartproof import Manifest, Release, RenderOptions
 from devcluster.host.forward import free_ports
+from tests.chart.support.rendering import Render
 from tests.support import container
 from tests.support.broker import Broker
 from tests.support.container import Container, Mount
 from tests.support.images import broker_image
 from tests.support.tools import install_busybox
 
-Render = Callable[..., Release]
 Preflight = Callable[..., tuple[int, str]]
 
 SETTINGS = "/run/settings"

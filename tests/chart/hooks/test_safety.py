@@ -19,8 +19,8 @@ from chartproof import Release, RenderOptions, ValuesError
 from chartproof.kubernetes.quantities import quantity
 from tests.admin.pod import mounted, mounted_code, pod_spec, variables, write_files
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 Running = Callable[..., RenderOptions]
 
 IMAGE = "docker.io/library/rabbitmq:4.3.6-management"

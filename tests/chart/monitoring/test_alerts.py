@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 from collections import ChainMap
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -16,11 +16,11 @@ from chartproof import Chart, Release
 from chartproof import render as render_chart
 from rabbitmq_workers.delays import delay_queues
 from tests.chart.support import metrics
+from tests.chart.support.rendering import Render
 from tests.support import promql
 from tests.support.tools import PROMTOOL
 from tests.support.words import Words
 
-Render = Callable[..., Release]
 Series = Mapping[str, str]
 
 RUNBOOK = Path(__file__).parents[3] / "docs/operations/alerts.md"

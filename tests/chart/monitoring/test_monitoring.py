@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -10,8 +9,7 @@ import pytest
 from chartproof import Release, ValuesError
 from chartproof.kubernetes.selectors import matches
 from tests.chart.support import metrics
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 ON = {"enabled": True}
 
@@ -196,7 +194,7 @@ def _squares(place: dict[str, int]) -> list[tuple[int, int]]:
     return [(x, y) for x in xs for y in ys]
 
 
-def test_alert_threshold_can_be_zero(render: Callable[..., Release]) -> None:
+def test_alert_threshold_can_be_zero(render: Render) -> None:
     rule = {"enabled": True, "alerts": {"RabbitMQLoginsFail": {"threshold": 0}}}
     (rendered,) = render({"monitoring": {"prometheusRule": rule}}).of_kind("PrometheusRule")
     expressions = {it["alert"]: it["expr"] for it in rendered.body["spec"]["groups"][0]["rules"]}

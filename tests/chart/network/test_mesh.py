@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 
 from chartproof import Release
 from chartproof.kubernetes.pods import pods
 from chartproof.paths import fields
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 ISTIO = "sidecar.istio.io/nativeSidecar"
 LINKERD = "config.alpha.linkerd.io/proxy-enable-native-sidecar"

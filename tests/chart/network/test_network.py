@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -10,8 +9,8 @@ import pytest
 from chartproof import Release, ValuesError
 from chartproof.kubernetes.selectors import matches
 from tests.admin.pod import pod_spec, variables
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 Labels = dict[str, str]
 
 CLOSED = {"networkPolicy": {"enabled": True}}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -13,9 +12,9 @@ import yaml
 from chartproof import Release, load_values
 from tests.admin.pod import desired
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings, settings
 
-Render = Callable[..., Release]
 Values = dict[str, Any]
 
 EXTERNAL = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://user:secret@host/"}}

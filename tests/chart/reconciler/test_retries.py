@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -10,9 +9,9 @@ import pytest
 from chartproof import Release
 from tests.admin.pod import desired
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings
 
-Render = Callable[..., Release]
 Values = dict[str, Any]
 
 CLASSIC = {"type": "classic"}

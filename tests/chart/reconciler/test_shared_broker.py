@@ -4,18 +4,17 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, RenderOptions
+from chartproof import RenderOptions
 from chartproof.chart.values import merge
 from tests.admin.pod import described
 from tests.chart.support.pods import pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 Values = dict[str, Any]
 
 SHARED: Values = {

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -14,9 +13,9 @@ from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, ValuesError, load_values, render
 from tests.admin.pod import desired
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 
-Render = Callable[..., Release]
 Named = dict[str, Any]
 
 CASE = Path(__file__).parents[3] / "chart/ci/topology-values.yaml"
@@ -439,9 +438,7 @@ def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
         "users.shop.tags[0]=admin",
     ],
 )
-def test_malformed_topology_is_refused_by_the_schema(
-    render_with: Callable[..., Release], expression: str
-) -> None:
+def test_malformed_topology_is_refused_by_the_schema(render_with: Render, expression: str) -> None:
     with pytest.raises(ValuesError) as fault:
         render_with(expression)
     assert expression.partition(".")[0] in str(fault.value)

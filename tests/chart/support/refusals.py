@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, ValuesError
+from chartproof import ValuesError
+from tests.chart.support.rendering import Render
 
 
-def faults(render: Callable[..., Release], *values: Any, **options: Any) -> list[str]:
+def faults(render: Render, *values: Any, **options: Any) -> list[str]:
     """Render values that do not go together; return what is wrong with them, a line each."""
     with pytest.raises(ValuesError) as caught:
         render(*values, **options)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from base64 import b64encode
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -12,8 +11,7 @@ import pytest
 from chartproof import Release, RenderOptions
 from tests.admin.pod import mounted
 from tests.chart.broker.test_credentials import secret
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 KEDA = {"consumer": {"autoscaling": {"type": "keda", "minReplicas": 0}}}
 

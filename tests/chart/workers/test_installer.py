@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import shutil
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -16,9 +15,9 @@ from devcluster import CHART
 from scripts.vendor import ARCHIVE
 from tests.chart.support.pods import container, pod_specs, violations
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod
 
-Render = Callable[..., Release]
 IMAGE = {"image": {"registry": "registry.example.com"}}
 NOTE = "That is for trying things out"
 

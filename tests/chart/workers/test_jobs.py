@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 from chartproof import Release
 from tests.chart.support.refusals import faults
-
-Render = Callable[..., Release]
+from tests.chart.support.rendering import Render
 
 SOURCE = {"kind": "Job", "source": "orders:read"}
 

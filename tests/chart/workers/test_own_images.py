@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pika
@@ -14,10 +13,9 @@ from tests.chart.broker.test_access import may
 from tests.chart.checks.test_existing_secrets import cluster_with
 from tests.chart.support.pods import containers, helm_test_pod, pod_specs, violations
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 from tests.chart.support.workers import pod, settings
-
-Render = Callable[..., Release]
 
 OWN_IMAGES = (
     "users.app.password=,workerDefaults.framework=none,workerDefaults.user=app",

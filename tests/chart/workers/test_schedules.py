@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -12,9 +11,8 @@ from chartproof import Release, ValuesError
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod
-
-Render = Callable[..., Release]
 
 DAILY = {"schedule": "@daily", "queue": "test"}
 SCHEDULES = {"schedules": {"send_digest": DAILY}}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -10,9 +9,8 @@ import pytest
 from chartproof import Release, ValuesError
 from tests.chart.support.pods import container
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, settings
-
-Render = Callable[..., Release]
 
 MAILS = {"workers": {"mails": {"role": "consumer"}}}
 DIGEST = f"sha256:{'0' * 64}"

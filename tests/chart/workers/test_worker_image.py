@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -12,8 +11,8 @@ from chartproof import Chart, Release, RenderOptions, load_values
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 
-Render = Callable[..., Release]
 ADVICE = "workerDefaults.image.registry is empty"
 TAG = "workerDefaults.image.tag=v1"
 CUSTOM = "producer.enabled=false,consumer.image.repository=shop/orders,consumer.image.tag=v1"

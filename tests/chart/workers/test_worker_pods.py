@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any
 
 import pytest
 
-from chartproof import Release, ValuesError
+from chartproof import ValuesError
 from tests.admin.pod import desired
 from tests.chart.support.pods import container
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, settings
-
-Render = Callable[..., Release]
 
 TMP = "/tmp"  # noqa: S108 - a path in a container
 MAILS = {"workers": {"mails": {"role": "consumer"}}}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -19,10 +19,10 @@ from rabbitmq_workers.settings import (
 from tests.admin.pod import desired
 from tests.chart.support.pods import container, helm_test_pod
 from tests.chart.support.refusals import faults
+from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, queue_settings, settings
 from tests.support.charts import rendering_cases
 
-Render = Callable[..., Release]
 ROLES = ("producer", "consumer")
 
 CASES = rendering_cases(Path(__file__).parents[3] / "chart")
