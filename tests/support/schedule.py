@@ -16,8 +16,11 @@ GROUPS = {
 """Folders and files that run in one process."""
 BROKERS = ("broker", "topology_broker", "reconciled_broker")
 """Session fixtures whose users run in one process, so that each starts once."""
+CONSUME = TESTS / "rabbitmq_workers/consume"
+"""Its tests take half of the shared broker's time, mostly by waiting, so they get a second one."""
 LONGEST = (
     "broker",
+    "consume_broker",
     "faults",
     "production",
     "test_up",
@@ -52,7 +55,7 @@ def group(item: pytest.Item) -> str:
     for name in BROKERS:
         is_overridden = hasattr(getattr(item, "module", None), name)
         if name in getattr(item, "fixturenames", ()) and not is_overridden:
-            return name
+            return f"consume_{name}" if item.path.is_relative_to(CONSUME) else name
     return item.path.stem
 
 
@@ -62,4 +65,4 @@ def sort_key(item: pytest.Item) -> tuple[int, bool, bool]:
     name = marker.args[0] if marker else ""  # The chart's cases are outside of tests/.
     starts_early = name in LONGEST and hasattr(item.config, "workerinput")
     rank = LONGEST.index(name) if starts_early else len(LONGEST)
-    return rank, item.get_closest_marker("slow") is not None, name in BROKERS
+    return rank, item.get_closest_marker("slow") is not None, name.endswith(BROKERS)
