@@ -7,7 +7,7 @@ BIN := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help up load status logs down broker test test-all test-code test-cluster programs lint format docs vendor site
+.PHONY: help up load status logs down broker test test-slow test-all test-code test-cluster programs lint format docs vendor site
 .PHONY: coverage faults drills chaos soak-workers bench-workers bench-bad-deploy bench-sizing bench-tools bench-recall
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
@@ -79,9 +79,10 @@ ifdef ONLY
 test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k tls"
 	$(PYTEST) $(ONLY)
 else
+# Linting every case, and the generated ones, takes a minute. The slow targets do that.
 test: MINUTES := 10
 test: .venv/ready
-	$(LINT_AND_COMPILE)
+	$(LINT_AND_COMPILE) LINT_CASES=--case=everything-on
 	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
 	@echo "Left to make test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
 	$(TELL_IF_LATE)
@@ -113,7 +114,7 @@ lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the 
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
 	PYTHONPATH=chart/charts/runtime $(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
-	$(BIN)/chartproof lint chart
+	$(BIN)/chartproof lint chart $(LINT_CASES)
 
 format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
@@ -127,6 +128,10 @@ vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade
 	$(BIN)/python -m scripts.vendor $(ARGS)
 
 ##@ Now and then:
+
+test-slow: .venv/compiled ## the slow tests that need no cluster; skips those that lack a privilege
+	$(BIN)/chartproof lint chart
+	$(PYTEST) --numprocesses=4 $(IN_GROUPS) -m slow --ignore=tests/cluster
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml

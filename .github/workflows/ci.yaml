@@ -10,6 +10,10 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test, test-slow]
     container:
       image: debian:bookworm
     steps:
@@ -21,10 +25,11 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/devcluster
-          key: devcluster-${{ hashFiles('tools/devcluster/**') }}
-          restore-keys: devcluster-
-      - run: make site
-      - run: make test
+          key: devcluster-${{ matrix.target }}-${{ hashFiles('tools/devcluster/**') }}
+          restore-keys: devcluster-${{ matrix.target }}-
+      - if: matrix.target == 'test'
+        run: make site
+      - run: make ${{ matrix.target }}
   # The tests above need no Kubernetes. This job pulls the official images.
   kind:
     runs-on: ubuntu-latest

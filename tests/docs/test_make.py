@@ -51,10 +51,14 @@ def test_slow_test_run_warns_and_still_passes(minutes: int) -> None:
     assert ("it should take" in output) == (minutes == 0)
 
 
-def test_github_workflow_runs_an_existing_target() -> None:
+def test_github_workflow_runs_the_quick_and_the_slow_tests() -> None:
     workflow = yamlio.load((REPOSITORY / ".github/workflows/ci.yaml").read_text("utf-8"))
-    *_, last = workflow["jobs"]["test"]["steps"]
-    assert make("--dry-run", *last["run"].split()[1:])
+    job = workflow["jobs"]["test"]
+    printed = make("--dry-run", *job["strategy"]["matrix"]["target"])
+
+    assert job["steps"][-1]["run"] == "make ${{ matrix.target }}"
+    assert '-m "not slow"' in printed
+    assert "-m slow" in printed
 
 
 def test_modules_that_the_makefile_runs_exist() -> None:
