@@ -96,7 +96,7 @@ def missing_rabbitmq_4_3() -> str | None:
     version = install_newest().version
     if version != NEWEST_ON_CONDA_FORGE:
         return None
-    return f"without Debian's packages, the broker is conda-forge's {version}"
+    return f"without a usable package from Debian, the broker is conda-forge's {version}"
 
 
 NEEDS: Mapping[str, Callable[[], str | None]] = {

@@ -7,26 +7,30 @@ import os
 import select
 import subprocess
 import sys
+import time
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import TemporaryDirectory, TemporaryFile
 from typing import IO
 
 from chartproof.errors import ChartproofError
 from devcluster.host import debian, standin
-from devcluster.host.forward import LOOPBACK, free_ports
+from devcluster.host.cache import once
+from devcluster.host.forward import LOOPBACK, connect, free_ports
 from devcluster.host.process_group import ProcessGroup
 from devcluster.host.programs import Program
 
 # Debian's RabbitMQ is only bytecode, but its Erlang needs the C library of Debian testing.
 ERLANG = Program("erl", "erlang", "29.0.1")
 NEWEST_ON_CONDA_FORGE = "4.2.5"
+DEBIAN_HOME = "usr/lib/rabbitmq/lib/rabbitmq_server-*"
 # An epmd that Erlang starts is a daemon, and would outlive the broker.
 ERLANG_FLAGS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
 POLL_SECONDS = 0.2
+START_TIMEOUT_SECONDS = 120
 
 
 @dataclass(frozen=True)
@@ -42,19 +46,53 @@ class Installation:
 
 @cache
 def install_newest() -> Installation:
-    """Return Debian's RabbitMQ 4.3, or conda-forge's 4.2 where Debian's can't be had.
+    """Return Debian's RabbitMQ 4.3, or conda-forge's 4.2 if Debian's can't be had or can't start.
 
     Downloads it on first use. Raises ChartproofError.
     """
     try:
-        package = debian.unpack(standin.SUITE, "rabbitmq-server")
-    except ChartproofError:
+        return _install_from_debian()
+    except ChartproofError as error:
+        notice = f"Using conda-forge's RabbitMQ {NEWEST_ON_CONDA_FORGE} instead of Debian's"
+        sys.stderr.write(f"{notice}: {error}\n")
         return install_from_conda_forge(NEWEST_ON_CONDA_FORGE)
 
+
+def _install_from_debian() -> Installation:
+    package = debian.unpack(standin.SUITE, "rabbitmq-server")
+    home = next(package.glob(DEBIAN_HOME), None)
+    if home is None:
+        raise ChartproofError(f"its package has no {DEBIAN_HOME}")
+
     ERLANG.path()
-    (home,) = package.glob("usr/lib/rabbitmq/lib/rabbitmq_server-*")
     version = home.name.removeprefix("rabbitmq_server-")
-    return Installation(version, home / "sbin", ERLANG.prefix, standin.UPSTREAM_DEFAULTS)
+    installation = Installation(version, home / "sbin", ERLANG.prefix, standin.UPSTREAM_DEFAULTS)
+
+    # Debian testing moves on while our Erlang is pinned, so try each download once.
+    def try_out(marker: Path) -> None:
+        if not _can_start(installation):
+            raise ChartproofError(f"{version} doesn't start on Erlang {ERLANG.version}")
+        marker.touch()
+
+    once(package / f"starts-on-erlang-{ERLANG.version}", try_out)
+    return installation
+
+
+def _can_start(installation: Installation) -> bool:
+    amqp_port, management_port = free_ports(2)
+    with (
+        TemporaryDirectory(prefix="broker-") as folder,
+        TemporaryFile() as log,
+        closing(ProcessGroup()) as group,
+    ):
+        process = Node(installation, Path(folder), amqp_port, management_port).start(group, log)
+        deadline = time.monotonic() + START_TIMEOUT_SECONDS
+        while process.poll() is None and time.monotonic() < deadline:
+            if connection := connect((LOOPBACK, amqp_port)):
+                connection.close()
+                return True
+            time.sleep(POLL_SECONDS)
+    return False
 
 
 def install_from_conda_forge(version: str) -> Installation:
