@@ -81,5 +81,5 @@ def assert_up_without_root_is_refused(cluster: str) -> None:
         output = refused(
             "python", "-m", "devcluster", "up", "--nodes=3", prefix=UNPRIVILEGED, env=no_tools
         )
-    for engine in ("k3d", "kind", "node"):
+    for engine in ("kind", "node"):
         assert engine in output

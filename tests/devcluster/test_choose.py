@@ -58,25 +58,25 @@ def offer(monkeypatch: pytest.MonkeyPatch) -> Offer:
 
 
 def test_first_usable_engine_is_chosen(offer: Offer) -> None:
-    assert choose(offer(Recorded("k3d", NO), Recorded("node"), Recorded("other"))).name == "node"
+    assert choose(offer(Recorded("kind", NO), Recorded("node"), Recorded("other"))).name == "node"
 
 
 def test_running_engine_is_chosen_before_a_usable_one(offer: Offer) -> None:
-    engines = offer(Recorded("k3d"), Recorded("node", NO, is_running=True))
+    engines = offer(Recorded("kind"), Recorded("node", NO, is_running=True))
     assert choose(engines).name == "node"
     assert running_engine(None, None) == engines[1]
-    assert running_engine(None, "k3d") is None
+    assert running_engine(None, "kind") is None
 
 
 def test_no_usable_engine_is_an_error_with_every_remedy(offer: Offer) -> None:
     with pytest.raises(NoClusterError) as refused:
-        choose(offer(Recorded("k3d", NO), Recorded("node", NO)))
+        choose(offer(Recorded("kind", NO), Recorded("node", NO)))
     assert str(refused.value).count("install [red] Docker") == 2
 
 
 def test_candidates_are_the_local_engines_unless_one_is_named() -> None:
     names = [engine.name for engine in candidates(None, None)]
-    assert names == ["k3d", "kind", "node"]
+    assert names == ["kind", "node"]
     assert [engine.name for engine in candidates(None, "kind")] == ["kind"]
     assert [engine.name for engine in candidates("production", None)] == ["context"]
     with pytest.raises(InputError, match="did you mean kind"):
@@ -88,11 +88,11 @@ def test_candidates_are_the_local_engines_unless_one_is_named() -> None:
 def test_down_stops_running_engines_and_cleans_up_usable_ones(
     offer: Offer, progress: Progress
 ) -> None:
-    k3d, kind, node = offer(
-        Recorded("k3d", NO), Recorded("kind", is_running=True), Recorded("node")
+    other, kind, node = offer(
+        Recorded("other", NO), Recorded("kind", is_running=True), Recorded("node")
     )
     assert remove_clusters(None, progress)
-    assert (k3d.stops, kind.stops, node.stops) == (0, 1, 1)
+    assert (other.stops, kind.stops, node.stops) == (0, 1, 1)
     assert printed(progress).startswith("✓ stop the kind engine")
     assert not remove_clusters("node", progress)
     assert (kind.stops, node.stops) == (1, 2)

@@ -1,15 +1,17 @@
 """The k3d and kind engines, against fakes that follow those tools' documentation."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
+import yaml
 
 from chartproof.errors import ChartproofError
 from devcluster.engine import Image, Problem
-from devcluster.engines.choose import candidates, choose
+from devcluster.engines.choose import candidates, choose, running_engine
 from devcluster.engines.docker import K3dEngine, KindEngine
-from devcluster.host.programs import KIND
+from devcluster.host.programs import DEFAULT_KUBERNETES, KIND
 from devcluster.progress import Progress
 from tests.devcluster.standins import StandIns
 
@@ -44,7 +46,7 @@ def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) ->
 def test_docker_engines_are_usable_if_docker_responds(docker: StandIns) -> None:
     assert K3dEngine().problem() is None
     assert KindEngine().problem() is None
-    docker.answer({"docker info": (1, "Cannot connect to the Docker daemon\n")})
+    docker.answer({"docker version": (1, "Cannot connect to the Docker daemon\n")})
     assert K3dEngine().problem() == Problem(
         "cannot reach Docker: Cannot connect to the Docker daemon", "install or start Docker"
     )
@@ -56,21 +58,32 @@ def test_docker_engines_are_usable_if_docker_responds(docker: StandIns) -> None:
     assert not KindEngine().running()
 
 
-def test_k3d_creates_a_cluster_and_leaves_the_kubeconfig_of_the_user_alone(
+def test_k3d_creates_a_cluster_on_loopback_and_leaves_the_kubeconfig_of_the_user_alone(
     docker: StandIns, cache: Path, progress: Progress
 ) -> None:
     docker.answer({K3D_LIST: (0, "[]"), **CONFIG})
     cluster = K3dEngine(nodes=3).start(progress)
-    assert (
-        "k3d cluster create demo --wait --agents 2 --kubeconfig-update-default=false "
-        "--kubeconfig-switch-context=false"
-    ) in docker.calls()
+    (create,) = (call for call in docker.calls() if " create " in call)
+    assert re.fullmatch(
+        r"k3d cluster create demo --wait --agents 2 --api-port 127\.0\.0\.1:\d+ "
+        "--kubeconfig-update-default=false --kubeconfig-switch-context=false",
+        create,
+    )
     assert (cluster.context, cluster.kubeconfig.read_text()) == ("k3d-demo", "apiVersion: v1\n")
     assert cache in cluster.kubeconfig.parents
     assert cluster.kubeconfig.stat().st_mode & 0o077 == 0
     docker.answer({K3D_LIST: (0, "[]"), "k3d cluster create": (1, "port 6443 is in use\n")})
     with pytest.raises(ChartproofError, match="port 6443 is in use"):
         K3dEngine().start(progress)
+
+
+def test_installed_k3d_is_chosen_only_if_it_is_named_or_running(docker: StandIns) -> None:
+    docker.answer({K3D_LIST: (0, "[]")})
+    assert choose(candidates(None, None)).name == "kind"
+    assert choose(candidates(None, "k3d")).name == "k3d"
+
+    docker.answer({K3D_LIST: (0, listed())})
+    assert isinstance(running_engine(None, None), K3dEngine)
 
 
 def test_k3d_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -> None:
@@ -95,7 +108,45 @@ def test_kind_creates_a_cluster_with_an_own_kubeconfig(
     assert (cluster.kubeconfig, cluster.context) == (kubeconfig, "kind-demo")
 
 
-def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_a_cluster(
+@pytest.mark.parametrize(("nodes", "taints"), [(1, []), (3, [[]])])
+def test_control_plane_of_kind_is_untainted_by_us_only_if_it_has_workers(
+    docker: StandIns, progress: Progress, nodes: int, taints: list[object]
+) -> None:
+    docker.answer({})
+    KindEngine(nodes).start(progress)
+
+    config = json.loads(docker.stdin_of("kind create"))
+    patches = map(yaml.safe_load, config.get("kubeadmConfigPatches", []))
+    assert [patch["nodeRegistration"]["taints"] for patch in patches] == taints
+
+
+def test_kind_that_cannot_pull_its_image_names_the_engines_without_a_registry(
+    docker: StandIns, progress: Progress
+) -> None:
+    layers = "1a2b: Pulling fs layer\n" * 20
+    output = f'ERROR: failed to create cluster: failed to pull image "node"\n{layers}timeout\n'
+    docker.answer({"kind create": (1, output)})
+    with pytest.raises(ChartproofError, match=r"(?s)timeout.*--engine node.*--engine processes"):
+        KindEngine().start(progress)
+
+    docker.answer({"kind create": (1, "no space left on device\n")})
+    with pytest.raises(ChartproofError, match=r"no space left on device$"):
+        KindEngine().start(progress)
+
+
+def test_half_created_or_stopped_kind_cluster_says_to_run_make_down(
+    docker: StandIns, progress: Progress
+) -> None:
+    broken = {"kind export": (1, "cat: /etc/kubernetes/admin.conf: No such file or directory\n")}
+    docker.answer({"kind get clusters": (0, "demo\n"), **broken})
+    with pytest.raises(ChartproofError, match=r"(?s)admin\.conf.*make down DEVCLUSTER_NAME=demo$"):
+        KindEngine().start(progress)
+
+    KindEngine().stop()
+    assert docker.calls()[-1].startswith("kind delete cluster --name demo")
+
+
+def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_our_kubernetes(
     docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("DEVCLUSTER_NAME", "tests-kind")
@@ -108,7 +159,8 @@ def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_a_cluster(
     assert not KIND.prefix.exists()
 
     # The real kind gets as far as the fake Docker lets it.
-    with pytest.raises(ChartproofError, match=r"(?s)kind create cluster.*failed to create cluster"):
+    create = f"kind create cluster .* --image kindest/node:v{DEFAULT_KUBERNETES}"
+    with pytest.raises(ChartproofError, match=f"(?s){create}.*failed to create cluster"):
         engine.start(progress)
 
 
@@ -122,7 +174,7 @@ def test_kind_reuses_an_existing_cluster(docker: StandIns, progress: Progress) -
 @pytest.mark.parametrize(
     ("engine", "load"),
     [
-        (K3dEngine, "k3d image import /cache/workers.tar --cluster demo"),
+        (K3dEngine, "k3d image import /cache/workers.tar --cluster demo --mode direct"),
         (KindEngine, "kind load image-archive /cache/workers.tar --name demo"),
     ],
 )

@@ -85,7 +85,7 @@ def test_up_without_any_engine_loses_nothing_on_loopback_says_why_and_leaves_no_
     assert process.returncode == 0, output
     assert both_consumers_work()
     assert re.search(r"^Messages: ([1-9][\d,]*) confirmed, \1 handled, .* 0 lost$", output, re.M)
-    assert re.search("No Kubernetes ran, because:\n  k3d: .*\n  kind: .*\n  node: .*apt", output)
+    assert re.search("No Kubernetes ran, because:\n  kind: .*\n  node: .*apt", output)
     assert addresses
     assert addresses <= LOOPBACK
     wait_until(lambda: not any(map(is_running, started)))

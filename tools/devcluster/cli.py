@@ -29,7 +29,7 @@ Context = Annotated[
 ]
 Engine = Annotated[
     str | None,
-    typer.Option(help="k3d, kind, node or processes (no cluster); default: first available."),
+    typer.Option(help="kind, node or processes (no cluster), by default the first usable; or k3d."),
 ]
 Nodes = Annotated[int, typer.Option(min=1, max=MAX_NODES, help="Number of nodes.")]
 Build = Annotated[

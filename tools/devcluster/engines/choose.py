@@ -8,7 +8,7 @@ from devcluster.engines.docker import K3dEngine, KindEngine
 from devcluster.engines.node.engine import NodeEngine
 
 Engine = K3dEngine | KindEngine | NodeEngine | ContextEngine
-# In order of preference: fastest first.
+# In order of preference.
 ENGINES: Mapping[str, Callable[[int], Engine]] = {
     "k3d": K3dEngine,
     "kind": KindEngine,
@@ -23,7 +23,10 @@ class NoClusterError(InputError):
 
 
 def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
-    """Return the engine or context that the user named, or else all local engines."""
+    """Return the engine or context that the user named, or else the local engines.
+
+    We have never run k3d, so it is among those only if its cluster exists.
+    """
     if context and engine:
         raise InputError("--context and --engine: use one or the other, not both")
     if context:
@@ -33,7 +36,11 @@ def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[
     if engine and engine not in names:
         hint = did_you_mean(engine, names)
         raise InputError(f"--engine {engine}: no such engine{hint}; choose from {', '.join(names)}")
-    return [make(nodes) for name, make in ENGINES.items() if engine in (None, name)]
+
+    engines = [make(nodes) for name, make in ENGINES.items() if engine in (None, name)]
+    if engine:
+        return engines
+    return [local for local in engines if local.name != K3dEngine.name or local.running()]
 
 
 def running_engine(context: str | None, engine: str | None) -> Engine | None:

@@ -1,6 +1,7 @@
 """Clusters in Docker containers, created by k3d or kind."""
 
 import json
+import os
 import shutil
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -8,11 +9,19 @@ from pathlib import Path
 from typing import Any
 
 from chartproof.errors import ChartproofError
-from chartproof.shell import run
+from chartproof.shell import failure, run
 from devcluster.engine import Cluster, Image, Problem, cluster_name, requested_version
 from devcluster.host.cache import cache_dir, private
-from devcluster.host.programs import KIND
+from devcluster.host.forward import LOOPBACK, free_ports
+from devcluster.host.programs import DEFAULT_KUBERNETES, KIND
 from devcluster.progress import Progress
+
+# A kubeadm patch that lets pods run on the control plane.
+NO_TAINTS = {"kind": "InitConfiguration", "nodeRegistration": {"taints": []}}
+NO_REGISTRY = """\
+Docker cannot pull kind's image. Check its network, or use an engine that needs no registry:
+  make up ARGS="--engine node"       # as root on Debian
+  make up ARGS="--engine processes"  # on Linux, without Kubernetes"""
 
 
 def unavailable_reason() -> str | None:
@@ -20,7 +29,8 @@ def unavailable_reason() -> str | None:
     if shutil.which("docker") is None:
         return "docker is not installed"
     try:
-        run(["docker", "info", "--format", "{{.ServerVersion}}"], timeout=20)
+        # Not `docker info --format`: in Docker 26 it succeeds without a daemon.
+        run(["docker", "version"], timeout=20)
     except ChartproofError as error:
         return f"cannot reach Docker: {str(error).splitlines()[-1].strip()}"
     return None
@@ -78,6 +88,9 @@ class K3dEngine(DockerEngine):
         description = self._describe()
         if description is None:
             options = ["--wait", "--agents", str(self.nodes - 1)]
+            # By default, the API listens on every interface.
+            (api_port,) = free_ports(1)
+            options += ["--api-port", f"{LOOPBACK}:{api_port}"]
             # Leave the user's own kubeconfig alone.
             options += ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
             if version := requested_version():
@@ -95,10 +108,12 @@ class K3dEngine(DockerEngine):
         kubeconfig.touch(mode=0o600)
         kubeconfig.write_text(run(["k3d", "kubeconfig", "get", self.cluster]).stdout)
 
+        # The default mode exits with 0 after a failure: https://github.com/k3d-io/k3d/issues/1484
+        options = ["--cluster", self.cluster, "--mode", "direct"]
         return DockerCluster(
             kubeconfig,
             f"k3d-{self.cluster}",
-            lambda archive: run(["k3d", "image", "import", archive, "--cluster", self.cluster]),
+            lambda archive: run(["k3d", "image", "import", archive, *options]),
         )
 
     def stop(self) -> None:
@@ -135,29 +150,25 @@ class KindEngine(DockerEngine):
         if not _has_kind():
             with progress.step("download kind"):
                 KIND.path()
-        if self.running():
-            return self.connect()
-
-        roles = ["control-plane"] + ["worker"] * (self.nodes - 1)
-        config = {
-            "apiVersion": "kind.x-k8s.io/v1alpha4",
-            "kind": "Cluster",
-            "nodes": [{"role": role} for role in roles],
-        }
-        create = [_kind(), "create", "cluster", "--name", self.cluster]
-        create += ["--wait", "180s", "--config", "-"]
-        if version := requested_version():
-            create += ["--image", f"kindest/node:v{version}"]
-
-        with progress.step("create the kind cluster"):
-            run([*create, "--kubeconfig", self._kubeconfig()], input=json.dumps(config))
+        if not self.running():
+            with progress.step("create the kind cluster"):
+                self._create()
         return self.connect()
 
     def connect(self) -> DockerCluster:
         """Return the cluster, which must exist."""
         name_option = ["--name", self.cluster]
         kubeconfig = self._kubeconfig()
-        run([_kind(), "export", "kubeconfig", *name_option, "--kubeconfig", kubeconfig])
+        try:
+            run([_kind(), "export", "kubeconfig", *name_option, "--kubeconfig", kubeconfig])
+        except ChartproofError as error:
+            # Without the variable, `make down` would remove the default cluster.
+            variable = f" DEVCLUSTER_NAME={self.cluster}" if "DEVCLUSTER_NAME" in os.environ else ""
+            raise ChartproofError(
+                f"{error}\nThe kind cluster has stopped, or its creation was interrupted. "
+                f"To start over, run: make down{variable}"
+            ) from error
+
         return DockerCluster(
             kubeconfig,
             f"kind-{self.cluster}",
@@ -169,6 +180,38 @@ class KindEngine(DockerEngine):
         if self.running():
             delete = [_kind(), "delete", "cluster", "--name", self.cluster]
             run([*delete, "--kubeconfig", self._kubeconfig()])
+
+    def _create(self) -> None:
+        create = [_kind(), "create", "cluster", "--name", self.cluster, "--wait", "180s"]
+        create += ["--config", "-", "--kubeconfig", str(self._kubeconfig())]
+        if version := requested_version() or _default_kind_version():
+            create += ["--image", f"kindest/node:v{version}"]
+
+        result = run(create, input=json.dumps(self._config()), check=False)
+        if result.returncode == 0:
+            return
+
+        message = failure(create, result.returncode, result.stderr)
+        if "failed to pull image" in result.stderr:
+            message += f"\n{NO_REGISTRY}"
+        raise ChartproofError(message)
+
+    def _config(self) -> dict[str, Any]:
+        roles = ["control-plane"] + ["worker"] * (self.nodes - 1)
+        config: dict[str, Any] = {
+            "apiVersion": "kind.x-k8s.io/v1alpha4",
+            "kind": "Cluster",
+            "nodes": [{"role": role} for role in roles],
+        }
+        # kind removes the taint of a single node itself, and fails if there is none.
+        if self.nodes > 1:
+            config["kubeadmConfigPatches"] = [json.dumps(NO_TAINTS)]
+        return config
+
+
+def _default_kind_version() -> str | None:
+    """Return the Kubernetes that we test, or None for the user's kind: our image may not fit it."""
+    return None if shutil.which("kind") else DEFAULT_KUBERNETES
 
 
 def _has_kind() -> bool:

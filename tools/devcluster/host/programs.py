@@ -70,6 +70,7 @@ class Program:
 
 
 HELM = Program("helm", "kubernetes-helm", "4.2.0")
+# Its release notes must list a node image of DEFAULT_KUBERNETES.
 KIND = Program("kind", "kubernetes-kind", "0.31.0")
 COREDNS = Program("coredns", "coredns", "1.8.4")
 
