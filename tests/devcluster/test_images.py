@@ -6,6 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from chartproof.errors import ChartproofError
+from devcluster.engine import Image
+from devcluster.engines import images, oci
+from devcluster.engines.choose import ENGINES
 from devcluster.engines.images import (
     build_arguments,
     build_worker_image,
@@ -13,6 +17,7 @@ from devcluster.engines.images import (
     extend_worker_image,
 )
 from devcluster.progress import Progress
+from devcluster.up import _worker_image
 from tests.devcluster.standins import StandIns
 
 
@@ -61,7 +66,7 @@ def test_docker_builds_an_unchanged_context_once(
     context: Path, docker: StandIns, progress: Progress, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTPS_PROXY", "http://proxy:3128")
-    image = build_worker_image(progress, context)
+    image = build_worker_image(progress, context, "docker")
     built, saved, tagged = docker.calls()[-3:]
     assert built.startswith(f"docker build --tag {image.reference} ")
     assert "--build-arg HTTPS_PROXY " in built
@@ -70,7 +75,7 @@ def test_docker_builds_an_unchanged_context_once(
     assert saved.endswith(image.reference)
     assert tagged == f"docker tag {image.reference} rabbitmq-workers"
     assert image.archive.exists()
-    assert build_worker_image(progress, context) == image
+    assert build_worker_image(progress, context, "docker") == image
     assert docker.calls().count(built) == 1
 
 
@@ -80,7 +85,7 @@ def test_only_the_newest_image_archives_are_kept(
 ) -> None:
     for change in range(4):
         (context / "rabbitmq_workers" / "cli.py").write_text(str(change))
-        newest = build_worker_image(progress, context).archive
+        newest = build_worker_image(progress, context, "docker").archive
         os.utime(newest, (change, change))
     left = sorted((cache / "images").glob("*/*.tar"))
     assert len(left) == 3
@@ -94,10 +99,34 @@ def test_extended_image_is_rebuilt_when_the_worker_image_changes(
     own = tmp_path / "own"
     own.mkdir()
     (own / "Dockerfile").write_text("FROM rabbitmq-workers")
-    first = extend_worker_image(build_worker_image(progress, context), own, progress)
+    first = extend_worker_image(
+        build_worker_image(progress, context, "docker"), own, progress, "docker"
+    )
     (context / "rabbitmq_workers/cli.py").write_text("changed")
-    second = extend_worker_image(build_worker_image(progress, context), own, progress)
+    second = extend_worker_image(
+        build_worker_image(progress, context, "docker"), own, progress, "docker"
+    )
     assert first.tag != second.tag
+
+
+@pytest.mark.usefixtures("cache")
+@pytest.mark.parametrize(("engine", "builder"), [("kind", "docker"), ("node", "buildah")])
+def test_only_the_node_engine_avoids_a_running_docker_to_build(
+    docker: StandIns,
+    tmp_path: Path,
+    progress: Progress,
+    monkeypatch: pytest.MonkeyPatch,
+    engine: str,
+    builder: str,
+) -> None:
+    python = Image("localhost/python", "3", tmp_path / "python.tar")
+    oci.write_archive(python.archive, python.reference, [], {})
+    monkeypatch.setattr(images, "python_image", lambda: python)
+    docker.install("buildah")
+    docker.answer({"docker build": (1, "stop"), "buildah build": (1, "stop")})
+
+    with pytest.raises(ChartproofError, match=f"^{builder} build "):
+        _worker_image(ENGINES[engine](1), None, progress)
 
 
 def test_build_gets_only_proxy_and_index_variables(

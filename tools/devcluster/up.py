@@ -22,6 +22,7 @@ from devcluster.engine import Cluster, Image, cluster_name, requested_version
 from devcluster.engines.choose import PROCESSES, Engine, NoClusterError, candidates, choose
 from devcluster.engines.context import ContextEngine
 from devcluster.engines.images import (
+    Builder,
     build_worker_image,
     extend_worker_image,
     image_references,
@@ -129,7 +130,7 @@ def _up_on_cluster(
     else:
         cluster, worker = in_parallel(
             partial(_start_cluster, engine, release, version, progress),
-            partial(_worker_image, request.build, progress),
+            partial(_worker_image, engine, request.build, progress),
         )
         with progress.step("load the worker image"):
             cluster.load([worker])
@@ -186,9 +187,11 @@ def _check_version(cluster: Cluster) -> None:
         )
 
 
-def _worker_image(build: Path | None, progress: Progress) -> Image:
-    image = build_worker_image(progress)
-    return extend_worker_image(image, build, progress) if build else image
+def _worker_image(engine: Engine, build: Path | None, progress: Progress) -> Image:
+    # The node engine must work without a registry, even on a machine with Docker.
+    builder: Builder = "buildah" if isinstance(engine, NodeEngine) else "docker"
+    image = build_worker_image(progress, builder=builder)
+    return extend_worker_image(image, build, progress, builder) if build else image
 
 
 def _up_as_processes(release: Release, request: Request, why: str, progress: Progress) -> Outcome:

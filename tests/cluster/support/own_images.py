@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 from chartproof.shell import run
-from devcluster.engines import images
+from devcluster.engines import docker
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.debian import install_missing
 from tests.docs.guide import Command, read_page, section, steps
@@ -21,7 +21,7 @@ FULLNAME = "own-rabbitmq-workers"
 
 def build_image(name: str, command: str) -> None:
     """Build an image that runs the Go client. Like most images, it asks for root."""
-    builder = images._builder()
+    builder = "buildah" if docker.unavailable_reason() else "docker"  # as `make load` chooses
     if builder == "buildah":
         install_missing("buildah")
 

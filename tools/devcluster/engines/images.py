@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from chartproof.chart.rendering.release import Release
 from chartproof.kubernetes.pods import pods
@@ -30,13 +30,16 @@ BUILD_VARIABLES = re.compile(
 )
 CERTIFICATES = Path("/etc/ssl/certs")
 
+Builder = Literal["docker", "buildah"]
 
-def build_worker_image(progress: Progress, context: Path = WORKER_CONTEXT) -> Image:
+
+def build_worker_image(
+    progress: Progress, context: Path = WORKER_CONTEXT, builder: Builder = "buildah"
+) -> Image:
     """Return `localhost/rabbitmq-workers:HASH`, building it unless it is cached.
 
-    Uses Docker if available, and otherwise buildah on Debian's Python. Raises ChartproofError.
+    Docker starts from the official Python image, and buildah from Debian's. Raises ChartproofError.
     """
-    builder = _builder()
     base = ""
     if builder == "buildah":
         base = python_image().archive.name  # It has a hash of the stand-in's content.
@@ -53,9 +56,10 @@ def build_worker_image(progress: Progress, context: Path = WORKER_CONTEXT) -> Im
     return image
 
 
-def extend_worker_image(worker: Image, context: Path, progress: Progress) -> Image:
+def extend_worker_image(
+    worker: Image, context: Path, progress: Progress, builder: Builder = "buildah"
+) -> Image:
     """Build a Dockerfile that starts with `FROM rabbitmq-workers`. Raises ChartproofError."""
-    builder = _builder()
     image = _image(f"{WORKER_IMAGE}-custom", context_hash(context, worker.tag))
     if image.archive.exists():
         return image
@@ -74,7 +78,7 @@ def extend_worker_image(worker: Image, context: Path, progress: Progress) -> Ima
 
 def export_image(name: str, image: Image) -> None:
     """Save what Docker, or else buildah, calls `name` as `image`. Raises ChartproofError."""
-    if _builder() == "docker":
+    if docker.unavailable_reason() is None:
         run(["docker", "save", "--output", image.archive, image.reference])
     else:
         run(["buildah", "push", name, f"oci-archive:{image.archive}:{image.reference}"])
@@ -140,16 +144,12 @@ def build_arguments() -> list[str]:
     return [word for name in passed for word in ("--build-arg", name)]
 
 
-def _builder() -> str:
-    return "buildah" if docker.unavailable_reason() else "docker"
-
-
 def _image(name: str, tag: str) -> Image:
     # Without a registry in the name, Docker assumes Docker Hub.
     return Image(f"localhost/{name}", tag, cache_dir() / "images" / name / f"{tag}.tar")
 
 
-def _build(builder: str, context: Path, image: Image, options: Sequence[str]) -> None:
+def _build(builder: Builder, context: Path, image: Image, options: Sequence[str]) -> None:
     """Build an image and save it as its archive."""
     reference = image.reference
     arguments: list[str | Path] = ["--tag", reference, *options, *build_arguments(), context]
