@@ -96,7 +96,7 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     production = section(page, "8. Build an image for production")
     image = extend_worker_image(build_worker_image(Progress()), context, Progress())
     cluster.load([image])
-    (pushed,) = re.findall(r"^docker build --push --tag (\S+) ", production, re.M)
+    (pushed,) = re.findall(r"^docker push (\S+)$", production, re.M)
     tag(cluster, image.reference, pushed)
     user.types(production)
     deployment = yaml.safe_load(user.runs(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))

@@ -38,6 +38,7 @@ PROGRAMS: dict[str, Callable[[], object]] = {
 }
 # For example: workers dead redrive orders --cause ValueError
 CALL = re.compile(rf"(?:^|(?<!from) )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
+GNU_ONLY = re.compile(r"\b(sed -i |base64 -w|date -d|grep -P|stat -c)")
 
 
 def page_name(path: Path) -> str:
@@ -71,6 +72,11 @@ def test_commands_and_their_options_exist(path: Path) -> None:
                 assert option in usage, line
         for target in re.findall(r"^make ([a-z-]+)", line):
             assert f"\n{target}:" in makefile, line
+
+
+def test_no_command_uses_an_option_that_a_mac_lacks() -> None:
+    lines = [line for path in PAGES for line in shell_lines(path.read_text("utf-8"))]
+    assert list(filter(GNU_ONLY.search, lines)) == []
 
 
 @pytest.mark.parametrize("path", PAGES, ids=page_name)

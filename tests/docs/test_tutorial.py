@@ -50,7 +50,7 @@ def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
 
 
 def test_values_select_the_image_that_it_builds(chart: Chart) -> None:
-    (built,) = re.findall(r"^docker build --push --tag (\S+) ", PAGE, re.M)
+    (built,) = re.findall(r"^docker build .*--tag (\S+) \.\ndocker push \1$", PAGE, re.M)
     values = yaml.safe_load(files("8. Build an image for production")["values-image.yaml"])
     consumer = render(chart, values).get("Deployment", "consumer")
     assert consumer.body["spec"]["template"]["spec"]["containers"][0]["image"] == built
