@@ -148,8 +148,8 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
-drills: .venv/ready ## try other clients, the runbooks and mistakes (2 hours); select with ONLY=name
-	$(PYTEST) tests/clients/drills.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
+drills: .venv/ready ## try other clients, Docker, the runbooks and mistakes (2 hours); select with ONLY=name
+	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:
 

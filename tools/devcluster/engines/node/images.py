@@ -76,12 +76,14 @@ def python_image() -> Image:
     return _python_image(PYTHON_BASE, [], [])
 
 
-def offline_python_image(reference: str) -> Image:
+def offline_python_image(reference: str, requirements: Sequence[str] = ()) -> Image:
     """Return that stand-in for pods, named `reference`. Raises DownloadError.
 
-    Pods can't reach a package index, so it has the wheels that the chart and the tutorial install.
+    Pods can't reach a package index, so it has the wheels that the chart and the tutorial install,
+    and those of `requirements`.
     """
-    wheels = sorted(download_wheels(PYTHON_VERSION, *TUTORIAL_REQUIREMENTS).iterdir())
+    folder = download_wheels(PYTHON_VERSION, *TUTORIAL_REQUIREMENTS, *requirements)
+    wheels = sorted(folder.iterdir())
     entries = [Entry("wheels")]
     entries += [Entry(f"wheels/{wheel.name}", wheel.read_bytes(), mode=0o644) for wheel in wheels]
     # pip still asks the index once, because a release may name one inside the cluster.
