@@ -1,6 +1,7 @@
 """Loading a chart, and reporting unreadable files by line."""
 
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -111,9 +112,18 @@ def test_load_error_names_the_unreadable_file(
         Chart.load(tmp_path / "odd")
 
 
-@pytest.mark.parametrize("file", ["values.yaml", "values.schema.json"])
-def test_excessive_nesting_is_refused_with_the_file_name(tmp_path: Path, file: str) -> None:
-    nested = '{"a":' * 5000 + "1" + "}" * 5000
+@pytest.mark.parametrize(
+    ("file", "depth"),
+    [
+        # Helm reads 10,000 levels. Python 3.11 gives up earlier, but newer versions need not.
+        ("values.yaml", 5000 if sys.version_info < (3, 12) else 20_000),
+        ("values.schema.json", 5000),
+    ],
+)
+def test_excessive_nesting_is_refused_with_the_file_name(
+    tmp_path: Path, file: str, depth: int
+) -> None:
+    nested = '{"a":' * depth + "1" + "}" * depth
     with pytest.raises(InputError, match=rf"{file}.* nest"):
         assert write_chart(tmp_path / "odd", {file: nested}).values
 
