@@ -4,11 +4,15 @@ import sys
 import traceback
 
 from chartproof.chart.helm import go_runtime
+from chartproof.errors import SUPPORTED_SYSTEMS
 from chartproof.terminal import echo
 
 
 def main() -> None:
     """Run the command line. Restart first if needed, before the slow imports."""
+    if sys.platform == "win32":
+        sys.exit(f"this is Windows: {SUPPORTED_SYSTEMS}; use WSL")
+
     go_runtime.restart("lint", "coverage", "test")
 
     from chartproof.cli.main import main

@@ -9,6 +9,7 @@ from chartproof.terminal import sanitize
 
 SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|secret)[_-]?key)"  # noqa: S105
 """A pattern, without regard to case, for the names of values that no message may show."""
+SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on macOS"
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _MAX_TYPO_LENGTH_DIFFERENCE = 2

@@ -4,10 +4,12 @@ import re
 import shutil
 import subprocess
 import sys
+from importlib import metadata
 from pathlib import Path
 
 import pytest
 
+from chartproof import shell
 from tests.support.charts import CHARTS
 from tests.support.command_line import CHARTPROOF, Run, runner
 from tests.support.inline import write_chart
@@ -26,6 +28,29 @@ def test_render_prints_the_manifests_and_nothing_else(run: Run) -> None:
     ended = run("render", NOTES)
     assert (ended.code, ended.err) == (0, "")
     assert ended.out.startswith("---\n# Source: notes/templates/one.yaml\napiVersion: v1\n")
+
+
+def test_system_without_helms_library_gets_one_line_with_the_supported_ones(tmp_path: Path) -> None:
+    # On Alpine, pip finds no wheel, and installs the SDK from its source without the library.
+    sdk = Path(str(metadata.distribution("helm-python-sdk").locate_file("helm_python")))
+    shutil.copytree(sdk, tmp_path / sdk.name, ignore=shutil.ignore_patterns("lib"))
+
+    for words in (["--version"], ["render", NOTES], ["lint", NOTES]):
+        ended = shell.run([CHARTPROOF, *words], env={"PYTHONPATH": str(tmp_path)}, check=False)
+
+        (line,) = ended.stderr.splitlines()
+        assert re.fullmatch("cannot load Helm's library: .* Linux with glibc.* macOS.*", line)
+        assert ended.returncode == 1
+
+
+def test_windows_gets_one_line_with_the_supported_systems() -> None:
+    on_windows = "import sys, chartproof.__main__ as it; sys.platform = 'win32'; it.main()"
+
+    ended = shell.run([sys.executable, "-c", on_windows, "render", NOTES], check=False)
+
+    (line,) = ended.stderr.splitlines()
+    assert re.fullmatch("this is Windows: .* Linux with glibc.* macOS.* WSL", line)
+    assert ended.returncode == 1
 
 
 def test_render_takes_the_options_of_helm_template(run: Run, tmp_path: Path) -> None:

@@ -26,7 +26,7 @@ from chartproof import yamlio
 from chartproof.chart.helm import saved, whole_numbers
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.errors import ChartproofError, InputError
+from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
 
 if TYPE_CHECKING:
     from helm_python import Chart, Config
@@ -323,7 +323,16 @@ def _sdk() -> Iterator[ModuleType]:
 @cache
 def _load_sdk() -> ModuleType:
     """Load the SDK: it takes a tenth of a second and 60 MB."""
-    import helm_python
+    try:
+        import helm_python
+    except Exception as error:
+        # As on Alpine. The error's class is in the package that has just failed to load.
+        if type(error).__name__ != "HelmLibraryError":
+            raise
+        raise ChartproofError(
+            f"cannot load Helm's library: {SUPPORTED_SYSTEMS}; "
+            "instead of Alpine, use an image such as python:3.13-slim"
+        ) from error
 
     return helm_python
 
