@@ -1,7 +1,7 @@
 # You need only Python 3.11+ and make. Each target sets up the rest.
 # Prefer the system's Python: distributions optimize theirs, and pyenv's takes 1.7 times as long.
-USABLE := -c 'import ensurepip, sys; assert sys.version_info >= (3, 11)'
-PYTHON ?= $(shell /usr/bin/python3 $(USABLE) 2>/dev/null && echo /usr/bin/python3 || echo python3)
+NEW_ENOUGH := -c 'import sys; assert sys.version_info >= (3, 11)'
+PYTHON ?= $(shell { /usr/bin/python3 $(NEW_ENOUGH) && /usr/bin/python3 -c 'import ensurepip'; } 2>/dev/null && echo /usr/bin/python3 || echo python3)
 BIN := .venv/bin
 # The tests start thousands of processes, so let Python cache bytecode.
 unexport PYTHONDONTWRITEBYTECODE
@@ -14,15 +14,26 @@ unexport PYTHONDONTWRITEBYTECODE
 help:
 	@awk -F ':.*## ' '/^##@/ {print substr($$0, 5)} /^[a-z-]+:.*## / {printf "  make %-17s %s\n", $$1, $$2}' Makefile
 
-# pip's retries and tracebacks go to a log, and its last line to the screen.
-PIP_INSTALL = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1 || { \
-  echo "cannot install the Python packages: $$(tail -n 1 .venv/pip.log); check the network or .venv/pip.log, and run again to continue" >&2; \
+# pip's retries and tracebacks go to a log, and its last error to the screen.
+PIP = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1
+PIP_ERROR = $$(grep -i error .venv/pip.log | grep -v ResolutionImpossible | tail -n 1)
+# `make vendor` pins every package in this file. A newer Python may have no wheel of a pinned version,
+# so try once more without the pins. CI must not: it would test versions that nobody chose.
+PINS := constraints.lock
+IN_CI = $(CI)$(filter all,$(CHARTPROOF_REQUIRE))
+PIP_PINNED = PIP_BUILD_CONSTRAINT=$(PINS) $(call PIP,--constraint $(PINS) $(1))
+PIP_UNPINNED = echo "warning: cannot install the versions in $(PINS): $(PIP_ERROR); trying the newest that fit" >&2; $(PIP)
+PIP_INSTALL = $(PIP_PINNED) $(if $(IN_CI),,|| { $(PIP_UNPINNED); }) || { \
+  echo "cannot install the Python packages: $(PIP_ERROR); check the network or .venv/pip.log, and run again to continue" >&2; \
   exit 1; }
 
-.venv/runtime: pyproject.toml apps/pyproject.toml
+.venv/runtime: pyproject.toml apps/pyproject.toml $(PINS)
+	@$(PYTHON) $(NEW_ENOUGH) 2>/dev/null || { \
+	  echo "expected Python 3.11 or newer, but $(PYTHON) is $$($(PYTHON) --version 2>/dev/null || echo missing); install one, and name it as in: make $(MAKECMDGOALS) PYTHON=python3.13" >&2; \
+	  exit 2; }
 	@echo "Installing Python packages in .venv"
 	@$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
-	@$(call PIP_INSTALL,--upgrade 'pip>=25.1')
+	@$(call PIP_INSTALL,--upgrade 'pip>=25.3')
 	@$(call PIP_INSTALL,--editable . --editable apps --group devcluster)
 	@touch $@
 
@@ -148,8 +159,8 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
-drills: .venv/ready ## try other clients, Docker, the runbooks and mistakes (2 hours); select with ONLY=name
-	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
+drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (2 hours); select with ONLY=name
+	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/drills/*.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:
 

@@ -12,6 +12,8 @@ updates:
     groups:
       actions:
         patterns: ["*"]
+  # It changes only the ranges in pyproject.toml: run `make vendor` on its pull requests.
+  # `make vendor ARGS=--upgrade` renews the pins.
   - package-ecosystem: pip
     directories: [/, /apps]
     schedule:

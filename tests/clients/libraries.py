@@ -4,27 +4,18 @@ from __future__ import annotations
 
 import hashlib
 import shutil
-import sys
-import venv
 from pathlib import Path
 
 from chartproof.shell import run
 from devcluster.host.cache import cache_dir, once
+from tests.support.environments import python_with
 
 PROGRAMS = Path(__file__).with_name("programs")
-PYTHON_LIBRARIES = ("celery==5.7.0", "dramatiq==2.2.1", "pika==1.5.2")
 
 
 def python(module: str) -> list[str]:
     """Return the command for a module of programs/python."""
-
-    def install(folder: Path) -> None:
-        venv.create(folder, symlinks=True)
-        pip = [sys.executable, "-m", "pip", "--python", str(folder)]
-        run([*pip, "install", "--quiet", *PYTHON_LIBRARIES])
-
-    folder = once(_cache_path("python", (sys.version, PYTHON_LIBRARIES)), install)
-    return [str(folder / "bin/python"), "-u", "-m", module]
+    return [str(python_with("celery", "dramatiq", "pika")), "-u", "-m", module]
 
 
 def node() -> list[str]:
@@ -48,9 +39,5 @@ def _build(name: str, command: list[str]) -> Path:
         run(command, cwd=folder)
 
     sources = [file.read_bytes() for file in sorted((PROGRAMS / name).rglob("*.*"))]
-    return once(_cache_path(name, sources), build)
-
-
-def _cache_path(name: str, inputs: object) -> Path:
-    digest = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
-    return cache_dir() / "clients" / f"{name}-{digest}"
+    digest = hashlib.sha256(repr(sources).encode()).hexdigest()[:12]
+    return once(cache_dir() / "clients" / f"{name}-{digest}", build)

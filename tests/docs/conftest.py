@@ -9,6 +9,7 @@ from venv import create as create_venv
 
 import pytest
 
+from scripts.vendor import CONSTRAINTS
 from tests.support.clones import clone_project, git
 from tests.support.helm import homes
 from tests.support.keys import new_key
@@ -49,4 +50,5 @@ def venv(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     pip.write_text(f'#!/bin/sh\nexec {folder}/bin/python -m pip "$@"\n')
     pip.chmod(0o755)
     monkeypatch.setenv("PIP_NO_BUILD_ISOLATION", "0")  # so pip reads "no isolation"
+    monkeypatch.setenv("PIP_CONSTRAINT", CONSTRAINTS.as_uri())  # pip splits a path at spaces
     return folder

@@ -6,12 +6,17 @@ import json
 import re
 from importlib.util import find_spec
 from pathlib import Path
+from subprocess import CompletedProcess
 
 import pytest
 
 from chartproof import yamlio
+from chartproof.shell import run
+from devcluster.host.programs import Program
 from tests.docs.conftest import REPOSITORY
 from tests.support import make as commands
+from tests.support.clones import clone_project
+from tests.support.wheels import write_wheel
 
 
 def make(*words: str, folder: Path = REPOSITORY) -> str:
@@ -34,15 +39,66 @@ def test_make_up_passes_args_to_devcluster() -> None:
     assert "--context" in make("up", "ARGS=--help")
 
 
-def test_failed_pip_install_is_one_line_with_the_next_step(tmp_path: Path) -> None:
-    for file in ("Makefile", "pyproject.toml"):
-        (tmp_path / file).symlink_to(REPOSITORY / file)
-    (tmp_path / ".venv").mkdir()
-    offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(tmp_path)}
-    recipe = "--eval=try: ; @$(call PIP_INSTALL,no-such-package)"
-    done = commands.make(recipe, "try", folder=tmp_path, **offline)
+def install(folder: Path, pins: str, **variables: str) -> CompletedProcess[str]:
+    """Let the Makefile install `shop` in a folder, which is also pip's only source of wheels."""
+    (folder / "Makefile").symlink_to(REPOSITORY / "Makefile")
+    (folder / "constraints.lock").write_text(pins)
+    (folder / ".venv").mkdir()
+    offline = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(folder)}
+    not_in_ci = {"CI": "", "CHARTPROOF_REQUIRE": ""}
+    recipe = "--eval=try: ; @$(call PIP_INSTALL,--target packages shop)"
+    return commands.make(recipe, "try", folder=folder, **offline | not_in_ci | variables)
+
+
+def test_failed_pip_install_ends_with_the_reason_and_the_next_step(tmp_path: Path) -> None:
+    _warning, ours, _makes = install(tmp_path, "").stderr.splitlines()
+    assert re.fullmatch("cannot install the Python packages: .*shop.* continue", ours)
+
+
+def test_make_installs_the_pinned_version_and_not_a_newer_one(tmp_path: Path) -> None:
+    write_wheel(tmp_path, "shop", "1.0")
+    write_wheel(tmp_path, "shop", "2.0")
+
+    done = install(tmp_path, "shop==1.0")
+
+    assert (done.returncode, done.stderr) == (0, "")
+    assert (tmp_path / "packages/shop-1.0.dist-info").is_dir()
+
+
+def test_pin_without_a_wheel_warns_and_installs_by_the_range(tmp_path: Path) -> None:
+    write_wheel(tmp_path, "shop", "2.0")
+
+    done = install(tmp_path, "shop==1.0")
+
+    (warning,) = done.stderr.splitlines()
+    assert re.match("warning: cannot install the versions in constraints.lock: .*shop", warning)
+    assert done.returncode == 0
+    assert (tmp_path / "packages/shop-2.0.dist-info").is_dir()
+
+
+@pytest.mark.parametrize(
+    "variables", [{"CI": "true"}, {"CHARTPROOF_REQUIRE": "all"}], ids=["GitHub", ".ci/run"]
+)
+def test_pin_without_a_wheel_fails_in_ci(tmp_path: Path, variables: dict[str, str]) -> None:
+    write_wheel(tmp_path, "shop", "2.0")
+
+    done = install(tmp_path, "shop==1.0", **variables)
+
     ours, _makes = done.stderr.splitlines()
-    assert re.fullmatch("cannot install the Python packages: .*no-such-package.* continue", ours)
+    assert re.match("cannot install the Python packages: .*shop", ours)
+    assert not (tmp_path / "packages").exists()
+
+
+@pytest.mark.slow
+def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> None:
+    clone = clone_project(tmp_path / "clone")
+    python = Program("python3", "python", "3.9.23").path()
+
+    done = run(["make", "up", f"PYTHON={python}"], cwd=clone, env={"MAKEFLAGS": ""}, check=False)
+
+    ours, _makes = done.stderr.splitlines()
+    assert re.fullmatch(r"expected Python 3.11 or newer, .* 3.9.23; .* make up PYTHON=\S+", ours)
+    assert not (clone / ".venv").exists()
 
 
 @pytest.mark.parametrize("minutes", [0, 1000])

@@ -1,8 +1,9 @@
-"""A folder of wheels in the layout of a package index (PEP 503), downloaded once."""
+"""Wheels for tests: made-up ones, and real ones in the layout of a package index (PEP 503)."""
 
 from __future__ import annotations
 
 import shutil
+import zipfile
 from pathlib import Path
 
 from packaging.utils import parse_wheel_filename
@@ -25,3 +26,20 @@ def index_folder(python: str, *requirements: str) -> Path:
             shutil.copy(wheel, project)
 
     return once(wheels.with_suffix(".index"), arrange)
+
+
+def write_wheel(
+    folder: Path, name: str, version: str, *requires: str, tag: str = "py3-none-any"
+) -> None:
+    """Write a wheel with one empty module."""
+    module = name.replace("-", "_")
+    stem = f"{module}-{version}"
+    fields = ["Metadata-Version: 2.1", f"Name: {name}", f"Version: {version}"]
+    fields += [f"Requires-Dist: {each}" for each in requires]
+
+    folder.mkdir(exist_ok=True)
+    with zipfile.ZipFile(folder / f"{stem}-{tag}.whl", "w") as wheel:
+        wheel.writestr(f"{module}.py", "")
+        wheel.writestr(f"{stem}.dist-info/METADATA", "\n".join(fields))
+        wheel.writestr(f"{stem}.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+        wheel.writestr(f"{stem}.dist-info/RECORD", "")

@@ -4,22 +4,21 @@ from __future__ import annotations
 
 import argparse
 import io
-import json
 import re
-import runpy
-import sys
 import tarfile
+import tempfile
 import tomllib
 from pathlib import Path
 from typing import Any
 
-import httpx
 from packaging.requirements import Requirement
-from packaging.utils import canonicalize_name, parse_wheel_filename
+from packaging.utils import parse_wheel_filename
 
 from chartproof.shell import run
 from devcluster import CHART, REPOSITORY
+from devcluster.host.programs import Program
 
+UV = Program("uv", "uv", "0.12.21")
 APPS = REPOSITORY / "apps"
 INSTALLER = CHART / "charts/runtime/installer"
 ARCHIVE = INSTALLER / "workers.tar.bz2"
@@ -27,6 +26,10 @@ PINS = INSTALLER / "requirements.txt"
 IMAGE_PINS = APPS / "image.lock"
 BUILD_PINS = APPS / "build.lock"
 RELEASE_PINS = REPOSITORY / ".github/release.lock"
+CONSTRAINTS = REPOSITORY / "constraints.lock"
+"""What `make` and the tests install. It has no hashes, and suits every system and Python."""
+LIKE_THE_PODS = (IMAGE_PINS, CONSTRAINTS)
+"""A worker has the same versions in a pod, in the image and in the tests."""
 
 VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
 """No pod runs it."""
@@ -94,11 +97,21 @@ def pinned_requirements() -> dict[Path, list[str]]:
     """Return what each file of pins is resolved from. Those of the pods come first."""
     workers, tools = (read_toml(folder) for folder in (APPS, REPOSITORY))
     backends = {*workers["build-system"]["requires"], *tools["build-system"]["requires"]}
+    groups = tools["dependency-groups"].values()
+    everything = {
+        *workers["project"]["dependencies"],
+        *tools["project"]["dependencies"],
+        *(line for group in groups for line in group if isinstance(line, str)),
+        *backends,
+        "editables",  # hatchling asks for it in an editable install
+        "pip",
+    }
     return {
         PINS: dependencies(),
         IMAGE_PINS: workers["project"]["dependencies"],
         BUILD_PINS: sorted(backends),
         RELEASE_PINS: tools["project"]["dependencies"],
+        CONSTRAINTS: sorted(everything),
     }
 
 
@@ -116,38 +129,51 @@ def is_stale(file: Path, requirements: list[str]) -> bool:
     """Return whether pins are missing, are for other requirements, or contradict the pods'."""
     if not file.exists() or not file.read_text().startswith(pins_header(requirements)):
         return True
-    return file == IMAGE_PINS and not pinned_versions().items() <= pinned_versions(file).items()
+    return file in LIKE_THE_PODS and not pinned_versions().items() <= pinned_versions(file).items()
 
 
-def resolve_pins(requirements: list[str], fixed: dict[str, str]) -> str:
-    """Return a requirements file with the newest versions that fit. Needs a package index."""
-    command = [sys.executable, "-m", "pip", "install", "--dry-run", "--ignore-installed", "--quiet"]
-    command += ["--only-binary=:all:", "--report", "-", *requirements]
-    command += [f"{name}=={version}" for name, version in fixed.items()]
-    packages = [entry["metadata"] for entry in json.loads(run(command).stdout)["install"]]
-    versions = {canonicalize_name(package["name"]): package["version"] for package in packages}
+def compile_requirements(requirements: str, *options: str | Path) -> str:
+    """Return what `uv pip compile` prints. It needs PyPI, or a mirror in UV_DEFAULT_INDEX."""
+    command: list[str | Path] = [UV.path(), "pip", "compile", "-", "--python-version=3.11"]
+    return run([*command, "--no-header", "--no-annotate", *options], input=requirements).stdout
 
-    text = pins_header(requirements)
-    for name, version in sorted(versions.items()):
-        hashes = [f"    --hash=sha256:{digest}" for digest in fetch_wheel_hashes(name, version)]
-        text += " \\\n".join([f"{name}=={version}", *hashes]) + "\n"
+
+def resolve_pins(file: Path, requirements: list[str], *, upgrade: bool) -> str:
+    """Return a file's new pins. Without `upgrade`, each version stays if it still fits."""
+    if file in LIKE_THE_PODS:
+        pods = [f"{name}=={version}" for name, version in pinned_versions().items()]
+        requirements = [*requirements, *pods]
+    wanted = "\n".join(requirements)
+
+    with tempfile.TemporaryDirectory() as folder:
+        output = Path(folder, "pins.txt")  # uv prefers the versions that it finds there.
+        if file.exists() and not upgrade:
+            output.write_text(file.read_text())
+        if file == CONSTRAINTS:
+            return compile_requirements(wanted, "-o", output, "--universal")
+        for_pods = ("--python-platform=linux", "--only-binary=:all:")
+        return add_hashes(compile_requirements(wanted, "-o", output, *for_pods))
+
+
+def add_hashes(pins: str) -> str:
+    """Add the SHA-256 of each wheel that a pod may need.
+
+    uv's --generate-hashes lists those of every system, and Helm's release Secret has no room.
+    """
+    lock = compile_requirements(pins, "--no-deps", "--universal", "--format=pylock.toml")
+
+    text = ""
+    for package in tomllib.loads(lock)["packages"]:
+        digests = [it["hashes"]["sha256"] for it in package["wheels"] if suits_a_pod(it["url"])]
+        hashes = [f"    --hash=sha256:{digest}" for digest in sorted(digests)]
+        text += " \\\n".join([f"{package['name']}=={package['version']}", *hashes]) + "\n"
     return text
 
 
-def fetch_wheel_hashes(name: str, version: str) -> list[str]:
-    """Return the SHA-256 of each wheel that a pod may need, from the index's JSON (PEP 691)."""
-    index = runpy.run_path(str(INSTALLER / "install.py"))["Index"]().url
-    accept = {"Accept": "application/vnd.pypi.simple.v1+json"}
-    page = httpx.get(f"{index}/{name}/", headers=accept, follow_redirects=True, timeout=60)
-
-    hashes = []
-    for file in page.raise_for_status().json()["files"]:
-        if f"-{version}-" not in file["filename"] or not file["filename"].endswith(".whl"):
-            continue
-        *_, tags = parse_wheel_filename(file["filename"])
-        if any(WHEEL_TAG.fullmatch(str(tag)) for tag in tags):
-            hashes.append(file["hashes"]["sha256"])
-    return sorted(hashes)
+def suits_a_pod(wheel_url: str) -> bool:
+    """Return whether some pod can install a wheel."""
+    *_, tags = parse_wheel_filename(wheel_url.rpartition("/")[2])
+    return any(WHEEL_TAG.fullmatch(str(tag)) for tag in tags)
 
 
 def main() -> None:
@@ -161,9 +187,8 @@ def main() -> None:
 
     for file, requirements in pinned_requirements().items():
         if arguments.upgrade or is_stale(file, requirements):
-            # A worker has the same versions with and without an image.
-            fixed = pinned_versions() if file == IMAGE_PINS else {}
-            file.write_text(resolve_pins(requirements, fixed))
+            pins = resolve_pins(file, requirements, upgrade=arguments.upgrade)
+            file.write_text(pins_header(requirements) + pins)
 
 
 if __name__ == "__main__":

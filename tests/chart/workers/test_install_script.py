@@ -12,7 +12,6 @@ import sys
 import sysconfig
 import threading
 import venv
-import zipfile
 from collections.abc import Iterator
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
@@ -21,10 +20,11 @@ from typing import Any
 
 import pytest
 
+from chartproof.shell import run
 from devcluster import CHART
 from rabbitmq_workers.cli.values.bundle import collect
 from scripts.vendor import pinned_versions, read_project
-from tests.support.wheels import index_folder
+from tests.support.wheels import index_folder, write_wheel
 
 pytestmark = pytest.mark.slow
 
@@ -62,16 +62,7 @@ class Index(ThreadingHTTPServer):
 
     def add(self, name: str, version: str, *requires: str, tag: str = "py3-none-any") -> None:
         """Publish a wheel with one empty module."""
-        stem = f"{name.replace('-', '_')}-{version}"
-        file = self.folder / "simple" / name / f"{stem}-{tag}.whl"
-        file.parent.mkdir(exist_ok=True)
-        fields = ["Metadata-Version: 2.1", f"Name: {name}", f"Version: {version}"]
-        fields += [f"Requires-Dist: {each}" for each in requires]
-        with zipfile.ZipFile(file, "w") as wheel:
-            wheel.writestr(f"{name.replace('-', '_')}.py", "")
-            wheel.writestr(f"{stem}.dist-info/METADATA", "\n".join(fields))
-            wheel.writestr(f"{stem}.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
-            wheel.writestr(f"{stem}.dist-info/RECORD", "")
+        write_wheel(self.folder / "simple" / name, name, version, *requires, tag=tag)
 
 
 @pytest.fixture(scope="module")
@@ -162,6 +153,30 @@ def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Pa
     }
     assert expected <= set(result.stdout.split())
     assert not [path for path in index.paths if "rabbitmq_workers-" in path]
+
+
+@pytest.mark.needs("packages")
+@pytest.mark.parametrize(
+    "pins",
+    [
+        "opentelemetry-api==1.45.0",
+        "opentelemetry-api==1.40.0 prometheus-client==0.20.0 pydantic==2.12.0 pyyaml==6.0.3 "
+        "typing-extensions==4.14.1",
+    ],
+    ids=["a month ago", "a year ago"],
+)
+def test_application_that_locked_older_versions_gets_them(
+    index: Index, tmp_path: Path, pins: str
+) -> None:
+    wheels = tmp_path / "wheels"
+    run([sys.executable, "-m", "pip", "download", "--dest", wheels, *pins.split()])
+
+    result = install(index, tmp_path, "\n".join(pins.split()), PIP_FIND_LINKS=str(wheels))
+
+    assert result.returncode == 0, result.stderr
+    expected = {pin.replace("-", "_").replace("==", "-") for pin in pins.split()}
+    assert expected <= set(result.stdout.split())
+    run([tmp_path / "packages/bin/workers", "--help"])
 
 
 def test_requirements_on_an_image_add_only_what_it_lacks(

@@ -13,6 +13,7 @@ from devcluster import REPOSITORY
 from scripts import vendor
 
 STALE = "a generated file is stale: run `make vendor`"
+WITH_HASHES = [file for file in vendor.pinned_requirements() if file != vendor.CONSTRAINTS]
 each_file = pytest.mark.parametrize("file", vendor.pinned_requirements(), ids=lambda it: it.name)
 
 
@@ -31,7 +32,14 @@ def test_pins_satisfy_the_declared_dependencies(file: Path) -> None:
         assert versions[canonicalize_name(requirement.name)] in requirement.specifier
 
 
-@each_file
+def test_constraints_have_only_names_versions_and_markers() -> None:
+    _, *lines = vendor.CONSTRAINTS.read_text().splitlines()
+    assert lines
+    for line in lines:
+        assert re.fullmatch(r"[\w-]+==[\w.]+( ; [\w .'<>=!()]+)?", line)
+
+
+@pytest.mark.parametrize("file", WITH_HASHES, ids=lambda it: it.name)
 def test_pins_have_hashes_and_no_addresses(file: Path) -> None:
     _, *lines = file.read_text().replace("\\\n", "").splitlines()
     assert len(lines) == len(vendor.pinned_versions(file))
@@ -45,6 +53,20 @@ def test_what_we_publish_is_built_only_from_packages_with_hashes(path: str) -> N
     assert commands
     for command in commands:
         assert "--require-hashes" in command or "--no-index" in command
+
+
+@pytest.mark.slow
+@pytest.mark.needs("packages")
+def test_pin_stays_until_an_upgrade_and_gets_the_hashes_of_its_wheels(tmp_path: Path) -> None:
+    file = tmp_path / "pins.lock"
+    file.write_text("six==1.16.0\n")
+    digest = "8abb2f1d86890a2dfb989f9a77cfcfd3e47c2a354b01111771326f8aa26e0254"
+
+    kept = vendor.resolve_pins(file, ["six"], upgrade=False)
+    upgraded = vendor.resolve_pins(file, ["six<=1.17.0"], upgrade=True)
+
+    assert kept == f"six==1.16.0 \\\n    --hash=sha256:{digest}\n"
+    assert upgraded.startswith("six==1.17.0 ")
 
 
 def test_archive_does_not_depend_on_the_order_of_files() -> None:

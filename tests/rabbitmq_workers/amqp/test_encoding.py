@@ -75,9 +75,8 @@ class Order(BaseModel):
 
 def job(annotation: Any, value: object, info: Any = ...) -> BaseModel:
     """Return a model with the one field `value`."""
-    return create_model("Job", value=(annotation, info)).model_validate(
-        {"value": value}, by_name=True
-    )
+    model = create_model("Job", value=(annotation, info))
+    return model.model_validate({model.model_fields["value"].alias or "value": value})
 
 
 def sent_and_read(payload: Any, annotation: Any = None) -> Any:

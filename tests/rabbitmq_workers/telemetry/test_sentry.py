@@ -33,7 +33,8 @@ monitored.sentry_sdk.capture_message("the app's own")
 
 
 def install_version_2(folder: Path) -> None:
-    run([sys.executable, "-m", "pip", "install", "--no-deps", "--target", folder, "sentry-sdk<3"])
+    pip = [sys.executable, "-m", "pip"]
+    run([*pip, "install", "--no-deps", "--target", folder, "sentry-sdk==2.78.0"])
 
 
 @pytest.mark.parametrize("is_newest", [True, pytest.param(False, marks=pytest.mark.slow)])

@@ -64,7 +64,7 @@ def test_coverage_below_fail_under_exits_with_1(run: Run) -> None:
     ("words", "fault"),
     [
         (("shop", "--case", "oon"), "no case 'oon', did you mean on?"),
-        (("shop", "--fail-under", "101"), "equal to 100"),
+        (("shop", "--fail-under", "101"), "Invalid value for '--fail-under'"),
         (("shelf",), "shelf: no such chart folder"),
     ],
 )

@@ -1,0 +1,29 @@
+"""Python environments for libraries that .venv doesn't have, installed once into the cache."""
+
+from __future__ import annotations
+
+import hashlib
+import sys
+import venv
+from pathlib import Path
+
+from devcluster.host.cache import cache_dir, once
+
+from chartproof.shell import run
+from scripts.vendor import CONSTRAINTS
+
+
+def python_with(*libraries: str) -> Path:
+    """Return a Python that has these libraries, at the versions in constraints.lock.
+
+    To pin a new one, add it to the group `elsewhere` in pyproject.toml and run `make vendor`.
+    """
+
+    def install(folder: Path) -> None:
+        venv.create(folder, symlinks=True)
+        pip = [sys.executable, "-m", "pip", "--python", str(folder)]
+        run([*pip, "install", "--quiet", "--constraint", CONSTRAINTS, *libraries])
+
+    inputs = (sys.version, libraries, CONSTRAINTS.read_text())
+    digest = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]
+    return once(cache_dir() / "environments" / digest, install) / "bin/python"
