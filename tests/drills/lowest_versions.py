@@ -1,0 +1,65 @@
+"""Both packages work with the lowest versions that they declare. Run by `make drills`."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from packaging.requirements import Requirement
+
+from chartproof.shell import run
+from devcluster import REPOSITORY
+from devcluster.host.programs import Program
+from scripts.vendor import APPS, CONSTRAINTS, UV, compile_requirements, read_toml
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
+
+PROJECTS = {"chartproof": REPOSITORY, "rabbitmq_workers": APPS}
+OLDEST_PYTHON = Program("python3", "python", "3.11.17")
+"""Old packages have no wheels for a new Python."""
+
+
+def lowest_versions(project: Path) -> Iterator[str]:
+    """Yield each dependency of a project, pinned to its lower bound."""
+    for requirement in map(Requirement, read_toml(project)["project"]["dependencies"]):
+        (bound,) = [it for it in requirement.specifier if it.operator in (">=", "~=")]
+        yield f"{requirement.name}=={bound.version}"
+
+
+def needed_by_tests() -> list[str]:
+    """Return names without versions, since the newest FastAPI, for one, refuses our lowest."""
+    tools, workers = read_toml(REPOSITORY), read_toml(APPS)
+    lines = [*tools["project"]["dependencies"], *workers["project"]["dependencies"], "pip"]
+    for group in ("devcluster", "lint", "test"):
+        lines += tools["dependency-groups"][group]
+    return [Requirement(line).name for line in lines]
+
+
+def install_lowest(project: Path, folder: Path) -> Path:
+    """Return a Python with a project's lowest versions. Other pins stay where they can."""
+    pins = Path(shutil.copy(CONSTRAINTS, folder / "pins.txt"))
+    compile_requirements("\n".join([*lowest_versions(project), *needed_by_tests()]), "-o", pins)
+
+    venv = folder / "venv"
+    run([UV.path(), "venv", "--python", OLDEST_PYTHON.path(), venv])
+    ours = (f"--editable={REPOSITORY}", f"--editable={APPS}")
+    run([UV.path(), "pip", "install", "--python", venv, "--no-deps", "-r", pins, *ours])
+    return venv / "bin/python"
+
+
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("package", PROJECTS)
+def test_package_at_its_lowest_versions_passes_its_quick_tests(
+    package: str, tmp_path: Path
+) -> None:
+    python = install_lowest(PROJECTS[package], tmp_path)
+
+    options = ["--quiet", "-p", "no:cacheprovider", "--numprocesses=2", "--dist=loadgroup"]
+    # pytest captures the output, and shows it after a failure.
+    done = subprocess.run(
+        [python, "-m", "pytest", *options, "-m", "not slow", f"tests/{package}"], cwd=REPOSITORY
+    )
+    assert done.returncode == 0
