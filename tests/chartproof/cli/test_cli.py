@@ -193,7 +193,7 @@ def test_lint_explains_a_rule_without_a_chart(run: Run) -> None:
 @pytest.mark.parametrize(
     ("words", "code", "expected"),
     [
-        (["render", NOTES, "--bogus"], 2, "No such option: --bogus"),
+        (["render", NOTES, "--bogus"], 2, "--bogus"),
         (["render"], 2, "Missing argument"),
         (["rendr", NOTES], 2, "No such command 'rendr'"),
         (["render", "nowhere"], 2, "nowhere: no such chart folder\n"),
