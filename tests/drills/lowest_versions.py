@@ -17,7 +17,13 @@ from scripts.vendor import APPS, CONSTRAINTS, UV, compile_requirements, read_tom
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
 
-PROJECTS = {"chartproof": REPOSITORY, "rabbitmq_workers": APPS}
+QUICK = ("-m", "not slow")
+SELECTIONS = {
+    "chartproof": (REPOSITORY, ["tests/chartproof", *QUICK]),
+    "workers": (APPS, ["tests/rabbitmq_workers", *QUICK]),
+    # No quick test uses watchfiles.
+    "reload": (APPS, ["tests/rabbitmq_workers/cli/dev", "-k", "saves_reload"]),
+}
 OLDEST_PYTHON = Program("python3", "python", "3.11.17")
 """Old packages have no wheels for a new Python."""
 
@@ -51,15 +57,13 @@ def install_lowest(project: Path, folder: Path) -> Path:
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("package", PROJECTS)
-def test_package_at_its_lowest_versions_passes_its_quick_tests(
-    package: str, tmp_path: Path
-) -> None:
-    python = install_lowest(PROJECTS[package], tmp_path)
+@pytest.mark.parametrize("name", SELECTIONS)
+def test_package_at_its_lowest_versions_passes_its_tests(name: str, tmp_path: Path) -> None:
+    project, selection = SELECTIONS[name]
+    python = install_lowest(project, tmp_path)
 
     options = ["--quiet", "-p", "no:cacheprovider", "--numprocesses=2", "--dist=loadgroup"]
     # pytest captures the output, and shows it after a failure.
-    done = subprocess.run(
-        [python, "-m", "pytest", *options, "-m", "not slow", f"tests/{package}"], cwd=REPOSITORY
-    )
+    done = subprocess.run([python, "-m", "pytest", *options, *selection], cwd=REPOSITORY)
+
     assert done.returncode == 0

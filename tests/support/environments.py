@@ -7,9 +7,8 @@ import sys
 import venv
 from pathlib import Path
 
-from devcluster.host.cache import cache_dir, once
-
 from chartproof.shell import run
+from devcluster.host.cache import cache_dir, once
 from scripts.vendor import CONSTRAINTS
 
 
