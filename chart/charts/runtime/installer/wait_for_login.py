@@ -41,6 +41,8 @@ def log_in(connection: socket.socket, host: str, url: SplitResult) -> None:
     """Open and close an AMQP connection. Raises OSError if the broker refuses."""
     if url.scheme == "amqps":
         context = ssl.create_default_context(cafile=os.getenv("MQ_TLS_CA"))
+        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if "MQ_TLS_CERT" in os.environ:
             context.load_cert_chain(os.environ["MQ_TLS_CERT"], os.environ["MQ_TLS_KEY"])
         name = os.getenv("MQ_TLS_SERVER_NAME", host)
