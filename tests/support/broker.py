@@ -168,9 +168,11 @@ class Broker:
         self, path: str, method: str = "GET", body: object = None, login: str = f"{LOGIN}:{LOGIN}"
     ) -> tuple[int, str]:
         """Return the management API's status and body, or status 0 if it doesn't respond."""
+        # An import of definitions creates quorum queues, which takes long on a busy machine.
+        timeout = 10 if method == "GET" else 120
 
         def get() -> tuple[int, str]:
-            host = HTTPConnection(self.address, self.management_port, timeout=10)
+            host = HTTPConnection(self.address, self.management_port, timeout=timeout)
             basic = f"Basic {b64encode(login.encode()).decode()}"
             headers = {"Authorization": basic, "Content-Type": "application/json"}
             with closing(host) as connection:
