@@ -2,9 +2,11 @@
 
 import shutil
 import sys
+from importlib.metadata import version
 from pathlib import Path
 
 import pytest
+from packaging.version import Version
 
 from chartproof import Chart
 from chartproof.chart.rendering.render import render
@@ -124,7 +126,10 @@ def test_excessive_nesting_is_refused_with_the_file_name(
     tmp_path: Path, file: str, depth: int
 ) -> None:
     nested = '{"a":' * depth + "1" + "}" * depth
-    with pytest.raises(InputError, match=rf"{file}.* nest"):
+    # PyYAML before 6.0.4 reads any depth, so it can't tell us which file Helm has refused.
+    is_unknown = file == "values.yaml" and Version(version("pyyaml")) < Version("6.0.4")
+
+    with pytest.raises(InputError, match=rf"{'odd' if is_unknown else file}.* nest"):
         assert write_chart(tmp_path / "odd", {file: nested}).values
 
 
