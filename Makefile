@@ -87,7 +87,7 @@ TELL_IF_LATE = @minutes=$$((($$(date +%s) - $(BEGAN)) / 60)); [ $$minutes -lt $(
 LINT_AND_COMPILE = +@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 
 ifdef ONLY
-test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k tls"
+test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
 # Linting every case, and the generated ones, takes a minute. The slow targets do that.
@@ -95,7 +95,7 @@ test: MINUTES := 10
 test: .venv/ready
 	$(LINT_AND_COMPILE) LINT_CASES=--case=everything-on
 	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
-	@echo "Left to make test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
+	@echo "Left to make test-slow and test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
 	$(TELL_IF_LATE)
 endif
 

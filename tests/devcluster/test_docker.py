@@ -46,7 +46,8 @@ def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) ->
 def test_docker_engines_are_usable_if_docker_responds(docker: StandIns) -> None:
     assert K3dEngine().problem() is None
     assert KindEngine().problem() is None
-    docker.answer({"docker version": (1, "Cannot connect to the Docker daemon\n")})
+    refusal = "Cannot connect to the Docker daemon. Is the docker daemon running?\n"
+    docker.answer({"docker version": (1, refusal)})
     assert K3dEngine().problem() == Problem(
         "cannot reach Docker: Cannot connect to the Docker daemon", "install or start Docker"
     )

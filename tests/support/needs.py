@@ -142,7 +142,7 @@ SLOW = frozenset(
         "go",
     )
 )
-"""Privileges and third-party programs. Their tests run only in `make test-all`."""
+"""Privileges and third-party programs. `make test` leaves their tests out."""
 
 
 def requirements(item: pytest.Item) -> list[str]:

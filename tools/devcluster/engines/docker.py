@@ -32,7 +32,8 @@ def unavailable_reason() -> str | None:
         # Not `docker info --format`: in Docker 26 it succeeds without a daemon.
         run(["docker", "version"], timeout=20)
     except ChartproofError as error:
-        return f"cannot reach Docker: {str(error).splitlines()[-1].strip()}"
+        reason = str(error).splitlines()[-1].strip()
+        return f"cannot reach Docker: {reason.removesuffix('. Is the docker daemon running?')}"
     return None
 
 
