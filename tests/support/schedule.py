@@ -43,6 +43,8 @@ LONGEST = (
     "test_published",
     "test_leaders",
     "test_ready_ci",
+    "test_processes",
+    "topology_broker",
 )
 """Groups that wait for minutes. They start first, while other processes run the quick tests."""
 
