@@ -27,6 +27,7 @@ from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.payloads import message_type
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
+from rabbitmq_workers.tasks import Task
 
 __all__ = [
     "App",
@@ -48,6 +49,7 @@ __all__ = [
     "RefusedError",
     "Reject",
     "Retry",
+    "Task",
     "TraceContext",
     "UnconfirmedError",
     "UnknownTypeError",

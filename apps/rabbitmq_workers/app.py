@@ -28,6 +28,7 @@ from rabbitmq_workers.options import (
 from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.tasks import TaskDecorator, TaskSpec, attach_sender
 
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
@@ -176,6 +177,65 @@ class App:
         self._message_context = message_context
         self._queues: list[str] = []
         self._exchanges: dict[str, ExchangeType] = {}
+
+    def task(
+        self,
+        queue: str = "",
+        *,
+        type: str | Sequence[str] = (),  # noqa: A002 (AMQP's word)
+        message_context: MessageContext | None = None,
+        **options: Unpack[ConsumerOptions],
+    ) -> TaskDecorator:
+        """Return a decorator that makes a function a task: `function.send(...)` has it run later.
+
+        Use tasks for your own jobs, and `consumer` for other programs' messages and for batches.
+        A task is a handler like any other, and calling the function still runs it at once.
+
+        Each parameter needs an annotation that pydantic can read from JSON, or a default that is a
+        bool, a number or a str. A first parameter that is annotated Message gets the message.
+        A message with an unknown argument fails and is retried, since a newer worker may take it.
+
+        Args:
+            queue: The queue's name. Many tasks can share a queue.
+            type: The type of its messages. Default: the function's name. Given several, as after a
+                rename, the task sends the first and takes all.
+            message_context: Replaces the app's for this task.
+            **options: Such as `concurrency=8`. See `ConsumerOptions` and `HandlerOptions`.
+
+        Raises:
+            ConfigError: No message could fill the function's parameters, or an option is invalid.
+
+        Example:
+            ```python
+            from rabbitmq_workers import App
+
+            app = App()
+
+            @app.task("mail", timeout=30)
+            def welcome(user: int, lang: str = "en") -> None:
+                print(f"welcome, {user}")
+
+            welcome.send(7)
+            welcome.using(delay=60).send(8, lang="de")
+            ```
+        """
+        if callable(queue) or not queue:  # Celery's tasks need none.
+            raise ConfigError('@app.task has no queue; expected @app.task("mail")')
+        if options.keys() & {"batch", "batch_wait"}:
+            raise ConfigError("a task gets one message at a time; use @app.consumer for batches")
+        _check_queue(queue)
+
+        own_options, queue_options = parse_arguments(options)
+        context = self._message_context if message_context is None else message_context
+
+        def register(function: Any) -> Any:
+            types = _parse_types(type or loader.name(function))
+            handler = TaskSpec(function, own_options, context, types)
+            attach_sender(queue, handler)
+            self._add_handler(queue, handler, queue_options)
+            return function
+
+        return register
 
     def consumer(
         self,
@@ -391,7 +451,7 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
     The decorator can't do this: an annotation may name a class that is defined further down.
     """
     if not app.consumers:
-        reason = "it has no consumer; add one with @app.consumer, and import the module that does"
+        reason = "it has no consumer or task; add one with a decorator, and import its module"
         raise loader.config_error(variable, name, reason)
 
     try:

@@ -38,6 +38,10 @@ TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 
+class UndefinedNameError(ConfigError):
+    """An annotation names something that its module has not defined, or not yet."""
+
+
 def log_message(message: Message) -> None:
     """Log the start of the body and its size: the default handler."""
     start = message.body[:LOGGED_BYTES].decode(errors="replace")
@@ -54,7 +58,9 @@ class Signature:
     """None if the payload is the Message itself."""
     takes_batches: bool = False
     takes_message: bool = False
-    """True if a second parameter gets the Message, or the list of them."""
+    """True if a second parameter gets the Message, or the list of them. A task's comes first."""
+    takes_arguments: bool = False
+    """True for a task: its payload is a dict of keyword arguments."""
     takes_nothing: bool = False
     """True if it gets no argument: the message's type says it all."""
 
@@ -63,7 +69,7 @@ class Signature:
         """Read a handler's signature. Raises ConfigError, without a location."""
         parameters = loader.parameters(handler) or []
         positional = [parameter for parameter in parameters if parameter.kind in POSITIONAL]
-        annotation = _resolve_annotation(handler, positional[0]) if positional else Message
+        annotation = resolve_annotation(handler, positional[0]) if positional else Message
         is_batch = (get_origin(annotation) or annotation) is list
         takes_message = len(positional) > 1 and _is_for_message(handler, positional[1], is_batch)
 
@@ -116,12 +122,12 @@ class HandlerSpec:
             _check_callable(self.function)
             if self.is_periodic:
                 _check_periodic_parameters(self.function)
-            if not self.signature.takes_nothing:
+            if not (self.signature.takes_nothing or self.signature.takes_arguments):
                 _check_annotated(self.function)
             if self.context is not None:
                 _check_context(self.function, self.context)
         except ConfigError as error:
-            raise ConfigError(f"{self.name}: {error}{loader.defined_at(self.function)}") from None
+            raise type(error)(f"{self.name}: {error}{loader.defined_at(self.function)}") from None
 
 
 class ManagerFactory:
@@ -159,7 +165,7 @@ def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
     if parameter.annotation is not parameter.empty:
         with suppress(ConfigError):  # It may name what only type checkers import.
-            annotation = _resolve_annotation(function, parameter)
+            annotation = resolve_annotation(function, parameter)
             return Message in (annotation, *get_args(annotation))
     return parameter.name in ("message", "messages")
 
@@ -187,7 +193,7 @@ def _check_periodic_parameters(handler: Callable[..., Any]) -> None:
         return
 
     parameters = loader.parameters(handler) or []
-    if _resolve_annotation(handler, parameters[0]) in (Message, Message | None):
+    if resolve_annotation(handler, parameters[0]) in (Message, Message | None):
         return
 
     names = ", ".join(repr(parameter.name) for parameter in parameters)
@@ -208,7 +214,7 @@ def _check_annotated(handler: Callable[..., Any]) -> None:
         return
 
     is_annotated = first.kind in POSITIONAL and first.annotation is not first.empty
-    annotation = _resolve_annotation(handler, first) if is_annotated else Any
+    annotation = resolve_annotation(handler, first) if is_annotated else Any
     if annotation in (Any, object) or isinstance(annotation, TypeVar):
         raise ConfigError(
             f"its parameter {first.name!r} doesn't say what it takes; {TYPES}. Annotate it, or"
@@ -236,7 +242,7 @@ def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bo
     if not _is_message(handler, second):
         return False
 
-    annotation = _resolve_annotation(handler, second)
+    annotation = resolve_annotation(handler, second)
     if second.annotation is not second.empty and (get_origin(annotation) is list) != is_batch:
         expected = "list[Message], like the batch" if is_batch else "Message"
         found = type_name(annotation)
@@ -246,7 +252,7 @@ def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bo
     return True
 
 
-def _resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
+def resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any:
     """Return a parameter's type; Message if it has none. Raises ConfigError."""
     if parameter.annotation is parameter.empty:
         return Message
@@ -255,7 +261,7 @@ def _resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> An
         return payloads.unalias(loader.resolve(handler, parameter.annotation, {"Message": Message}))
     except Exception as error:
         written = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)
-        raise ConfigError(
+        raise UndefinedNameError(
             f"its parameter {parameter.name!r} is annotated {written}, but {error};"
             " define or import it at the top of the module, outside of TYPE_CHECKING"
         ) from None

@@ -110,7 +110,7 @@ def create_decoder(annotation: Any) -> Decoder | None:
 
     if find_types(annotation) and _needs_type(members):
         return _UnionDecoder(annotation)
-    return _Decoder(annotation)
+    return JsonDecoder(annotation)
 
 
 def find_types(annotation: Any) -> dict[str, type]:
@@ -168,7 +168,9 @@ def type_name(annotation: Any) -> str:
     return str(getattr(annotation, "__name__", annotation)).replace("NoneType", "None")
 
 
-class _Decoder:
+class JsonDecoder:
+    """Validates a body as one type. Creating it raises pydantic's errors for an unknown type."""
+
     def __init__(self, annotation: Any) -> None:
         self._name = type_name(annotation)
         self._adapter: TypeAdapter[object] = TypeAdapter(annotation)
@@ -196,7 +198,7 @@ class _UnionDecoder:
 
         members = _find_members(annotation)
         records = find_types(annotation)
-        self._by_type = {name: _Decoder(members[record]) for name, record in records.items()}
+        self._by_type = {name: JsonDecoder(members[record]) for name, record in records.items()}
 
     def __call__(self, message: Message) -> object:
         if decode := self._by_type.get(message.type or ""):

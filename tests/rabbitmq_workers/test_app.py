@@ -62,7 +62,7 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
             f"one: its parameter 'order' doesn't say what it takes; {TYPES}. Annotate it, or put"
             " @functools.wraps on a decorator's wrapper (shop.py:3)",
         ),
-        ("", "it has no consumer; add one with @app.consumer, and import the module that does"),
+        ("", "it has no consumer or task; add one with a decorator, and import its module"),
     ],
 )
 def test_invalid_app_is_one_line_and_exits_with_2(tmp_path: Path, source: str, error: str) -> None:

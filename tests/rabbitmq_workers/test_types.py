@@ -16,7 +16,51 @@ from tests.support.words import Words
 
 APPS = Path(__file__).parents[2] / "apps"
 
+TASKS = """\
+        from datetime import date
+        from functools import partial
+
+        from rabbitmq_workers import App, Message
+
+        app = App()
+
+        @app.task("mail")
+        def welcome(user: int, lang: str = "en", *, day: date | None = None) -> int:
+            return user
+
+        @app.task("reports", retries=3)
+        async def report(message: Message, user: int) -> str:
+            return "done"
+
+"""
+RIGHT_CALLS = """\
+        welcome.send(7)
+        welcome.send(user=7, lang="de", day=date.today())
+        welcome.using(delay=60).send(7, "de")
+        partial(welcome.send, 7)()
+        number: int = welcome(7)
+        report.send(7)
+
+        async def view() -> str:
+            await welcome.send_async(7)
+            await report.using(id="report-7").send_async(user=7)
+            return await report(Message(b""), 7)
+"""
+WRONG_CALLS = [
+    'welcome.send("7")',
+    "welcome.send()",
+    'welcome.send(7, language="de")',
+    'welcome.send(7, "de", None)',
+    'welcome.using(delay=60).send("7")',
+    "welcome.using(countdown=60).send(7)",
+    'partial(welcome.send, "7")',
+    'pending = welcome.send_async("7")',
+    'report.send(Message(b""))',
+    "text: str = welcome(7)",
+]
+
 GOOD = {
+    "tasks": TASKS + RIGHT_CALLS,
     "an app with its lifespan and tests": """\
         from collections.abc import AsyncIterator
         from contextlib import asynccontextmanager, nullcontext
@@ -61,6 +105,7 @@ GOOD = {
         """,
 }
 BAD = {
+    **{call: f"{TASKS}        {call}\n" for call in WRONG_CALLS},
     "a handler called with another type": """\
         import rabbitmq_workers
         @rabbitmq_workers.App().consumer("orders")

@@ -125,12 +125,14 @@ def _encode_payload(payload: object) -> _Encoded:
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if _is_model(payload):
-        return _Encoded(_encode_json(payload), JSON, type_of(type(payload)))
+        check_complete(payload)
+        body = encode_json(payload, type(payload).__name__)
+        return _Encoded(body, JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
-        return _Encoded(_encode_json(dict(payload)), JSON)
+        return _Encoded(encode_json(dict(payload), "dict"), JSON)
     if isinstance(payload, list):
         _check_list(payload)
-        return _Encoded(_encode_json(payload), JSON)
+        return _Encoded(encode_json(payload, "list"), JSON)
 
     kind = type(payload).__name__
     raise BadMessageError(
@@ -150,8 +152,24 @@ def _check_list(items: list[object]) -> None:
         )
 
 
-def _encode_json(payload: object) -> bytes:
-    """Return what pydantic writes, unless it has masked a secret."""
+def check_complete(payload: object) -> None:
+    """Raise BadMessageError for a model that lacks fields, which pydantic would silently omit.
+
+    A commit removes all fields from a SQLModel row, until something reads one of them.
+    """
+    if not isinstance(payload, BaseModel):
+        return
+
+    model = type(payload)
+    if missing := model.model_fields.keys() - vars(payload).keys():
+        raise BadMessageError(
+            f"{model.__name__} has no value for {', '.join(sorted(missing))}; if it is a database"
+            " row that a commit has expired, send its id, or refresh it first"
+        )
+
+
+def encode_json(payload: object, name: str) -> bytes:
+    """Return what pydantic writes. Raises BadMessageError, which calls the payload `name`."""
     try:
         body = to_json(payload, by_alias=True)
         if MASK.encode() not in body:
@@ -160,7 +178,7 @@ def _encode_json(payload: object) -> bytes:
     except (TypeError, ValueError) as error:
         raise BadMessageError(f"the body can't be written as JSON: {error}") from None
 
-    if path := next(_find_masked(values, from_json(body), type(payload).__name__), None):
+    if path := next(_find_masked(values, from_json(body), name), None):
         raise BadMessageError(
             f"{path} is a secret, and would arrive as asterisks; publish an id to look it up,"
             " or a str"

@@ -181,6 +181,9 @@ class Invocation:
     def _call_handler(self, call: Call) -> object:
         payload = self._one_or_all(call.payloads)
         try:
+            if self._signature.takes_arguments:
+                leading = call.messages if self._signature.takes_message else []
+                return self._handler(*leading, **payload)
             if self._signature.takes_message:
                 return self._handler(payload, self._one_or_all(call.messages))
             if self._signature.takes_nothing:

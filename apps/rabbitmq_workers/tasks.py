@@ -1,0 +1,216 @@
+"""Tasks: handlers whose message holds the arguments of a call, and the methods that send one."""
+
+from __future__ import annotations
+
+import inspect
+from codecs import BOM_UTF8
+from collections.abc import Callable
+from contextlib import suppress
+from functools import cached_property, partial
+from inspect import Parameter
+from typing import (
+    Any,
+    Concatenate,
+    Generic,
+    NotRequired,
+    ParamSpec,
+    Protocol,
+    TypeVar,
+    Unpack,
+    get_args,
+    overload,
+)
+
+from pydantic import PydanticUndefinedAnnotation, PydanticUserError
+from pydantic_core import from_json
+from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
+
+from rabbitmq_workers import payloads
+from rabbitmq_workers.amqp.encoding import JSON, check_complete, encode_json
+from rabbitmq_workers.errors import ConfigError, InvalidPayloadError
+from rabbitmq_workers.handlers import HandlerSpec, Signature, UndefinedNameError, resolve_annotation
+from rabbitmq_workers.message import Message, Properties
+from rabbitmq_workers.publishing import publish, publish_async
+from rabbitmq_workers.runtime import loader
+
+Sent = ParamSpec("Sent")
+Called = ParamSpec("Called")
+Returned = TypeVar("Returned")
+
+NAMED = (Parameter.POSITIONAL_OR_KEYWORD, Parameter.KEYWORD_ONLY)
+SIMPLE_TYPES = (bool, int, float, str)
+"""A default of such a type makes an annotation unnecessary."""
+
+
+class TaskSpec(HandlerSpec):
+    """What an app says about one task."""
+
+    @cached_property
+    def signature(self) -> Signature:
+        """What it asks for. Raises ConfigError, without a location."""
+        fields = {}
+        for parameter in self.sent.parameters.values():
+            annotation = _find_type(self.function, parameter)
+            is_optional = parameter.default is not parameter.empty
+            fields[parameter.name] = NotRequired[annotation] if is_optional else annotation
+
+        arguments = TypedDict(f"a call of {self.name}", fields)  # type: ignore[misc]
+        decode = partial(_decode_arguments, self.name, payloads.JsonDecoder(arguments))
+        return Signature(dict, decode, takes_message=self._takes_message, takes_arguments=True)
+
+    @cached_property
+    def sent(self) -> inspect.Signature:
+        """The parameters that a message fills: all but a leading Message."""
+        parameters = loader.parameters(self.function) or []
+        return inspect.Signature(parameters[1:] if self._takes_message else parameters)
+
+    @property
+    def _takes_message(self) -> bool:
+        parameters = loader.parameters(self.function)
+        if not parameters or parameters[0].annotation is Parameter.empty:
+            return False
+        return resolve_annotation(self.function, parameters[0]) is Message
+
+
+class TaskSender(Generic[Sent]):
+    """Sends calls of one task to its queue."""
+
+    def __init__(self, queue: str, spec: TaskSpec, properties: Properties) -> None:
+        self._queue = queue
+        self._spec = spec
+        self._properties = properties
+
+    def send(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
+        """Have a worker run the task, and return once the broker has confirmed the message.
+
+        The body is a JSON object of the arguments that you pass. The worker adds the defaults.
+
+        Raises:
+            TypeError: An argument is unknown, missing, or of the wrong type. Nothing was sent.
+            BadMessageError: An argument can't be written as JSON. Nothing was sent.
+            PublishError: The broker has not confirmed the message, as with `publish`.
+        """
+        publish(self._encode(args, kwargs), self._queue, **self._properties)
+
+    async def send_async(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
+        """Like `send`, without blocking the asyncio event loop."""
+        await publish_async(self._encode(args, kwargs), self._queue, **self._properties)
+
+    def using(self, **properties: Unpack[Properties]) -> TaskSender[Sent]:
+        """Return a sender whose messages have these fields of `Publishing`, such as `delay`."""
+        return TaskSender(self._queue, self._spec, self._properties | properties)
+
+    def _encode(self, args: tuple[object, ...], kwargs: dict[str, object]) -> bytes:
+        """Return the body of a call. Raises TypeError if a worker would refuse it."""
+        name = self._spec.name
+        try:
+            arguments = self._spec.sent.bind(*args, **kwargs).arguments
+        except TypeError as error:
+            expected = ", ".join(self._spec.sent.parameters)
+            raise TypeError(f"can't send {name}({expected}): {error}") from None
+
+        for argument in arguments.values():
+            check_complete(argument)
+        body = encode_json(arguments, name)
+
+        # Otherwise a worker would find the mistake, and retry the message for 53 minutes.
+        decode: Any = self._spec.signature.decode
+        try:
+            decode(Message(body))
+        except InvalidPayloadError as error:
+            raise TypeError(f"can't send {name}: {error}") from None
+        return body
+
+
+class Task(TaskSender[Sent], Generic[Sent, Called, Returned]):
+    """A task as type checkers see it. At run time it is your own function, with these methods."""
+
+    __name__: str
+    __call__: Callable[Called, Returned]
+    """Run the function here and now, without a broker, retries or a message context."""
+
+
+class TaskDecorator(Protocol):
+    """Tells type checkers that `send` takes a function's parameters, without a leading Message."""
+
+    @overload
+    def __call__(
+        self, function: Callable[Concatenate[Message, Sent], Returned], /
+    ) -> Task[Sent, Concatenate[Message, Sent], Returned]: ...
+
+    @overload
+    def __call__(self, function: Callable[Sent, Returned], /) -> Task[Sent, Sent, Returned]: ...
+
+
+def attach_sender(queue: str, spec: TaskSpec) -> None:
+    """Give a task's function the methods of a TaskSender. Raises ConfigError if it can't work.
+
+    A wrapper object would hide from asyncio and from frameworks that the function is async.
+    """
+    if inspect.ismethod(spec.function):
+        raise ConfigError(f"{spec.name}: it is a method; expected a function")
+    if "send_async" in vars(spec.function):
+        raise ConfigError(f"{spec.name}: it is already a task, and `send` can have only one queue")
+
+    # An annotation may name a class that is defined further down. `check_app` tries again.
+    with suppress(UndefinedNameError):
+        spec.check()
+
+    sender = TaskSender[...](queue, spec, {"type": spec.types[0], "content_type": JSON})
+    vars(spec.function).update(send=sender.send, send_async=sender.send_async, using=sender.using)
+
+
+def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
+    """Return the type of a task's parameter. Raises ConfigError if no message could fill it."""
+    subject = f"its parameter {parameter.name!r}"
+    if parameter.kind not in NAMED:
+        raise ConfigError(
+            f"{subject} is {parameter.kind.description}, but a message has its arguments by name;"
+            " name each one, or put @functools.wraps on a decorator's wrapper"
+        )
+
+    if parameter.annotation is parameter.empty:
+        if type(parameter.default) in SIMPLE_TYPES:
+            return type(parameter.default)
+        raise ConfigError(f"{subject} has no annotation; add one, such as {parameter.name}: int")
+
+    annotation = resolve_annotation(function, parameter)
+    subject += f" is annotated {payloads.type_name(annotation)}"
+    if annotation is Message:
+        raise ConfigError(f"{subject}; expected that as the first parameter")
+    if _has_table_model(annotation):
+        raise ConfigError(f"{subject}, a database row, which can't be sent; pass its id")
+
+    try:
+        payloads.JsonDecoder(annotation)
+    except PydanticUndefinedAnnotation as error:
+        raise UndefinedNameError(
+            f"{subject}, in which {error.name!r} is not defined; import it in that class's module"
+        ) from None
+    except (PydanticUserError, TypeError, ValueError):
+        raise ConfigError(
+            f"{subject}, which can't be read from JSON; expected a type that pydantic knows."
+            " For a database row, pass its id"
+        ) from None
+    return annotation
+
+
+def _has_table_model(annotation: Any) -> bool:
+    """Return True for a table of SQLModel or SQLAlchemy, also in a list or a union.
+
+    SQLModel doesn't validate a table model, and gives it a new id if the body has none.
+    """
+    return hasattr(annotation, "__table__") or any(map(_has_table_model, get_args(annotation)))
+
+
+def _decode_arguments(task: str, decode: payloads.Decoder, message: Message) -> object:
+    """Return a message's arguments by name. Raises InvalidPayloadError, also for an unknown one."""
+    arguments: Any = decode(message)
+
+    # pydantic's extra="forbid" would also apply to the fields of dataclasses among the arguments.
+    sent = from_json(message.body.removeprefix(BOM_UTF8))
+    if unknown := [name for name in sent if name not in arguments]:
+        raise InvalidPayloadError(
+            f"{task} has no parameter {unknown[0]!r}; deploy a worker whose task has it"
+        )
+    return arguments
