@@ -17,11 +17,17 @@ from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
-from rabbitmq_workers.errors import ConfigError, LifespanError, MalformedPayloadError, Reject
+from rabbitmq_workers.errors import ConfigError, LifespanError, Retry
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
 from rabbitmq_workers.periodic import create_manual_tick
 from rabbitmq_workers.publishing import Publisher
-from rabbitmq_workers.testing.caller import BorrowedLoop, Caller, find_running_loop, is_in_handler
+from rabbitmq_workers.testing.caller import (
+    HANDLER_ERRORS,
+    BorrowedLoop,
+    Caller,
+    find_running_loop,
+    is_in_handler,
+)
 from rabbitmq_workers.testing.capture import Capture, Routed, as_message
 from rabbitmq_workers.testing.consumer import Consumed, MemoryConsumer, MessageResult
 from rabbitmq_workers.testing.topology import OtherQueues, Topology
@@ -47,7 +53,8 @@ class MemoryBroker:
     are empty. Plain ones run in your thread, so they share your database transaction. Retries don't
     wait. A message with a `delay` waits until you call `advance`.
 
-    If a message becomes a dead letter, its error is raised, unless the handler raised Reject.
+    The first error of a handler is raised, even if a retry succeeds. Reject is no error, and Retry
+    is one only in the last attempt.
 
     In async code, use `async with` and the methods that end in `_async`. Async handlers and an
     async lifespan then run on your event loop, and plain handlers in a thread.
@@ -59,7 +66,9 @@ class MemoryBroker:
             broker only captures, and without `queues` too it accepts any route.
         queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
             `{"audit": {"shop": ["order.*"]}}`.
-        raise_errors: False keeps the errors of dead letters in `consumed`, and doesn't raise them.
+        eager: True runs the handlers before `publish` or `send` returns, like Celery's
+            `task_always_eager`, except on an event loop. Their errors wait for the block's end.
+        raise_errors: False only keeps the errors in `consumed`, as a test of retries needs.
         timeout: Seconds after which a handler that hangs ends the test with TimeoutError. One that
             blocks your thread in C code has to return first.
 
@@ -86,6 +95,7 @@ class MemoryBroker:
         app: App | Mapping[str, Callable[..., object]] | None = None,
         *,
         queues: OtherQueues = (),
+        eager: bool = False,
         raise_errors: bool = True,
         timeout: float = 30.0,
     ) -> None:
@@ -95,6 +105,10 @@ class MemoryBroker:
 
         knows_queues = bool(self._app.queues or queues)
         self._capture = Capture(Topology(self._app, queues) if knows_queues else None)
+        if eager:
+            self._capture.after_send = self._join_eagerly
+        self._eager_errors: list[BaseException] = []
+
         self._consumers: dict[str, MemoryConsumer] = {}
         self._results: dict[str, list[MessageResult]] = {queue: [] for queue in self._app.consumers}
 
@@ -278,6 +292,11 @@ class MemoryBroker:
         with self._require_running():
             self._stack = None
 
+            # Also if the block has failed: an assertion may only be the result of this error.
+            errors, self._eager_errors = self._eager_errors, []
+            if errors:
+                raise errors[0]
+
     def _require_running(self) -> ExitStack:
         if self._stack is None:
             raise RuntimeError(
@@ -310,6 +329,17 @@ class MemoryBroker:
 
         return any(routed.queue in self._consumers for routed in self._capture.routed.copy())
 
+    def _join_eagerly(self) -> None:
+        """Run the handlers of new messages now, unless that would block an event loop or hang."""
+        is_in_lifespan = self._stack is None
+        if is_in_lifespan or self._busy.locked() or find_running_loop():
+            return
+
+        try:
+            self.join()
+        except HANDLER_ERRORS as error:  # The publisher may be a view that swallows exceptions.
+            self._eager_errors.append(error)
+
     def _run(self, work: Work) -> None:
         """Lend this thread to the handlers until the work is done."""
         self._require_running()
@@ -333,7 +363,7 @@ class MemoryBroker:
     def _create_caller(self) -> Caller:
         if is_in_handler.get():
             raise RuntimeError("a handler can't wait for other handlers; let it call publish()")
-        return Caller(self._loop, self._context, self._timeout)
+        return Caller(self._loop, self._context, self._timeout, raise_errors=self._raise_errors)
 
     def _take_turn(self, work: Work, caller: Caller) -> None:
         with self._busy:
@@ -411,16 +441,8 @@ class MemoryBroker:
             self._capture.routed.append(Routed(queue + DEAD_SUFFIX, history.dead))
 
         error = history.attempts[-1].error
-        is_intended = isinstance(error, Reject) and not isinstance(error, MalformedPayloadError)
-        if error is None or is_intended or not self._raise_errors:
-            return
-
-        attempt = len(history.attempts)
-        note = (
-            f"This made a dead letter of a message in {queue!r}, in attempt {attempt}."
-            " If the test expects that, pass raise_errors=False to MemoryBroker."
-        )
-        caller.raise_later(error, note)
+        if isinstance(error, Retry):
+            caller.raise_later(error, f"This used up the retries of a message in {queue!r}.")
 
 
 def _as_app(app: App | Mapping[str, Callable[..., object]] | None) -> App:

@@ -46,10 +46,13 @@ class BorrowedLoop(EventLoop):
 class Caller:
     """A block around one call of a broker's method. Each handler runs in a copy of `context`."""
 
-    def __init__(self, loop: EventLoop, context: Context, timeout: float) -> None:
+    def __init__(
+        self, loop: EventLoop, context: Context, timeout: float, *, raise_errors: bool
+    ) -> None:
         self._loop = loop
         self._context = context
         self._timeout = timeout
+        self._raise_errors = raise_errors
         self._bridge = _find_django_bridge(loop)
         self._task: asyncio.Task[object] | None = None
         self._error: BaseException | None = None
@@ -96,9 +99,11 @@ class Caller:
         return failures
 
     def raise_later(self, error: BaseException, note: str) -> None:
-        """Raise an error when the block ends, unless an earlier one waits for that."""
-        if self._error is None:
-            error.add_note(note)
+        """Raise the first of the errors that this gets when the block ends, if the test asks to."""
+        if self._raise_errors and self._error is None:
+            error.add_note(
+                f"{note} If the test expects that, pass raise_errors=False to MemoryBroker."
+            )
             self._error = error
 
     def _run_here(self, invocation: Invocation, messages: list[Message]) -> Failures:

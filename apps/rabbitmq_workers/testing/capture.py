@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections import deque
+from collections.abc import Callable
 from contextvars import Context, copy_context
 from typing import NamedTuple, Self
 
@@ -38,6 +39,8 @@ class Capture:
         """In the order of publishing, each with its exchange and routing key."""
         self.routed: deque[Routed] = deque()
         """The broker takes them from here."""
+        self.after_send: Callable[[], None] = lambda: None
+        """Called in the publisher's thread, once its messages are routed."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)
@@ -61,6 +64,8 @@ class Capture:
                 publication.confirm.answer(error)
             else:
                 publication.confirm.answer()
+
+        self.after_send()
 
     def _keep(self, publication: Publication) -> None:
         queues = self._topology.route(publication) if self._topology else []

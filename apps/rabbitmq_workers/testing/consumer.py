@@ -18,6 +18,7 @@ from rabbitmq_workers.consume.parking import Turn, copy_for_turn
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
+from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.testing.caller import Caller
@@ -172,6 +173,12 @@ class MemoryConsumer:
         if taken:
             failures = failures | caller.call(invocation, taken, self._is_async)
 
+        # A retry may succeed only because the failed attempt has marked the work as done.
+        for message, failure in failures.items():
+            if failure.error and not _is_intended(failure.error):
+                note = f"This failed attempt {message.attempt} of a message in {self._queue!r}."
+                caller.raise_later(failure.error, note)
+
         return to_outcomes(batch, invocation.name, failures, seconds=0.0)
 
     def _settle(self, outcome: Outcome) -> Delivery | None:
@@ -195,3 +202,8 @@ class MemoryConsumer:
 
         retry = copy_for_turn(delivery, Turn(delivery.attempt + 1, due_at=0.0))
         return self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
+
+
+def _is_intended(error: BaseException) -> bool:
+    """Return True if a handler has asked for a retry or for a dead letter."""
+    return isinstance(error, Retry | Reject) and not isinstance(error, MalformedPayloadError)

@@ -112,7 +112,7 @@ def test_failure_of_a_downstream_handler_fails_an_async_test() -> None:
 
     async def run_test() -> None:
         async with MemoryBroker({"first": forward, "second": fail}) as broker:
-            with pytest.raises(KeyError, match="a message in 'second', in attempt 11"):
+            with pytest.raises(KeyError, match="attempt 1 of a message in 'second'"):
                 await broker.publish_async("one", "first")
 
     asyncio.run(run_test())
@@ -130,16 +130,39 @@ def test_pytest_fail_ends_even_a_test_that_allows_dead_letters(is_async: bool) -
         deliver(fail_async if is_async else fail, ["one"])
 
 
-def test_reject_and_a_failure_that_a_retry_mends_are_not_raised() -> None:
+def test_reject_and_a_retry_that_succeeds_are_not_raised() -> None:
     def handle(body: str, message: Message) -> None:
         if body == "unwanted":
             raise Reject("unwanted")
         if message.attempt == 1:
-            raise ConnectionError
+            raise Retry
 
     with MemoryBroker({"q": handle}) as broker:
         consumed = broker.deliver("q", ["unwanted", "flaky"])
     assert [history.reason for history in consumed.results] == ["rejected", None]
+
+
+def test_error_is_raised_even_if_the_retry_finds_the_work_marked_as_done() -> None:
+    done = set()
+
+    def handle(body: str) -> None:
+        if body not in done:
+            done.add(body)
+            raise NameError("typo")
+
+    with MemoryBroker({"q": handle}) as broker, pytest.raises(NameError) as raised:
+        broker.publish("one", "q")
+
+    assert broker.consumed("q").acked
+    assert raised.value.__notes__[0].startswith("This failed attempt 1 of a message in 'q'.")
+
+
+def test_error_of_a_batch_is_raised_even_if_each_message_succeeds_alone() -> None:
+    def store(rows: list[str]) -> None:
+        [_only] = rows
+
+    with MemoryBroker({"q": store}) as broker, pytest.raises(ValueError, match="too many"):
+        broker.deliver("q", ["one", "two"])
 
 
 @pytest.mark.parametrize(("is_ordered", "expected"), [(False, "aba"), (True, "aab")])
@@ -221,10 +244,10 @@ def test_periodic_handler_runs_with_retries_and_its_messages_are_handled() -> No
         rabbitmq_workers.publish(Order(10 // (message.attempt - 1)), "jobs")
 
     async def trigger_async() -> None:
-        async with MemoryBroker(app) as broker:
+        async with MemoryBroker(app, raise_errors=False) as broker:
             assert (await broker.trigger_async("digest")).acked
 
-    with MemoryBroker(app) as broker:
+    with MemoryBroker(app, raise_errors=False) as broker:
         assert broker.trigger("digest").acked
         with pytest.raises(KeyError, match="no periodic handler 'book'; the app has digest"):
             broker.trigger("book")
