@@ -16,7 +16,7 @@ from pathlib import Path
 from textwrap import dedent
 from types import ModuleType
 from typing import Any
-from uuid import UUID, uuid4
+from uuid import UUID
 
 import pytest
 from pydantic import BaseModel, SecretStr
@@ -178,7 +178,7 @@ def test_parameters_named_message_and_self_are_ordinary_arguments() -> None:
         (date, date(2026, 12, 31)),
         (datetime, datetime(2026, 12, 31, 12, tzinfo=UTC)),
         (timedelta, timedelta(hours=3)),
-        (UUID, uuid4()),
+        (UUID, UUID(int=7)),
         (Decimal, Decimal("19.90")),
         (Plan, Plan.FREE),
         (Address, Address(city="Oslo")),
