@@ -112,4 +112,4 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     user.types(deploying)
     with port_forward(user, forwarding):
         user.types(ordering)
-    wait_for_log(user, "mailed a receipt for 3998 cents")
+    wait_for_log(user, "welcomed ada@example.com")

@@ -13,17 +13,30 @@ RECIPES = read_files("guides/workers/from-celery.md")
 DJANGO_PROJECT = {
     "worker.py": RECIPES["worker.py"],
     "jobs.py": "from rabbitmq_workers import App\napp = App()\n",
-    "store/settings.py": 'INSTALLED_APPS = ["store"]\n',
-    "store/__init__.py": "",
-    "store/models.py": "from django.db import models\nclass Booking(models.Model): ...\n",
-    "store/tasks.py": """\
-from jobs import app
-from store.models import Booking
-@app.consumer("orders")
-def book(item: str) -> None:
-    print("booked", item, "in", Booking._meta.db_table)
+    "store/settings.py": """\
+INSTALLED_APPS = ["store"]
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}}
 """,
+    "store/__init__.py": "",
+    "store/models.py": """\
+from django.db import models
+class Booking(models.Model):
+    item = models.TextField()
+""",
+    "store/tasks.py": RECIPES["store/tasks.py"],
 }
+CONFIRM_A_BOOKING = """\
+from rabbitmq_workers.testing import MemoryBroker
+from worker import app
+
+from django.core.management import call_command
+from store.models import Booking
+call_command("migrate", run_syncdb=True, verbosity=0)
+booking = Booking.objects.create(item="cup")
+
+with MemoryBroker(app) as broker:
+    broker.publish({"booking": booking.id}, "mail", type="confirm")
+"""
 FLASK_PROJECT = {
     "jobs.py": RECIPES["jobs.py"],
     "web.py": """\
@@ -49,21 +62,21 @@ with MemoryBroker(app) as broker:
 """
 
 
-def order_a_cup(folder: Path, project: dict[str, str]) -> list[str]:
-    """Write a project, and return the lines that it prints for one message."""
+def run_script(script: str, folder: Path, project: dict[str, str]) -> list[str]:
+    """Write a project, and return the lines that a script prints in it."""
     for name, text in project.items():
         File(name, text).write(folder)
 
     variables = program.environment(DJANGO_SETTINGS_MODULE="store.settings")
-    command = [sys.executable, "-c", ORDER_A_CUP]
+    command = [sys.executable, "-c", script]
     printed = subprocess.check_output(command, cwd=folder, env=variables, text=True, timeout=60)
     return printed.splitlines()
 
 
-def test_django_worker_finds_the_handlers_of_installed_apps(tmp_path: Path) -> None:
-    assert "booked cup in store_booking" in order_a_cup(tmp_path, DJANGO_PROJECT)
+def test_django_worker_finds_the_tasks_of_installed_apps(tmp_path: Path) -> None:
+    assert run_script(CONFIRM_A_BOOKING, tmp_path, DJANGO_PROJECT) == ["confirmed cup"]
 
 
 def test_flask_app_is_created_after_the_import_and_is_the_handlers_context(tmp_path: Path) -> None:
-    printed = order_a_cup(tmp_path, FLASK_PROJECT)
+    printed = run_script(ORDER_A_CUP, tmp_path, FLASK_PROJECT)
     assert printed == ["imported", "opened the database", "booked cup in shop"]

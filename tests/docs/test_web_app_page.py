@@ -18,6 +18,7 @@ from tests.support.postgres import Postgres
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 RECIPES = read_files("guides/workers/web-app.md")
+TASKS = read_files("guides/workers/from-celery.md")["store/tasks.py"]
 # It lasts long enough for a second process to begin it too, unless that waits for the lock.
 MIGRATION = """\
 from django.db import migrations
@@ -57,7 +58,9 @@ def test_simultaneous_migrations_succeed_and_only_a_committed_order_is_published
         "store/migrations/__init__.py": "",
         "store/migrations/0001_orders.py": MIGRATION,
         "migrate.py": RECIPES["migrate.py"],
-        "ordering.py": RECIPES["ordering.py"].replace('"orders"', repr(queue.queue)),
+        "ordering.py": RECIPES["ordering.py"],
+        "jobs.py": "from rabbitmq_workers import App\napp = App()\n",
+        "store/tasks.py": TASKS.replace('"mail"', repr(queue.queue)),
     }
     for name, text in files.items():
         File(name, text).write(tmp_path)
@@ -75,4 +78,4 @@ def test_simultaneous_migrations_succeed_and_only_a_committed_order_is_published
 
     assert start("-c", REQUESTS).wait() == 0
     assert postgres.execute("select id from orders") == [(2,)]
-    assert [body for _, body in queue.fetch(queue.queue)] == [b'{"id":2}']
+    assert [body for _, body in queue.fetch(queue.queue)] == [b'{"booking":2}']

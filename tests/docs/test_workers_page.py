@@ -72,9 +72,9 @@ def shop_broker(broker: Broker, monkeypatch: pytest.MonkeyPatch) -> Iterator[Bro
 
 
 def test_guide_examples_run_without_a_broker(tmp_path: Path) -> None:
-    names = ("handlers", "publishing", "testing")
+    names = ("tasks", "handlers", "publishing", "testing")
     pages = "".join(read_page(f"guides/workers/{name}.md") for name in names)
-    assert check_page(pages, tmp_path) == [0]
+    assert check_page(pages, tmp_path) == [0, 0]
 
 
 def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
