@@ -12,7 +12,6 @@ from rabbitmq_workers.errors import (
     InvalidPayloadError,
     LifespanError,
     MalformedPayloadError,
-    PartialBatchFailure,
     PublishError,
     RefusedError,
     Reject,
@@ -22,7 +21,7 @@ from rabbitmq_workers.errors import (
     UnroutableError,
     WorkersError,
 )
-from rabbitmq_workers.message import Body, Message, Payload, Publishing, TraceContext
+from rabbitmq_workers.message import Body, Message, Payload, Publishing
 from rabbitmq_workers.options import ConsumerOptions, HandlerOptions
 from rabbitmq_workers.payloads import message_type
 from rabbitmq_workers.publishing import Publisher, publish, publish_async, publish_many
@@ -41,7 +40,6 @@ __all__ = [
     "LifespanError",
     "MalformedPayloadError",
     "Message",
-    "PartialBatchFailure",
     "Payload",
     "PublishError",
     "Publisher",
@@ -50,7 +48,6 @@ __all__ = [
     "Reject",
     "Retry",
     "Task",
-    "TraceContext",
     "UnconfirmedError",
     "UnknownTypeError",
     "UnroutableError",

@@ -13,16 +13,15 @@ WorkersError
     InvalidPayloadError
         UnknownTypeError
         MalformedPayloadError (also a Reject)
-    PartialBatchFailure     raised by batch handlers
 HandlerTimeout              raised in handlers, so `except Exception` must not catch it
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from rabbitmq_workers.delays import Duration, seconds_left
-from rabbitmq_workers.message import Message, Publishing
+from rabbitmq_workers.message import Publishing
 
 
 class WorkersError(Exception):
@@ -117,27 +116,6 @@ class UnknownTypeError(InvalidPayloadError):
 
 class MalformedPayloadError(InvalidPayloadError, Reject):
     """A body is not JSON, or not UTF-8. No retry could help, so it is dead-lettered at once."""
-
-
-class PartialBatchFailure(WorkersError):  # noqa: N818 (the name in AWS Lambda and Powertools)
-    """Raise this in a batch handler to fail some messages and acknowledge the rest.
-
-    `errors` maps messages to exceptions. Reject dead-letters one; anything else retries it.
-
-    Example:
-        ```python
-        from rabbitmq_workers import Message, PartialBatchFailure, Reject
-
-        def store(messages: list[Message]) -> None:
-            errors = {message: Reject("no body") for message in messages if not message.body}
-            if errors:
-                raise PartialBatchFailure(errors)
-        ```
-    """
-
-    def __init__(self, errors: Mapping[Message, Exception]) -> None:
-        super().__init__(f"{len(errors)} messages failed")
-        self.errors = dict(errors)
 
 
 class HandlerTimeout(BaseException):

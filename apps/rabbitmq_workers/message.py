@@ -1,4 +1,4 @@
-"""Incoming and outgoing messages, and the trace context in their headers."""
+"""Incoming and outgoing messages."""
 
 from __future__ import annotations
 
@@ -7,12 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import Enum
-from secrets import token_hex
 from typing import Any, ClassVar, NamedTuple, Protocol, TypeAlias, TypedDict
 
-from opentelemetry.context import Context
-from opentelemetry.trace import TraceFlags, get_current_span
-from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 from pika import BasicProperties
 from pydantic import BaseModel
 
@@ -126,11 +122,6 @@ class Message:
     def repeated(self) -> bool:
         """True when it may have been handled before: it was redelivered, republished or delayed."""
         return self.redelivered or REPUBLISHED in self.headers or DUE_AT in self.headers
-
-    @property
-    def trace(self) -> TraceContext | None:
-        """The trace context from the `traceparent` header, or None."""
-        return TraceContext.from_headers(self.headers)
 
     def __repr__(self) -> str:
         """Leave out the body, which may be large or secret."""
@@ -259,63 +250,6 @@ class Outgoing(NamedTuple):
         properties = copy.copy(self.properties)
         properties.headers = {**(properties.headers or {}), **more} or None
         return Outgoing(self.body, properties)
-
-
-class TraceContext(NamedTuple):
-    """A message's place in a trace, as in https://www.w3.org/TR/trace-context/.
-
-    Example:
-        ```python
-        from rabbitmq_workers import Message, publish
-
-        def forward(message: Message) -> None:
-            headers = message.trace.headers if message.trace else None
-            publish(message, "archive", headers=headers)
-        ```
-    """
-
-    trace_id: str
-    """32 lowercase hex digits."""
-    span_id: str
-    """16 lowercase hex digits: the parent span, such as the publish."""
-    flags: int = TraceFlags.SAMPLED
-    state: str = ""
-    """The `tracestate` header."""
-
-    @classmethod
-    def new(cls) -> TraceContext:
-        """Start a trace."""
-        return cls(token_hex(16), token_hex(8))
-
-    @classmethod
-    def from_headers(cls, headers: Mapping[str, Any] | None) -> TraceContext | None:
-        """Read it from headers. Returns None if they have no valid context."""
-        return current_trace(
-            TraceContextTextMapPropagator().extract(text_headers(headers), Context())
-        )
-
-    @property
-    def headers(self) -> dict[str, str]:
-        """The headers that propagate it, for example in an HTTP request."""
-        headers = {"traceparent": f"00-{self.trace_id}-{self.span_id}-{self.flags:02x}"}
-        if self.state:
-            headers["tracestate"] = self.state
-        return headers
-
-    @property
-    def fields(self) -> dict[str, str]:
-        """Its fields in a log line."""
-        return {"trace_id": self.trace_id, "span_id": self.span_id}
-
-
-def current_trace(context: Context | None = None) -> TraceContext | None:
-    """Return the trace of an OpenTelemetry context, by default the current one."""
-    span = get_current_span(context).get_span_context()
-    if not span.is_valid:
-        return None
-
-    state = span.trace_state.to_header()
-    return TraceContext(f"{span.trace_id:032x}", f"{span.span_id:016x}", span.trace_flags, state)
 
 
 def text_headers(headers: Mapping[str, Any] | None) -> dict[str, str]:

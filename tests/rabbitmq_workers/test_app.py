@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from rabbitmq_workers import App, ConfigError, Message, PartialBatchFailure, Reject
+from rabbitmq_workers import App, ConfigError, Message, Reject
 from rabbitmq_workers.handlers import TYPES
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers import program
@@ -145,24 +145,21 @@ def test_message_context_commits_only_what_is_acknowledged(kind: str) -> None:
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_partial_batch_failure_rolls_back_and_runs_the_rest_again(is_async: bool) -> None:
+def test_failed_batch_rolls_back_and_commits_its_good_messages_once(is_async: bool) -> None:
     database = Database()
     app = App(message_context=database.transaction)
 
-    def write(bodies: list[str], messages: list[Message]) -> None:
+    def write(bodies: list[str]) -> None:
         database.pending += bodies
         if "bad" in bodies:
-            raise PartialBatchFailure({messages[bodies.index("bad")]: Reject("no")})
-        if "empty" in bodies:
-            raise PartialBatchFailure({})
+            raise Reject("no")
 
-    async def write_async(bodies: list[str], messages: list[Message]) -> None:
-        write(bodies, messages)
+    async def write_async(bodies: list[str]) -> None:
+        write(bodies)
 
     app.consumer("rows", retries=0)(write_async if is_async else write)
     with MemoryBroker(app, raise_errors=False) as broker:
         assert len(broker.deliver("rows", ["one", "bad", "two", "bad"]).acked) == 2
-        assert not broker.deliver("rows", ["empty"]).acked
     assert database.rows == ["one", "two"]
 
 

@@ -6,10 +6,8 @@ import logging
 from typing import Any
 
 import pytest
-from hypothesis import given
-from hypothesis import strategies as st
 
-from rabbitmq_workers import Message, TraceContext
+from rabbitmq_workers import Message
 from rabbitmq_workers.amqp.encoding import encode_message as made
 from rabbitmq_workers.message import Outgoing, Publishing
 from rabbitmq_workers.telemetry import logs
@@ -20,26 +18,11 @@ from tests.rabbitmq_workers.fake_queue import consume
 TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 PARENT = f"00-{TRACE_ID}-{SPAN_ID}-01"
 
-contexts = st.builds(
-    TraceContext,
-    trace_id=st.integers(1, (1 << 128) - 1).map(lambda number: f"{number:032x}"),
-    span_id=st.integers(1, (1 << 64) - 1).map(lambda number: f"{number:016x}"),
-    flags=st.integers(0, 255),
-    state=st.sampled_from(["", "a=b", "a=b,c=d"]),
-)
 
-
-@given(contexts)
-def test_trace_context_round_trips_through_headers(context: TraceContext) -> None:
-    assert TraceContext.from_headers(context.headers) == context
-
-
-def test_new_trace_context_is_unique_and_sampled() -> None:
-    made = [TraceContext.new() for _ in range(100)]
-    assert len({each.trace_id for each in made}) == 100
-    for each in made:
-        assert TraceContext.from_headers(each.headers) == each
-        assert each.headers["traceparent"].endswith("-01")
+def logged_trace(headers: Any) -> tuple[str, str] | None:
+    """Return the trace id and the span id in the log lines of a message with these headers."""
+    fields = logs.message_fields(Message(b"", headers=headers))
+    return (fields["trace_id"], fields["span_id"]) if "trace_id" in fields else None
 
 
 @pytest.mark.parametrize(
@@ -52,9 +35,7 @@ def test_new_trace_context_is_unique_and_sampled() -> None:
     ],
 )
 def test_valid_traceparent_is_parsed(parent: str) -> None:
-    context = TraceContext.from_headers({"traceparent": parent})
-    assert context is not None
-    assert (context.trace_id, context.span_id) == (TRACE_ID, SPAN_ID)
+    assert logged_trace({"traceparent": parent}) == (TRACE_ID, SPAN_ID)
 
 
 @pytest.mark.parametrize(
@@ -76,13 +57,7 @@ def test_valid_traceparent_is_parsed(parent: str) -> None:
     ],
 )
 def test_invalid_traceparent_is_ignored(parent: object) -> None:
-    assert TraceContext.from_headers({"traceparent": parent}) is None
-
-
-def test_a_message_has_the_trace_of_its_headers() -> None:
-    message = Message(b"", headers={"traceparent": PARENT, "tracestate": "a=b"})
-    assert message.trace == TraceContext(TRACE_ID, SPAN_ID, 1, "a=b")
-    assert Message(b"").trace is None
+    assert logged_trace({"traceparent": parent}) is None
 
 
 def outgoing(**headers: Any) -> Outgoing:
@@ -93,7 +68,7 @@ def test_publish_with_invalid_traceparent_starts_trace_keeps_headers() -> None:
     sent = trace_publish(outgoing(kind="x", traceparent="broken"), "", "orders")
     assert sent.properties.headers is not None
     assert sent.properties.headers["kind"] == "x"
-    assert TraceContext.from_headers(sent.properties.headers)
+    assert logged_trace(sent.properties.headers)
 
 
 @pytest.mark.parametrize(
@@ -129,7 +104,7 @@ def test_trace_setting_propagates_trace_from_producer_to_handler(
 ) -> None:
     assert harness.start("produce", count=3, trace=asked).exit_code() == 0
     sent = [properties.headers or {} for properties, _ in harness.fetch(harness.queue)]
-    assert len({*map(TraceContext.from_headers, sent)} - {None}) == (3 if asked else 0)
+    assert len({*map(logged_trace, sent)} - {None}) == (3 if asked else 0)
     assert harness.start("produce", source="sources:in_a_trace", trace=asked).exit_code() == 0
     consumer = harness.start("run", handler="trial:tell_its_trace", count=1, trace=asked)
     assert consumer.exit_code() == 0

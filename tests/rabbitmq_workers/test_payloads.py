@@ -19,9 +19,7 @@ from rabbitmq_workers import (
     BadMessageError,
     ConfigError,
     Message,
-    PartialBatchFailure,
     Publishing,
-    Reject,
 )
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
@@ -195,13 +193,15 @@ def test_validator_that_crashes_is_retried() -> None:
 
 
 def test_batch_drops_invalid_payloads_and_gets_matching_messages() -> None:
+    pairs: list[tuple[int, str | None]] = []
+
     def store(orders: list[Order], messages: list[Message]) -> None:
-        pairs = zip(orders, messages, strict=True)
-        raise PartialBatchFailure({it: Reject("odd") for order, it in pairs if order.id % 2})
+        pairs.extend((order.id, it.id) for order, it in zip(orders, messages, strict=True))
 
     consumed = consume(store, [Order(id=1), "junk", Order(id=2)])
-    assert [each.id for each in consumed.acked] == ["test-3"]
-    assert [each.id for each in consumed.dead] == ["test-1", "test-2"]
+    assert pairs == [(1, "test-1"), (2, "test-3")]
+    assert [each.id for each in consumed.acked] == ["test-1", "test-3"]
+    assert [each.id for each in consumed.dead] == ["test-2"]
 
 
 def unknown(_amount: Fraction) -> None: ...

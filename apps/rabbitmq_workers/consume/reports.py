@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 import re
 import traceback
-from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -14,13 +13,7 @@ from typing import Any
 from rabbitmq_workers.consume.delivery import Failure, Failures
 from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.dispatch import NO_HANDLER
-from rabbitmq_workers.errors import (
-    HandlerTimeout,
-    LifespanError,
-    PartialBatchFailure,
-    Reject,
-    Retry,
-)
+from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry
 from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.options import HandlerOptions
 from rabbitmq_workers.runtime import loader
@@ -46,7 +39,6 @@ class Reporter:
         settings: ConsumerSettings,
         queue: str,
         options: HandlerOptions,
-        in_batches: bool,
         handler: str = NO_HANDLER,
     ) -> None:
         self.causes: set[tuple[str, str]] = set()
@@ -56,28 +48,18 @@ class Reporter:
         self.policy = RetryPolicy(options)
         self._handler = handler
         self._origin = logs.handler_fields(queue, handler)
-        self._in_batches = in_batches
         self._package = re.split(r"[.:]", settings.handler)[0]
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
-        """Return the failure of each message that a call's exception applies to."""
-        if len(messages) > 1 and not isinstance(error, PartialBatchFailure):
-            failure = self._describe(error)
-            if self._needs_split(messages, failure):
-                self._log_batch(len(messages), failure)
-                return dict.fromkeys(messages, failure._replace(is_shared=True))
+        """Fail all messages of a call with its exception."""
+        failure = describe(error, self._package)._replace(handler=self._handler)
+        if len(messages) > 1 and self._needs_split(messages, failure):
+            self._log_batch(len(messages), failure)
+            return dict.fromkeys(messages, failure._replace(is_shared=True))
 
-        described: dict[int, Failure] = {}
-        failures: Failures = {}
-
-        for message, cause in self._errors_by_message(messages, error).items():
-            is_logged = id(cause) in described  # A batch may share one exception.
-            if not is_logged:
-                described[id(cause)] = self._describe(cause)
-            failures[message] = described[id(cause)]
-            self._log(message, failures[message], is_logged)
-
-        return failures
+        for message in messages:
+            self._log(message, failure)
+        return dict.fromkeys(messages, failure)
 
     def report_skipped(self, tick: Message) -> Failures:
         """Return the result of a periodic run whose successor is due."""
@@ -92,20 +74,6 @@ class Reporter:
             self.causes = set()
         self.causes.add((failure.type, failure.location))
 
-    def _describe(self, error: BaseException) -> Failure:
-        return describe(error, self._package)._replace(handler=self._handler)
-
-    def _errors_by_message(
-        self, messages: list[Message], error: BaseException
-    ) -> Mapping[Message, BaseException]:
-        if not (self._in_batches and isinstance(error, PartialBatchFailure)):
-            return dict.fromkeys(messages, error)
-
-        if not error.errors.keys() <= set(messages):
-            unknown = ValueError("PartialBatchFailure names messages that are not in the batch")
-            return dict.fromkeys(messages, _as_exception(unknown, error))
-        return {message: _as_exception(cause, error) for message, cause in error.errors.items()}
-
     def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
         """Retry is meant for the whole batch, unless that would make dead letters."""
         if failure.result is Result.RETRY:
@@ -118,7 +86,7 @@ class Reporter:
             fields: dict[str, Any] = {**self._origin, "size": size, "detail": failure.detail}
             logs.event("batch_failed", logging.WARNING, error=failure.error, **fields)
 
-    def _log(self, message: Message, failure: Failure, is_logged: bool) -> None:
+    def _log(self, message: Message, failure: Failure) -> None:
         if self.is_muted:
             return
         if failure.result is Result.REJECTED:
@@ -135,7 +103,7 @@ class Reporter:
             return
 
         is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
-        if is_logged or not is_new:
+        if not is_new:
             logs.event(name, logging.WARNING, **fields, detail=failure.detail)
             return
 
@@ -203,14 +171,3 @@ def _location(trace: TracebackType | None, package: str) -> str:
 
     file, line = place
     return f"{Path(file).name}:{line}"
-
-
-def _as_exception(given: object, batch_error: BaseException) -> BaseException:
-    """Coerce a value of PartialBatchFailure. One that was never raised gets the batch's place."""
-    if isinstance(given, type) and issubclass(given, BaseException):
-        given = given.__new__(given)  # Its constructor may need arguments.
-
-    error = given if isinstance(given, BaseException) else ValueError(given)
-    if error.__traceback__ is None:
-        BaseException.with_traceback(error, batch_error.__traceback__)
-    return error

@@ -11,8 +11,12 @@ from datetime import UTC, datetime
 from io import TextIOWrapper
 from typing import Any, TextIO
 
+from opentelemetry.context import Context
+from opentelemetry.trace import get_current_span
+from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
+
 from rabbitmq_workers.errors import LifespanError
-from rabbitmq_workers.message import Message, current_trace
+from rabbitmq_workers.message import Message, text_headers
 from rabbitmq_workers.telemetry.masking import mask_secrets
 
 NAME = "rabbitmq_workers"
@@ -124,10 +128,16 @@ def handler_fields(queue: str, handler: str) -> dict[str, Any]:
 
 def message_fields(message: Message) -> dict[str, Any]:
     """Return the log fields that identify a message."""
-    context = message.trace
-    if context is None:
-        return {"id": message.id}
-    return {"id": message.id, **context.fields}
+    context = TraceContextTextMapPropagator().extract(text_headers(message.headers), Context())
+    return {"id": message.id, **_trace_fields(context)}
+
+
+def _trace_fields(context: Context | None = None) -> dict[str, Any]:
+    """Return the log fields of the span in an OpenTelemetry context, by default the current one."""
+    span = get_current_span(context).get_span_context()
+    if not span.is_valid:
+        return {}
+    return {"trace_id": f"{span.trace_id:032x}", "span_id": f"{span.span_id:016x}"}
 
 
 def error_text(error: BaseException) -> str:
@@ -167,8 +177,7 @@ def _event_name(record: logging.LogRecord) -> str:
 
 def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
     """Return an event's fields, or those that a user passed as `extra`."""
-    context = current_trace()  # This runs in the thread that logs, so it is the right one.
-    fields: dict[str, Any] = dict(context.fields) if context else {}
+    fields = _trace_fields()  # This runs in the thread that logs, so it is the right span.
     if _is_event(record):
         return fields | dict(vars(record)["fields"])
 

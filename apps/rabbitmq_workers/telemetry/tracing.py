@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from secrets import token_hex
 from typing import Any
 
 from opentelemetry.context import Context, get_current
@@ -22,8 +23,7 @@ from opentelemetry.trace import (
     use_span,
 )
 
-from rabbitmq_workers.errors import PartialBatchFailure
-from rabbitmq_workers.message import Message, Outgoing, TraceContext, text_headers
+from rabbitmq_workers.message import Message, Outgoing, text_headers
 from rabbitmq_workers.telemetry import logs
 
 PUBLISH = {"messaging.operation.name": "publish", "messaging.operation.type": "send"}
@@ -44,7 +44,8 @@ def trace_publish(message: Outgoing, exchange: str, routing_key: str) -> Outgoin
     span = _tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
     span.end()
 
-    headers = TraceContext.new().headers  # Stays if there is no SDK and no parent.
+    # A new, sampled trace. The propagator replaces it, unless there is no SDK and no parent.
+    headers = {"traceparent": f"00-{token_hex(16)}-{token_hex(8)}-01"}
     _propagator().inject(headers, set_span_in_context(span, parent))
     return message.with_headers(headers)
 
@@ -116,6 +117,5 @@ def _message_attributes(message: Message | Outgoing) -> dict[str, Any]:
 def _record_error(span: Span, error: BaseException) -> None:
     name = f"{type(error).__module__}.{type(error).__qualname__}"
     span.set_attribute("error.type", name.removeprefix("builtins."))
-    if not isinstance(error, PartialBatchFailure):
-        span.record_exception(error)
+    span.record_exception(error)
     span.set_status(StatusCode.ERROR, logs.error_text(error))

@@ -35,7 +35,7 @@ def location(*stack: tuple[str, str]) -> str:
     error = caught.value.with_traceback(caught.tb.tb_next)  # without this test's frame
 
     settings = ConsumerSettings(handler="shop.worker:app")
-    reporter = Reporter(settings, "orders", resolve({}, {}, {}), in_batches=False)
+    reporter = Reporter(settings, "orders", resolve({}, {}, {}))
     [failure] = reporter.report([Message(b"")], error).values()
     return failure.location
 

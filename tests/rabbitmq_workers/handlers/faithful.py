@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 
-from rabbitmq_workers import Message, PartialBatchFailure, Reject
+from rabbitmq_workers import Message, Reject
 from rabbitmq_workers.telemetry import logs
 
 
@@ -17,19 +17,12 @@ def single(message: Message) -> None:
 
 
 def many(messages: list[Message]) -> None:
-    """Take a batch, and tell which of its messages failed."""
-    errors: dict[Message, Exception] = {}
+    """Take a batch, or fail with its first bad message."""
     for message in messages:
         note(message)
-        try:
-            act(message)
-        except Exception as error:
-            errors[message] = error
+        act(message)
     for message in messages:
-        if message not in errors:
-            logs.event("taken", id=message.id)
-    if errors:
-        raise PartialBatchFailure(errors)
+        logs.event("taken", id=message.id)
 
 
 def note(message: Message) -> None:

@@ -13,7 +13,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from rabbitmq_workers import Message, PartialBatchFailure, Reject, publish
+from rabbitmq_workers import Message, Reject, publish
 from rabbitmq_workers.telemetry import logs
 
 NOT_A_FUNCTION = 3
@@ -73,15 +73,12 @@ def add_up(messages: list[Message]) -> None:
 
 
 def fail_poison_of_many(messages: list[Message]) -> None:
-    """Refuse bodies that end in 3!, and fail those that end in 7!; the others are handled."""
-    errors: dict[Message, Exception] = {}
+    """Refuse a batch with a body that ends in 3!, and fail one with a body that ends in 7!."""
     for message in messages:
         if message.body.endswith(b"3!"):
-            errors[message] = Reject("no threes")
-        elif message.body.endswith(b"7!"):
-            errors[message] = ValueError("cannot digest a 7")
-    if errors:
-        raise PartialBatchFailure(errors)
+            raise Reject("no threes")
+        if message.body.endswith(b"7!"):
+            raise ValueError("cannot digest a 7")
 
 
 def fail_all(_messages: list[Message]) -> None:
@@ -160,7 +157,7 @@ def measure(message: Message) -> None:
 
 def tell_its_trace(message: Message) -> None:
     """Log which trace the message is of, and a line that says nothing of it."""
-    logs.event("traced", of_message=message.trace and message.trace.trace_id)
+    logs.event("traced", of_message=logs.message_fields(message).get("trace_id"))
     logging.getLogger("user").warning("plain")
 
 

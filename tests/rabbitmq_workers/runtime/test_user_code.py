@@ -17,12 +17,14 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+from opentelemetry.trace import NoOpTracer
 
-from rabbitmq_workers import TraceContext
+from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import load_connection, reload_secrets
 from rabbitmq_workers.telemetry import logs
+from rabbitmq_workers.telemetry.tracing import trace_publish
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 
@@ -135,10 +137,14 @@ def test_chdir_and_random_seed_do_not_affect_paths_or_trace_ids(
     settings = load_connection(environ={"MQ_SECRETS_DIR": "."})
     monkeypatch.chdir("/")
     assert reload_secrets(settings).secrets_dir == tmp_path
+
+    # An SDK, which other tests set up, would choose the ids itself.
+    monkeypatch.setattr("rabbitmq_workers.telemetry.tracing._tracer", NoOpTracer())
     traces = set()
     for _ in range(2):
         random.seed(1)
-        traces.add(TraceContext.new())
+        sent = trace_publish(encode_message("", "a-1"), "", "orders")
+        traces.add((sent.properties.headers or {})["traceparent"])
     assert len(traces) == 2
 
 

@@ -13,11 +13,12 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.semconv._incubating.attributes import messaging_attributes
 from opentelemetry.semconv.attributes import error_attributes
-from opentelemetry.trace import SpanKind, StatusCode
+from opentelemetry.trace import SpanContext, SpanKind, StatusCode
+from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
 
-from rabbitmq_workers import Message, PartialBatchFailure, Publisher, Reject, TraceContext, publish
+from rabbitmq_workers import Message, Publisher, Reject, publish
 from rabbitmq_workers.amqp.encoding import encode_message
-from rabbitmq_workers.message import Body, Outgoing, Publishing, current_trace
+from rabbitmq_workers.message import Body, Outgoing, Publishing
 from rabbitmq_workers.telemetry.tracing import Spans, trace_publish
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.conftest import WorkerHarness
@@ -74,8 +75,16 @@ def only(recorded: InMemorySpanExporter) -> ReadableSpan:
     return span
 
 
-def ids(span: ReadableSpan) -> tuple[str, str]:
-    context = span.get_span_context()
+def current_trace() -> SpanContext:
+    return trace.get_current_span().get_span_context()
+
+
+def sent_trace(headers: Any) -> SpanContext:
+    context = TraceContextTextMapPropagator().extract(headers or {})
+    return trace.get_current_span(context).get_span_context()
+
+
+def ids(context: SpanContext | None) -> tuple[str, str]:
     assert context
     return f"{context.trace_id:032x}", f"{context.span_id:016x}"
 
@@ -84,9 +93,7 @@ def ids(span: ReadableSpan) -> tuple[str, str]:
 def test_publish_creates_span_and_injects_trace_headers(recorded: InMemorySpanExporter) -> None:
     sent = outgoing(Publishing("body", headers={"kind": "x"}))
     span = only(recorded)
-    context = TraceContext.from_headers(sent.properties.headers)
-    assert context is not None
-    assert (context.trace_id, context.span_id) == ids(span)
+    assert ids(sent_trace(sent.properties.headers)) == ids(span.context)
     assert sent.properties.headers is not None
     assert sent.properties.headers["kind"] == "x"
     assert (span.name, span.kind, span.parent) == ("publish orders", SpanKind.PRODUCER, None)
@@ -107,8 +114,9 @@ def test_publish_span_continues_trace_from_source(recorded: InMemorySpanExporter
     span = only(recorded)
     assert span.parent is not None
     assert f"{span.parent.span_id:016x}" == SPAN_ID
-    context = TraceContext.from_headers(sent.properties.headers)
-    assert context == TraceContext(TRACE_ID, ids(span)[1], (context and context.flags) or 0, "a=b")
+    context = sent_trace(sent.properties.headers)
+    assert ids(context) == (TRACE_ID, ids(span.context)[1])
+    assert context.trace_state.to_header() == "a=b"
 
 
 @pytest.mark.needs("broker")
@@ -126,9 +134,11 @@ def test_publish_inside_a_span_continues_its_trace_if_tracing_is_on(
         publisher.publish_many(["many"], harness.queue)
         asyncio.run(publisher.publish_async("async", harness.queue))
 
-    sent = [TraceContext.from_headers(it.headers) for it, _ in harness.fetch(harness.queue)]
-    expected = f"{request.get_span_context().trace_id:032x}" if switch in ("true", "1") else None
-    assert [context and context.trace_id for context in sent] == [expected] * 3
+    sent = [sent_trace(it.headers) for it, _ in harness.fetch(harness.queue)]
+    expected = (
+        request.get_span_context().trace_id if switch in ("true", "1") else trace.INVALID_TRACE_ID
+    )
+    assert [context.trace_id for context in sent] == [expected] * 3
 
 
 def test_publish_in_a_handler_is_a_child_of_its_span(
@@ -147,20 +157,13 @@ def test_publish_in_a_handler_is_a_child_of_its_span(
 def test_handler_span_is_child_of_message_trace(
     spans: Spans, recorded: InMemorySpanExporter
 ) -> None:
-    inside: list[tuple[object, TraceContext | None]] = []
-
-    def handler(_message: Message) -> None:
-        inside.append((trace.get_current_span().get_span_context(), current_trace()))
-
-    traced(spans, handler)(delivered(GIVEN))
+    inside: list[SpanContext] = []
+    traced(spans, lambda _message: inside.append(current_trace()))(delivered(GIVEN))
     span = only(recorded)
     assert span.parent is not None
     assert f"{span.parent.span_id:016x}" == SPAN_ID
     assert (span.name, span.kind) == ("process orders", SpanKind.CONSUMER)
-    [(of_telemetry, of_ours)] = inside
-    assert of_telemetry == span.get_span_context()
-    assert of_ours is not None
-    assert (of_ours.trace_id, of_ours.span_id) == ids(span)
+    assert inside == [span.get_span_context()]
     assert span.status.status_code is StatusCode.UNSET
     assert dict(span.attributes or {})["messaging.operation.type"] == "process"
 
@@ -173,7 +176,7 @@ def test_untraced_message_starts_new_trace_after_traced_message(
     handler(delivered(None, id_=None))
     first, second = recorded.get_finished_spans()
     assert second.parent is None
-    assert ids(second)[0] != ids(first)[0]
+    assert ids(second.context)[0] != ids(first.context)[0]
     assert "messaging.message.id" not in (second.attributes or {})
 
 
@@ -188,16 +191,15 @@ def test_a_batch_is_a_span_with_a_link_to_each_message(
 
 
 @pytest.mark.parametrize(
-    ("error", "kind", "events"),
+    ("error", "kind"),
     [
-        (ValueError("bad"), "ValueError", 1),
-        (Reject("no"), "rabbitmq_workers.errors.Reject", 1),
-        (SystemExit(1), "SystemExit", 1),
-        (PartialBatchFailure({}), "rabbitmq_workers.errors.PartialBatchFailure", 0),
+        (ValueError("bad"), "ValueError"),
+        (Reject("no"), "rabbitmq_workers.errors.Reject"),
+        (SystemExit(1), "SystemExit"),
     ],
 )
 def test_a_handler_that_raises_fails_its_span(
-    spans: Spans, recorded: InMemorySpanExporter, error: BaseException, kind: str, events: int
+    spans: Spans, recorded: InMemorySpanExporter, error: BaseException, kind: str
 ) -> None:
     def handler(_message: object) -> None:
         raise error
@@ -207,8 +209,8 @@ def test_a_handler_that_raises_fails_its_span(
     span = only(recorded)
     assert span.status.status_code is StatusCode.ERROR
     assert (span.attributes or {})["error.type"] == kind
-    assert len(span.events) == events
-    assert current_trace() is None
+    assert len(span.events) == 1
+    assert not current_trace().is_valid
 
 
 def test_an_exchange_is_part_of_the_destination(
@@ -226,15 +228,17 @@ def test_trace_context_propagates_without_sdk(
     silent = trace.NoOpTracerProvider()
     monkeypatch.setattr("rabbitmq_workers.telemetry.tracing._tracer", silent.get_tracer("silent"))
     spans = Spans("orders")
-    assert TraceContext.from_headers(outgoing("").properties.headers)
-    given = Publishing("", headers=GIVEN)
-    kept = TraceContext.from_headers(outgoing(given).properties.headers)
-    assert kept is not None
-    assert kept.trace_id == TRACE_ID
-    seen: list[TraceContext | None] = []
+    new = [sent_trace(outgoing("").properties.headers) for _ in range(2)]
+    assert all(each.is_valid and each.trace_flags.sampled for each in new)
+    assert new[0].trace_id != new[1].trace_id
+
+    kept = sent_trace(outgoing(Publishing("", headers=GIVEN)).properties.headers)
+    assert ids(kept)[0] == TRACE_ID
+
+    seen: list[SpanContext] = []
     traced(spans, lambda _message: seen.append(current_trace()))(delivered(GIVEN))
     traced(spans, lambda _message: seen.append(current_trace()))(delivered())
-    assert seen == [TraceContext(TRACE_ID, SPAN_ID, 1, "a=b"), None]
+    assert seen == [sent_trace(GIVEN), trace.INVALID_SPAN_CONTEXT]
 
 
 def of_kind(running: WorkerProcess, kind: str) -> list[dict[str, Any]]:

@@ -65,8 +65,7 @@ class History:
 SCENARIOS = {
     "two retries": Scenario(DONE),
     "no retry at all": Scenario(DONE, retries=0),
-    # Which retries share a batch depends on timing, so only a batch without any fails as a whole.
-    "a batch that partly fails": Scenario(DONE[:-1], "many", {"batch": 5}),
+    # Which retries share a batch depends on timing, so this batch has none.
     "a batch that fails": Scenario(DONE, "many", {"batch": 6, "batch_wait": 60}, retries=0),
     "a deadline": Scenario(("loop", "ok"), settings={"timeout": 0.3}),
     "one at a time": Scenario(DONE, settings={"prefetch": 1}),

@@ -50,7 +50,7 @@ class Dispatcher:
             self.invocations[handler.name] = Invocation(settings, spec.queue, handler, awaiter)
 
         # A handler's `retries=0` must not dead-letter a type that a rollout is about to add.
-        self._unclaimed = Reporter(settings, spec.queue, spec.options, in_batches=False)
+        self._unclaimed = Reporter(settings, spec.queue, spec.options)
         own = {name: invocation.reporter for name, invocation in self.invocations.items()}
         self.reporters = {NO_HANDLER: self._unclaimed, **own}
         self._first = self.invocations[self._table.handlers[0].name]
@@ -107,35 +107,35 @@ class Invocation:
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter
         self._spans = Spans(queue) if settings.trace else None
-        self.reporter = Reporter(
-            settings, queue, spec.options, self._signature.takes_batches, handler.name
-        )
+        self.reporter = Reporter(settings, queue, spec.options, handler.name)
 
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
         call, failures = self._decode(messages)
-        while call.messages:
-            try:
-                with self._span(call):  # Outside the deadline, which must not interrupt its end.
-                    self._awaiter.wait_for(invoke(call))
-                break
-            except BaseException as error:  # sys.exit() too
-                call = self._fail(call, error, failures)
+        if not call.messages:
+            return failures
+
+        try:
+            with self._span(call):  # Outside the deadline, which must not interrupt its end.
+                self._awaiter.wait_for(invoke(call))
+        except BaseException as error:  # sys.exit() too
+            failures |= self.reporter.report(call.messages, error)
         return failures
 
     async def run_async(self, messages: list[Message]) -> Failures:
         """Like `run`, on the event loop."""
         call, failures = self._decode(messages)
-        while call.messages:
-            try:
-                with self._span(call):
-                    try:
-                        await self._awaiter.complete(self.invoke(call))
-                    finally:
-                        end_fork()
-                break
-            except BaseException as error:  # SystemExit would stop the loop.
-                call = self._fail(call, error, failures)
+        if not call.messages:
+            return failures
+
+        try:
+            with self._span(call):
+                try:
+                    await self._awaiter.complete(self.invoke(call))
+                finally:
+                    end_fork()
+        except BaseException as error:  # SystemExit would stop the loop.
+            failures |= self.reporter.report(call.messages, error)
         return failures
 
     def invoke(self, call: Call) -> object:
@@ -196,29 +196,6 @@ class Invocation:
         if self._spans is None:
             return NO_SPAN
         return self._spans.processing(self._one_or_all(call.messages))
-
-    def _fail(self, call: Call, error: BaseException, failures: Failures) -> Call:
-        """Add the messages that an exception fails to `failures`, and return those to run again.
-
-        A message context has rolled back the rest of a partly failed batch, so these can't be
-        acknowledged yet. Hiding the exception from it wouldn't help: PostgreSQL turns the commit of
-        a failed transaction into a silent rollback.
-        """
-        failed = self.reporter.report(call.messages, error)
-        if self._context is not None and not failed:
-            reason = "PartialBatchFailure names no message, but ended the message context"
-            failed = self.reporter.report(call.messages, ValueError(reason))
-        failures |= failed
-
-        rest = Call([], [])
-        if self._context is None:
-            return rest
-
-        for message, payload in zip(call.messages, call.payloads, strict=True):
-            if message not in failed:
-                rest.messages.append(message)
-                rest.payloads.append(payload)
-        return rest
 
     def _call_in_context(self, manager: AbstractContextManager[object], call: Call) -> object:
         guard = _ErrorGuard()

@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 
-from rabbitmq_workers import HandlerTimeout, Message, PartialBatchFailure, Reject
+from rabbitmq_workers import HandlerTimeout, Message, Reject
 from tests.rabbitmq_workers.fake_queue import consume
 
 ran: list[bytes] = []
@@ -146,10 +146,11 @@ def test_async_handler_is_cancelled_on_timeout() -> None:
     assert ended == [True]
 
 
-def test_async_batch_handler_supports_partial_failure() -> None:
-    async def batch(messages: list[Message]) -> None:
+def test_async_batch_that_fails_runs_again_one_message_at_a_time() -> None:
+    async def batch(bodies: list[str]) -> None:
         await asyncio.sleep(0)
-        raise PartialBatchFailure({messages[0]: Reject("no")})
+        if "a" in bodies:
+            raise Reject("no")
 
     consumed = consume(batch, ["a", "b", "c"], batch=3, prefetch=3)
     assert [each.acked for each in consumed.results] == [False, True, True]

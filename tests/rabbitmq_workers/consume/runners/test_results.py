@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from rabbitmq_workers import Message, PartialBatchFailure, Reject
+from rabbitmq_workers import Message, Reject
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -56,7 +56,6 @@ def raising(error: BaseException) -> Callable[[object], None]:
         (ValueError("bad"), FAILED),
         (SystemExit(1), FAILED),
         (KeyboardInterrupt(), FAILED),
-        (PartialBatchFailure({}), FAILED),
     ],
 )
 def test_exception_type_determines_result(error: BaseException, result: Result) -> None:
@@ -111,39 +110,6 @@ def test_handler_mutating_batch_list_does_not_affect_results(end: Exception | No
 )
 def test_exception_applies_to_whole_batch(error: Exception, result: Result) -> None:
     assert results(raising(error), BATCH) == [result] * 4
-
-
-def test_partial_batch_failure_sets_result_per_message() -> None:
-    errors = {BATCH[1]: ValueError("bad"), BATCH[3]: Reject("no")}
-    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
-        HANDLED,
-        FAILED,
-        HANDLED,
-        REJECTED,
-    ]
-
-
-def test_partial_batch_failure_accepts_class_string_or_none() -> None:
-    errors: Any = {BATCH[1]: "bad", BATCH[2]: Reject, BATCH[3]: None}
-    assert results(raising(PartialBatchFailure(errors)), BATCH) == [
-        HANDLED,
-        FAILED,
-        REJECTED,
-        FAILED,
-    ]
-
-
-def test_partial_failure_with_unknown_message_fails_whole_batch() -> None:
-    stranger = PartialBatchFailure({Message(b"1", "a-1"): ValueError("bad")})
-    assert results(raising(stranger), BATCH) == [FAILED] * 4
-
-
-def test_partial_batch_failure_matches_messages_by_identity() -> None:
-    twins = [Message(b"same", "a"), Message(b"same", "a")]
-    assert results(raising(PartialBatchFailure({twins[1]: ValueError()})), twins) == [
-        HANDLED,
-        FAILED,
-    ]
 
 
 def test_falsy_exception_in_an_awaitable_fails_the_message() -> None:
