@@ -7,6 +7,7 @@ import logging
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
+from contextvars import ContextVar
 from datetime import UTC, datetime
 from io import TextIOWrapper
 from typing import Any, TextIO
@@ -25,6 +26,9 @@ RECORD_ATTRIBUTES = {*vars(logging.makeLogRecord({})), "message", "asctime"}
 _handler: logging.Handler | None = None
 _output: TextIO | None = None
 """The log's stream; None for the current sys.stdout."""
+
+call_fields: ContextVar[dict[str, Any]] = ContextVar("call_fields")
+"""The fields of each line that the handler in this context logs."""
 
 
 def event(
@@ -176,11 +180,12 @@ def _event_name(record: logging.LogRecord) -> str:
 
 
 def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
-    """Return an event's fields, or those that a user passed as `extra`."""
+    """Return an event's fields, or else those of the handler's call and the user's `extra`."""
     fields = _trace_fields()  # This runs in the thread that logs, so it is the right span.
     if _is_event(record):
         return fields | dict(vars(record)["fields"])
 
+    fields |= call_fields.get({})
     for name, value in vars(record).items():
         if name not in RECORD_ATTRIBUTES:
             fields[f"extra_{name}" if name in RESERVED_FIELDS else str(name)] = value
@@ -242,6 +247,19 @@ def audit(name: str, **fields: Any) -> None:
     output = _output or sys.stdout
     output.write(json.dumps({"event": name, **fields}) + "\n")
     output.flush()
+
+
+@contextmanager
+def own_sentry_scope() -> Iterator[None]:
+    """Keep the user, tags and breadcrumbs that a block gives to Sentry within that block.
+
+    A copy of the context is not enough: Sentry changes its scope in place.
+    """
+    with ExitStack() as stack:
+        with suppress(Exception):  # Monitoring must not stop the worker.
+            scope = stack.enter_context(sys.modules["sentry_sdk"].isolation_scope())
+            scope.clear_breadcrumbs()  # The worker's own lines are about other messages.
+        yield
 
 
 @contextmanager

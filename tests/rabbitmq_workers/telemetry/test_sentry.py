@@ -13,6 +13,8 @@ from chartproof.shell import run
 from devcluster.host.cache import cache_dir, once
 from tests.rabbitmq_workers import program
 
+SDK_VERSIONS = [3, pytest.param(2, marks=pytest.mark.slow)]
+
 FAIL = """
 import logging
 import monitored
@@ -37,16 +39,20 @@ def install_version_2(folder: Path) -> None:
     run([*pip, "install", "--no-deps", "--target", folder, "sentry-sdk==2.78.0"])
 
 
-@pytest.mark.parametrize("is_newest", [True, pytest.param(False, marks=pytest.mark.slow)])
-def test_each_logged_error_is_one_sentry_event(is_newest: bool) -> None:
+def environment_with_sdk(version: int) -> dict[str, str]:
     environment = program.environment()
-    if not is_newest:
+    if version == 2:
         environment["PYTHONPATH"] += f":{once(cache_dir() / 'wheels/sentry-2', install_version_2)}"
+    return environment
 
+
+@pytest.mark.parametrize("version", SDK_VERSIONS)
+def test_each_logged_error_is_one_sentry_event(version: int) -> None:
+    environment = environment_with_sdk(version)
     output = subprocess.check_output([sys.executable, "-c", FAIL], env=environment, text=True)
 
     events = [json.loads(line) for line in output.splitlines()]
     subjects = [event.get("type") or event["message"] for event in events]
     assert subjects == ["KeyError", "KeyError", "lifespan_failed", "the app's own"]
     assert events[0]["tags"] == {"queue": "orders"}
-    assert events[-1]["sdk"].startswith("2.") != is_newest
+    assert events[-1]["sdk"].startswith(f"{version}.")

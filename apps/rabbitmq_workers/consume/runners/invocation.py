@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from contextlib import (
     AbstractAsyncContextManager,
@@ -23,9 +24,10 @@ from rabbitmq_workers.message import Message
 from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.runtime.shutdown import end_fork
 from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import Spans
 
-NO_SPAN = nullcontext()
+NO_OP = nullcontext()
 
 
 class Route(NamedTuple):
@@ -100,6 +102,7 @@ class Invocation:
         spec = handler.spec
         self.name = handler.name
         self.timeout = spec.options["timeout"]
+        self._queue = queue
         self._handler = spec.function
         self._signature = spec.signature
         self._is_async = is_async(spec.function)
@@ -111,32 +114,34 @@ class Invocation:
 
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""
-        call, failures = self._decode(messages)
-        if not call.messages:
-            return failures
+        with self._scope(messages):
+            call, failures = self._decode(messages)
+            if not call.messages:
+                return failures
 
-        try:
-            with self._span(call):  # Outside the deadline, which must not interrupt its end.
-                self._awaiter.wait_for(invoke(call))
-        except BaseException as error:  # sys.exit() too
-            failures |= self.reporter.report(call.messages, error)
-        return failures
+            try:
+                with self._span(call):  # Outside the deadline, which must not interrupt its end.
+                    self._awaiter.wait_for(invoke(call))
+            except BaseException as error:  # sys.exit() too
+                failures |= self.reporter.report(call.messages, error)
+            return failures
 
     async def run_async(self, messages: list[Message]) -> Failures:
         """Like `run`, on the event loop."""
-        call, failures = self._decode(messages)
-        if not call.messages:
-            return failures
+        with self._scope(messages):
+            call, failures = self._decode(messages)
+            if not call.messages:
+                return failures
 
-        try:
-            with self._span(call):
-                try:
-                    await self._awaiter.complete(self.invoke(call))
-                finally:
-                    end_fork()
-        except BaseException as error:  # SystemExit would stop the loop.
-            failures |= self.reporter.report(call.messages, error)
-        return failures
+            try:
+                with self._span(call):
+                    try:
+                        await self._awaiter.complete(self.invoke(call))
+                    finally:
+                        end_fork()
+            except BaseException as error:  # SystemExit would stop the loop.
+                failures |= self.reporter.report(call.messages, error)
+            return failures
 
     def invoke(self, call: Call) -> object:
         """Call the handler in its message context. Returns what is left to await."""
@@ -152,6 +157,18 @@ class Invocation:
         if not isinstance(manager, AbstractContextManager):
             raise TypeError("the message context is async, but the handler is not")
         return self._call_in_context(manager, call)
+
+    def _scope(self, messages: list[Message]) -> AbstractContextManager[object]:
+        """Label a call's log lines, and return its Sentry scope. Report its errors inside that.
+
+        Each call runs in its own copy of the context, so no context variable needs a reset.
+        """
+        if len(messages) == 1:
+            logs.call_fields.set({"queue": self._queue, "id": messages[0].id})
+        else:
+            logs.call_fields.set({"queue": self._queue})
+
+        return logs.own_sentry_scope() if "sentry_sdk" in sys.modules else NO_OP
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
         """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
@@ -194,7 +211,7 @@ class Invocation:
 
     def _span(self, call: Call) -> AbstractContextManager[object]:
         if self._spans is None:
-            return NO_SPAN
+            return NO_OP
         return self._spans.processing(self._one_or_all(call.messages))
 
     def _call_in_context(self, manager: AbstractContextManager[object], call: Call) -> object:
