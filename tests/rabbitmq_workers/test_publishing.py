@@ -315,7 +315,8 @@ def test_unroutable_async_message_is_listed_as_unconfirmed(publisher: Publisher)
 def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:
     publisher = Publisher("amqp://guest:guest@127.0.0.1:1/")
     with pytest.raises(
-        rabbitmq_workers.UnconfirmedError, match=r"no confirm in 0\.5 s: unreachable: "
+        rabbitmq_workers.UnconfirmedError,
+        match=r"no confirm in 0\.5 s: 127\.0\.0\.1:1/: unreachable: ",
     ):
         publisher.publish("hello", "orders", timeout=0.5)
     with pytest.raises(TimeoutError):

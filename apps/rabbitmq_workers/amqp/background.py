@@ -86,7 +86,7 @@ class PublisherRole(Role):
         if session is None or not session.open:
             return
 
-        self.stall_reason = BLOCKED if session.blocked else SILENT
+        self.stall_reason = f"{session.broker}: {BLOCKED if session.blocked else SILENT}"
         if session.blocked:
             self._drop_abandoned()
         else:
@@ -120,10 +120,10 @@ class BackgroundPublisher(PublisherRole):
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None
 
-        # pika logs a dozen INFO lines per connection, which the program hasn't asked for.
+        # pika logs several errors for each failed connection. Our exception has the cause.
         pika_logger = logging.getLogger("pika")
         if pika_logger.level == logging.NOTSET:
-            pika_logger.setLevel(max(logging.WARNING, pika_logger.getEffectiveLevel()))
+            pika_logger.setLevel(logging.CRITICAL)
 
     def close(self) -> None:
         """Close the connection, if this process has one."""
@@ -156,7 +156,7 @@ class BackgroundPublisher(PublisherRole):
 
     def _stay_connected(self) -> None:
         """Reconnect for as long as a caller is waiting."""
-        for disconnect in reconnect(self, self._load_settings, lambda _: self.tick(), MAX_BACKOFF):
+        for disconnect in reconnect(self, self._load_settings, self._on_tick, MAX_BACKOFF):
             delay = self._on_disconnect(disconnect)
             self._drop_abandoned()
             with self._lock:
@@ -168,6 +168,11 @@ class BackgroundPublisher(PublisherRole):
             if os.getpid() != self._process_id:
                 raise Forked
 
+    def _on_tick(self, session: Session) -> None:
+        if self.stall_reason == SILENT:  # A caller may give up before the first connection ends.
+            self.stall_reason = f"{session.broker}: {SILENT}"
+        self.tick()
+
     def _on_disconnect(self, disconnect: Disconnect) -> float:
         """Pass a refusal on to the callers. Returns the seconds to wait."""
         failure = disconnect.failure
@@ -175,11 +180,13 @@ class BackgroundPublisher(PublisherRole):
         if failure is None or (was_connected and failure.reason in MESSAGE_REASONS):
             return 0.0
 
-        self.stall_reason = f"{failure.reason}: {failure.text}"
         if failure.reason == failures.MISCONFIGURED:
             self._fail_waiting(ConfigError(failure.text))
-        elif not was_connected and failure.reconnect is not Reconnect.ALWAYS:
-            self._fail_waiting(RefusedError(failure.text))
+            return disconnect.delay
+
+        self.stall_reason = f"{disconnect.broker}: {failure.reason}: {failure.text}"
+        if not was_connected and failure.reconnect is not Reconnect.ALWAYS:
+            self._fail_waiting(RefusedError(f"{disconnect.broker}: {failure.text}"))
         return disconnect.delay
 
     def _fail_waiting(self, error: Exception) -> None:
