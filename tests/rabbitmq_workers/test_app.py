@@ -81,7 +81,7 @@ def test_python_m_workers_describes_an_app_without_publishing(tmp_path: Path) ->
         "rabbitmq_workers.publish('at import', 'news')\n"
         "app = rabbitmq_workers.App()\n"
         "@app.consumer('orders')\n"
-        "def book(order: Order): rabbitmq_workers.publish(order, 'receipts')\n"
+        "def book(order: Order): ...\n"
         "@dataclasses.dataclass\n"
         "class Order: id: int\n"
     )
@@ -94,7 +94,6 @@ def test_python_m_workers_describes_an_app_without_publishing(tmp_path: Path) ->
         check=True,
     )
     assert '"orders.dead"' in done.stdout
-    assert "it publishes to the queue 'receipts'" in done.stderr
 
 
 class Database:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import os
 import signal
 import sys
@@ -20,7 +19,6 @@ from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.app import ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
-from rabbitmq_workers.cli.inspection import undeclared
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
@@ -66,8 +64,6 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
 
     resolved = resolve_consumers(settings, select_consumers(app, queues))
     specs = [_with_quick_retries(spec) for spec in resolved]
-    for warning in undeclared(app):
-        logs.event("undeclared", logging.WARNING, detail=warning)
 
     try:
         with open_link(connection) as link:

@@ -38,9 +38,6 @@ app = rabbitmq_workers.App()
 @app.consumer("orders", exchange="shop", routing_key="{key}", backoff=3600)
 def book(order: dict) -> None:
     print("{version}", 1 / order["n"])
-
-def unused() -> None:
-    rabbitmq_workers.publish("one", "receipts")
 """
 
 
@@ -119,7 +116,6 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     packages.mkdir(parents=True)
     save(tmp_path, "v1")
     with dev(tmp_path, "--url", url) as terminal:
-        terminal.expect(r"shop.py:10: it publishes to the queue 'receipts'.*declare_queue")
         terminal.expect("retried up to 3 times within a second")
         assert publish("order.new", '{"n": 0}').returncode == 0
         terminal.expect("dead_lettered .* attempts=4 .*ZeroDivisionError")
