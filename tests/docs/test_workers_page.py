@@ -17,19 +17,19 @@ from uuid import uuid4
 import pytest
 from prometheus_client import REGISTRY
 
-from devcluster.engines.wheels import download_wheels
 from devcluster.host.forward import free_ports
 from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
-from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import File, check_page, follow, read_files, read_page, section, steps
 from tests.rabbitmq_workers import program
+from tests.support.environments import python_with
 from tests.support.servers import running
 from tests.support.tools import installed
+from tests.support.wheels import write_wheel
 from tests.support.words import Words
 
 if TYPE_CHECKING:
@@ -44,11 +44,25 @@ PYPROJECT = """\
 name = "shop"
 version = "1"
 requires-python = ">=3.11"
-dependencies = ["typing-extensions"]
-
-[{table}]
-typing-extensions.url = "{url}"
 """
+NEEDS_LIBRARY = 'dependencies = ["own-library"]\n'
+# Each project needs own-library, which is only at {url}.
+EXPORTED_PROJECTS = {
+    "uv source": NEEDS_LIBRARY + '[tool.uv.sources]\nown-library.url = "{wheel}"',
+    "uv index": NEEDS_LIBRARY + '[[tool.uv.index]]\nurl = "{url}"',
+    "uv own extra": """
+        dependencies = ["shop[all]"]
+        optional-dependencies.all = ["own-library @ {wheel}"]
+    """,
+    "uv dynamic": """
+        dynamic = ["dependencies"]
+        [tool.setuptools]
+        packages = []
+        dynamic.dependencies.file = "packages.txt"
+    """,
+    "poetry table": NEEDS_LIBRARY + '[tool.poetry.dependencies]\nown-library.url = "{wheel}"',
+    "poetry index": NEEDS_LIBRARY + '[[tool.poetry.source]]\nname = "own"\nurl = "{url}"',
+}
 # A producer and a consumer register these when they start.
 LATE_GAUGES = {
     "workers_unconfirmed",
@@ -212,34 +226,36 @@ def test_installed_workers_record_spans_under_opentelemetry(
 @pytest.mark.slow
 @pytest.mark.needs("packages")
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize(
-    ("package", "table"),
-    [("uv", "tool.uv.sources"), ("poetry-plugin-export", "tool.poetry.dependencies")],
-)
-def test_refused_project_ships_its_source_after_the_export_that_the_error_names(
-    tmp_path: Path, venv: Path, package: str, table: str, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize("project", EXPORTED_PROJECTS)
+def test_refused_project_ships_its_library_after_the_export_that_the_error_names(
+    tmp_path: Path, project: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for variable in ("UV_CACHE_DIR", "POETRY_CACHE_DIR"):
         monkeypatch.setenv(variable, str(tmp_path / ".cache"))
 
-    wheels = download_wheels(DEFAULT_PYTHON)
-    (wheel,) = wheels.glob("typing_extensions-*.whl")
+    index = tmp_path / ".index"
+    index.mkdir()
+    write_wheel(index / "own-library", "own-library", "1.0")
     (port,) = free_ports(1)
-    url = f"http://127.0.0.1:{port}/{wheel.name}"
-    (tmp_path / "pyproject.toml").write_text(PYPROJECT.format(table=table, url=url))
+    url = f"http://127.0.0.1:{port}"
+    wheel = f"{url}/own-library/own_library-1.0-py3-none-any.whl"
+    settings = EXPORTED_PROJECTS[project].format(url=url, wheel=wheel)
+    (tmp_path / "pyproject.toml").write_text(PYPROJECT + settings)
+    (tmp_path / "packages.txt").write_text(f"own-library @ {wheel}")
 
     with pytest.raises(ConfigError) as refusal:
         collect(tmp_path)
     export = str(refusal.value).rpartition(": ")[2]
-    assert export in shell_lines(section(CODE, "Export from uv or Poetry"))
+    assert export in shell_lines(section(CODE, "Export from uv, Poetry or PDM"))
 
-    server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", wheels, f"{port}"]
-    script = f"pip install {package} && {export}"
+    server: Words = [sys.executable, "-m", "http.server", "-b127.0.0.1", "-d", index, f"{port}"]
+    command: Words = [python_with("uv", "poetry-plugin-export"), "-m", *export.split()]
     with running(server, port, tmp_path / "server.log"):
-        (outcome,) = follow(f"```console\n$ {script}\n```\n", tmp_path, venv=venv)
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
 
-    assert outcome.code == 0, outcome.printed
-    assert f"typing-extensions @ {url}" in collect(tmp_path).files["requirements.txt"]
+    assert done.returncode == 0, done.stderr
+    line = "own-library==1.0" if project.endswith("index") else f"own-library @ {wheel}"
+    assert line in collect(tmp_path).files["requirements.txt"]
 
 
 def test_documented_metrics_are_the_exported_ones() -> None:

@@ -13,7 +13,6 @@ import pytest
 
 from devcluster import CHART
 from devcluster.host.programs import Program
-from rabbitmq_workers.cli.values.pyproject import PYTHONS
 from tests.rabbitmq_workers.cli.values.test_bundle import write
 from tests.support.wheels import index_folder
 
@@ -43,7 +42,7 @@ async def work_async(job: Job) -> None:
 """
 
 
-@pytest.fixture(scope="module", params=PYTHONS[1:])
+@pytest.fixture(scope="module", params=["3.12", "3.13", "3.14"])
 def python(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 

@@ -311,17 +311,11 @@ def test_exported_lock_file_with_hashes_installs(index: Index, image: Path, tmp_
     assert result.stdout.endswith(" s: plain-1.0\n"), result.stderr
 
 
-def test_pyproject_installs_unless_it_excludes_the_images_python(
-    index: Index, image: Path, tmp_path: Path
-) -> None:
-    def install_for(pythons: str) -> Result:
-        (tmp_path / "app").mkdir(exist_ok=True)
-        (tmp_path / "app/pyproject.toml").write_text(
-            f'[project]\nrequires-python = "{pythons}"\n'
-            'dependencies = ["plain", "windows-only; os_name == \'nt\'", "rabbitmq-workers"]'
-        )
-        return install(index, tmp_path, collect(tmp_path / "app").files["requirements.txt"], image)
+def test_dependencies_of_a_pyproject_install(index: Index, image: Path, tmp_path: Path) -> None:
+    (tmp_path / "app").mkdir()
+    (tmp_path / "app/pyproject.toml").write_text(
+        '[project]\ndependencies = ["plain", "windows-only; os_name == \'nt\'", "rabbitmq-workers"]'
+    )
+    requirements = collect(tmp_path / "app").files["requirements.txt"]
 
-    python = sysconfig.get_python_version()
-    assert f"has Python {python}, which pyproject" in failure(install_for(f"!={python}.*"))
-    assert install_for(f"=={python}.*").stdout.endswith(" s: plain-1.0\n")
+    assert install(index, tmp_path, requirements, image).stdout.endswith(" s: plain-1.0\n")

@@ -23,7 +23,7 @@ app = rabbitmq_workers.App()
 def book(order: str) -> None:
     print(order, "costs", CENTS)
 """
-PYPROJECT = '[project]\nname = "shop"\ndependencies = ["httpx"]\noptional-dependencies.a = ["six"]'
+PYPROJECT = '[project]\nname = "shop"\ndependencies = ["httpx"]'
 
 
 def package(folder: str) -> dict[str, str]:
@@ -82,12 +82,6 @@ def test_other_folder_on_the_python_path_is_on_the_pods_too(root: Path) -> None:
 def test_src_that_is_imported_as_a_package_hides_no_library_in_a_pod(root: Path) -> None:
     write(root, {"src/jobs.py": APP.replace("shop.prices", "src.email"), "src/email.py": "CENTS=1"})
     assert "env" not in values("src.jobs:app")["workerDefaults"]
-
-
-def test_extra_option_adds_its_optional_dependencies(root: Path) -> None:
-    write(root, LAYOUTS["src"])
-    files = values("shop:app", "--extra=a")["workerDefaults"]["code"]["files"]
-    assert files["requirements.txt"].endswith("httpx\nsix\n")
 
 
 @pytest.mark.parametrize(

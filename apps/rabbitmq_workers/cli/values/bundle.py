@@ -86,12 +86,11 @@ def collect(
     folder: Path,
     include: Sequence[str] = (),
     output: os.stat_result | None = None,
-    extras: Sequence[str] = (),
     imported: Collection[Path] = (),
 ) -> Bundle:
     """Read a folder's Python files, its requirements, and what `include` names.
 
-    The requirements are requirements.txt, or else pyproject.toml's dependencies with `extras`.
+    The requirements are requirements.txt, or else pyproject.toml's dependencies.
     Tests stay out, unless they are among the files that the app has `imported`.
 
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
@@ -136,41 +135,28 @@ def collect(
             refuse_credentials(path, text)
 
     if (folder / PYPROJECT).is_file():
-        _add_pyproject(bundle, folder, lists, extras)
-    if extras and not bundle.is_from_pyproject:
-        raise ConfigError(
-            f"--extra needs a project in {PYPROJECT}, and no {REQUIREMENTS}, which would win"
-        )
+        _add_pyproject(bundle, folder)
 
     _check_size(bundle.files)
     return bundle
 
 
-def _add_pyproject(
-    bundle: Bundle, folder: Path, lists: dict[str, str], extras: Sequence[str]
-) -> None:
-    """Generate requirements.txt, or say what the folder's own lacks. Raises ConfigError."""
-    from rabbitmq_workers.cli.values.pyproject import Project  # Keeps start-up short.
+def _add_pyproject(bundle: Bundle, folder: Path) -> None:
+    """Generate requirements.txt, unless the folder has its own. Raises ConfigError."""
+    from rabbitmq_workers.cli.values import pyproject  # Keeps start-up short.
 
-    if lists:
+    if REQUIREMENTS in bundle.files:
         with suppress(ConfigError):  # requirements.txt is the way around what we can't read.
-            project = Project(folder)
-            bundle.warnings += project.check_settings()
-            if unlisted := project.find_unlisted("\n".join(lists.values())):
-                bundle.warnings.append(
-                    f"pods install {REQUIREMENTS}, which lacks {', '.join(unlisted)} of"
-                    f" {PYPROJECT}; update it, or delete it"
-                )
+            # uv's export doesn't say which index a package came from.
+            bundle.warnings += [warning for warning, _ in pyproject.find_indexes(folder)]
         return
 
-    project = Project(folder)
-    if not project.exists:
-        return
-
-    bundle.files[REQUIREMENTS], warnings = project.export(extras)
-    bundle.warnings += [*warnings, *project.check_settings()]
-    bundle.is_from_pyproject = True
-    bundle.left_out.pop(PYPROJECT, None)
+    text, warnings = pyproject.copy_dependencies(folder)
+    if text:
+        bundle.files[REQUIREMENTS] = text
+        bundle.warnings += warnings
+        bundle.is_from_pyproject = True
+        bundle.left_out.pop(PYPROJECT, None)
 
 
 def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:

@@ -78,7 +78,6 @@ def _format_options(arguments: argparse.Namespace) -> str:
         words.append("--no-code")
     else:
         words += [f"--include={pattern}" for pattern in arguments.include]
-        words += [f"--extra={extra}" for extra in arguments.extra]
     return logs.printable(shlex.join(words))
 
 
@@ -94,7 +93,7 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
 
     libraries = imports.libraries()  # Before we import more of our own.
     output = os.fstat(sys.stdout.fileno())
-    code = bundle.collect(Path.cwd(), arguments.include, output, arguments.extra, imports.files())
+    code = bundle.collect(Path.cwd(), arguments.include, output, imports.files())
     print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)
     warn(code.warnings)
     warn(imports.find_stale_copy(module, sources))
@@ -145,13 +144,6 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     )
     code.add_argument(
         "--no-code", action="store_true", help="leave out the code, for an image that has it"
-    )
-    command.add_argument(
-        "--extra",
-        metavar="NAME",
-        action="append",
-        default=[],
-        help="also install these optional dependencies of pyproject.toml; repeatable",
     )
 
 

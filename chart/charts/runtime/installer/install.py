@@ -190,17 +190,6 @@ class Environment:
             raise InstallError(explain(result.stdout + result.stderr, subject, self.index))
 
 
-def check_python(file: Path) -> None:
-    """Raise InstallError if `workers values` has noted that the project needs another Python."""
-    python = sysconfig.get_python_version()
-    note = re.search(r"^# requires-python excludes (.*)", file.read_text(errors="replace"), re.M)
-    if note and python in note[1].split():
-        raise InstallError(
-            f"the image has Python {python}, which pyproject.toml excludes: widen requires-python, "
-            "or change reconciler.image.tag, or the base of your worker image"
-        )
-
-
 def check_requirements(file: Path, parents: tuple[Path, ...] = ()) -> None:
     """Raise InstallError for a line that would undo our options, also behind -r or -c."""
     for number, line in _logical_lines(file):
@@ -290,8 +279,6 @@ def install(environment: Environment, *, workers: bool, requirements: Path | Non
     marker = environment.folder / "installed"
     if marker.exists():
         return "the packages are already installed"
-    if requirements:
-        check_python(requirements)
 
     start = time.monotonic()
     environment.create()

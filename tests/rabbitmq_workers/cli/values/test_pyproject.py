@@ -8,9 +8,7 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from devcluster import CHART, REPOSITORY
 from rabbitmq_workers.cli.values.bundle import Bundle, collect
-from rabbitmq_workers.cli.values.pyproject import DEFAULT_PYTHON
 from rabbitmq_workers.errors import ConfigError
 
 POETRY = "[tool.poetry.dependencies]\n"
@@ -22,9 +20,9 @@ def project(*dependencies: str) -> str:
     return f'[project]\nname = "My_Shop"\ndependencies = {json.dumps(dependencies)}\n'
 
 
-def bundle(folder: Path, pyproject: str, *extras: str) -> Bundle:
+def bundle(folder: Path, pyproject: str) -> Bundle:
     (folder / "pyproject.toml").write_text(pyproject)
-    return collect(folder, extras=extras)
+    return collect(folder)
 
 
 def installed(code: Bundle) -> list[Requirement]:
@@ -42,29 +40,20 @@ def test_dependencies_keep_their_extras_and_markers_and_groups_stay_out(tmp_path
     assert list(code.report()) == ["Shipping:", "  requirements.txt, from pyproject.toml"]
 
 
-def test_extras_that_name_the_project_are_expanded_and_never_asked_of_the_index(
-    tmp_path: Path,
-) -> None:
-    extras = """[project.optional-dependencies]
-        all = ["my-shop[Pdf_Files]; os_name == 'posix'", "my-shop[all]"]
-        pdf-files = ["pypdf", "six; python_version < '3.12'"]
-    """
-    assert installed(bundle(tmp_path, project() + extras, "all")) == [
-        Requirement("pypdf; os_name == 'posix'"),
-        Requirement("six; os_name == 'posix' and python_version < '3.12'"),
-    ]
-    with pytest.raises(ConfigError, match="has no extra 'al'; it lists all, pdf-files"):
-        collect(tmp_path, extras=["al"])
-
-
 @pytest.mark.parametrize(
-    ("table", "command"),
-    [(POETRY, "poetry export .* --extras pdf$"), (UV, "uv export .* --extra pdf$")],
+    "settings",
+    [
+        'requires-python = ">=3.12"\ndynamic = ["version"]',
+        "[tool.uv]\npackage = false",
+        "[tool.pdm]\ndistribution = false",
+        '[tool.poetry]\npackage-mode = false\n[tool.poetry.group.dev.dependencies]\nb = "^1"',
+        POETRY + 'python = "^3.11"',
+    ],
 )
-def test_export_command_keeps_the_extras(tmp_path: Path, table: str, command: str) -> None:
-    text = project() + 'optional-dependencies.pdf = ["a"]\n' + table + 'a = {git = "https://a/a"}'
-    with pytest.raises(ConfigError, match=command):
-        bundle(tmp_path, text, "pdf")
+def test_settings_that_name_no_origin_are_no_obstacle(tmp_path: Path, settings: str) -> None:
+    (tmp_path / "uv.toml").write_text("native-tls = true")
+    code = bundle(tmp_path, project("a") + settings)
+    assert (installed(code), code.warnings) == ([Requirement("a")], [])
 
 
 def test_source_of_a_package_that_pods_do_not_need_is_no_obstacle(tmp_path: Path) -> None:
@@ -73,21 +62,49 @@ def test_source_of_a_package_that_pods_do_not_need_is_no_obstacle(tmp_path: Path
 
 
 @pytest.mark.parametrize(
-    ("text", "warning"),
+    ("file", "text", "tool"),
     [
-        (DYNAMIC + POETRY + 'a = "^1"\nb = {optional = true}', "lacks a of pyproject.toml"),
-        (POETRY + 'python = "~3.12"', "skip what Poetry exports unless ~3.12 includes it"),
-        (POETRY + 'python = "^3.14"', "unless ^3.14 includes it"),
-        (POETRY + 'python = ">=3.11,<3.13"', "unless >=3.11,<3.13 includes it"),
-        (project() + '[[tool.uv.index]]\nurl = "https://a"', "pods ignore tool.uv.index"),
+        ("pyproject.toml", '[[tool.uv.index]]\nurl = "https://hunter2@a"', "uv"),
+        ("pyproject.toml", '[tool.uv]\nindex-url = "https://a"', "uv"),
+        ("pyproject.toml", '[tool.uv]\nextra-index-url = ["https://a"]', "uv"),
+        ("pyproject.toml", '[tool.uv]\nfind-links = ["wheels"]', "uv"),
+        ("uv.toml", '[[index]]\nurl = "https://a"', "uv"),
+        ("pyproject.toml", '[[tool.poetry.source]]\nurl = "https://a"', "poetry"),
+        ("pyproject.toml", '[[tool.pdm.source]]\nurl = "https://a"', "pdm"),
+        ("pdm.toml", '[pypi.own]\nurl = "https://a"', "pdm"),
     ],
 )
-def test_what_an_export_may_have_lost_gets_a_warning(
-    tmp_path: Path, text: str, warning: str
+def test_own_index_is_refused_and_still_gets_a_warning_after_the_export(
+    tmp_path: Path, file: str, text: str, tool: str
 ) -> None:
-    (tmp_path / "requirements.txt").write_text("# exported")
-    (printed,) = bundle(tmp_path, text).warnings
-    assert warning in printed
+    (tmp_path / "pyproject.toml").write_text(project("a"))
+    with (tmp_path / file).open("a") as settings:
+        settings.write(text)
+
+    with pytest.raises(ConfigError, match=f"^{file}: .*packageIndex.url.* {tool} export") as error:
+        collect(tmp_path)
+    assert "hunter2" not in str(error.value)
+
+    (tmp_path / "requirements.txt").write_text("a==1")
+    (warning,) = collect(tmp_path).warnings
+    assert "workerDefaults.packageIndex.url" in warning
+
+
+@pytest.mark.parametrize(
+    "settings", [UV + "a = {workspace = true}", '[[tool.uv.index]]\nurl = "https://a"']
+)
+def test_origin_in_a_parent_folder_is_refused_only_if_that_is_a_workspace(
+    tmp_path: Path, settings: str
+) -> None:
+    member = tmp_path / "services/shop"
+    member.mkdir(parents=True)
+    for unrelated in (settings, "[broken"):
+        (tmp_path / "pyproject.toml").write_text(unrelated)
+        assert installed(bundle(member, project("a"))) == [Requirement("a")]
+
+    (tmp_path / "pyproject.toml").write_text(f"[tool.uv.workspace]\n{settings}")
+    with pytest.raises(ConfigError, match="uv export"):
+        collect(member)
 
 
 @pytest.mark.parametrize(
@@ -107,9 +124,9 @@ def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: s
     ("text", "error"),
     [
         ("[project", "expected a TOML file"),
-        (DYNAMIC, "the dependencies are dynamic"),
+        (DYNAMIC, "the dependencies are dynamic.* uv export"),
+        (project("my-shop[pdf]"), "its own extras.* uv export"),
         ('[project]\ndependencies = "a"', "project.dependencies is of type str; expected list"),
-        ('[project]\nrequires-python = "3.12"', "can't read the versions of Python"),
         (project("a", "https://hunter2@example.com"), r"dependencies\[1\] is invalid"),
         (project("a @ file:///a"), "a: pods can't install a local path"),
         (project("a @ {root:uri}/a"), "a: pods can't install a local path"),
@@ -134,10 +151,6 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
 @pytest.mark.parametrize(
     ("text", "warning"),
     [
-        (project() + 'requires-python = ">=3.14"', "set reconciler.image.tag to 3.14-slim"),
-        (project() + 'requires-python = "==3.12.4"', "set reconciler.image.tag to 3.12-slim"),
-        (project() + 'requires-python = "<3.10"', "workers support 3.11 to 3.14"),
-        (project("a") + '[tool.uv]\nfind-links = ["wheels"]', "pods ignore tool.uv.find-links"),
         (project("a @ http://host/a.tar.gz"), "a: each pod runs this URL's build code"),
         (project("a @ git+https://host/a"), "the default images have no git"),
     ],
@@ -145,17 +158,6 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
 def test_what_may_differ_in_a_pod_gets_a_warning(tmp_path: Path, text: str, warning: str) -> None:
     (printed,) = bundle(tmp_path, text).warnings
     assert warning in printed
-
-
-@pytest.mark.parametrize("versions", ["^3.9", "^3.13", ">=3.11", ">=3.11,<4.0"])
-def test_python_range_that_poetry_writes_gets_no_warning(tmp_path: Path, versions: str) -> None:
-    (tmp_path / "requirements.txt").write_text("# exported")
-    assert not bundle(tmp_path, f'{POETRY}python = "{versions}"').warnings
-
-
-def test_settings_file_of_uv_gets_a_warning_since_it_may_name_an_index(tmp_path: Path) -> None:
-    (tmp_path / "uv.toml").write_text('[[index]]\nurl = "https://a"')
-    assert "pods ignore uv.toml" in bundle(tmp_path, project("a")).warnings[0]
 
 
 def test_lock_file_gets_a_warning_until_it_is_exported(tmp_path: Path) -> None:
@@ -166,15 +168,9 @@ def test_lock_file_gets_a_warning_until_it_is_exported(tmp_path: Path) -> None:
     assert collect(tmp_path).warnings == []
 
 
-def test_requirements_file_wins_and_what_it_lacks_is_named(tmp_path: Path) -> None:
-    (tmp_path / "requirements.txt").write_text("Typing_Extensions==4")
-
-    code = bundle(tmp_path, project("typing-extensions", "httpx", "rabbitmq-workers"))
-
-    assert code.files == {"requirements.txt": "Typing_Extensions==4"}
-    assert "requirements.txt, which lacks httpx of pyproject.toml" in code.warnings[0]
-    with pytest.raises(ConfigError, match=r"^--extra needs"):
-        collect(tmp_path, extras=["pdf"])
+def test_requirements_file_wins(tmp_path: Path) -> None:
+    (tmp_path / "requirements.txt").write_text("six")
+    assert bundle(tmp_path, project("httpx")).files == {"requirements.txt": "six"}
 
 
 def test_pyproject_that_only_configures_tools_adds_nothing(tmp_path: Path) -> None:
@@ -204,8 +200,3 @@ def test_local_path_in_the_requirements_is_refused(tmp_path: Path, line: str) ->
 def test_url_that_runs_build_code_gets_a_warning(tmp_path: Path, line: str, builds: bool) -> None:
     (tmp_path / "requirements.txt").write_text(line)
     assert ("runs this URL's build code" in str(collect(tmp_path).warnings)) == builds
-
-
-def test_default_python_is_that_of_both_images() -> None:
-    for file in (CHART / "Chart.yaml", REPOSITORY / "apps/Dockerfile"):
-        assert f"library/python:{DEFAULT_PYTHON}-slim" in file.read_text()
