@@ -142,8 +142,9 @@ class App:
     Handlers run in other threads or tasks, so share pools with them, not thread-bound connections
     or context variables.
 
-    `message_context` returns a context manager that wraps each handler call, such as a
-    transaction. If it fails, so does the message. It can't suppress a handler's exception.
+    `message_context` returns a context manager that wraps each handler call, such as Flask's app
+    context. If it fails, so does the message. It can't suppress a handler's exception. Don't make
+    it a transaction: a rollback can't take back what the handler has mailed or published.
 
     Both may be generators that yield once. `lifespan` may take the app, and `message_context` the
     Message, or the list of a batch.

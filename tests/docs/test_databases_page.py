@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import json
 import os
 import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
+from uuid import uuid4
 
 import asyncpg  # type: ignore[import-untyped]
 import pytest
+from pika import BasicProperties
 
 from rabbitmq_workers.testing import MemoryBroker
-from tests.docs.guide import File, read_page, steps
+from tests.docs.guide import File, read_files, read_page
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.postgres import Postgres
@@ -27,11 +30,11 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 PAGE = read_page("guides/workers/databases.md")
-APPS = {step.name: step.text for step in steps(PAGE) if isinstance(step, File)}
-CUT_CONNECTIONS = """
-select pg_terminate_backend(pid) from pg_stat_activity
-where pid <> pg_backend_pid() and backend_type = 'client backend'
+RECIPES = read_files("guides/workers/databases.md")
+OTHER_CONNECTIONS = """
+from pg_stat_activity where pid <> pg_backend_pid() and backend_type = 'client backend'
 """
+REPORT = "select status, percent, result from reports_report"
 DJANGO_PROJECT = {
     "store/__init__.py": "",
     "store/models.py": """\
@@ -51,13 +54,71 @@ DATABASES = {"default": {
 }}
 """,
 }
-DJANGO_TESTS = f"""\
+# What the page leaves to the reader. The job stalls where a variable says, for a test to step in.
+OWN_FILES = DJANGO_PROJECT | {
+    "imports/__init__.py": "",
+    "reports/__init__.py": "",
+    "store/settings.py": DJANGO_PROJECT["store/settings.py"]
+    + """\
+INSTALLED_APPS += ["imports", "reports"]
+DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+EMAIL_BACKEND = "store.mail.Backend"
+""",
+    "store/models.py": """\
+from django.db import models
+class Booking(models.Model):
+    id = models.IntegerField(primary_key=True)
+    item = models.TextField()
+    is_reminded = models.BooleanField(db_default=False)
+    class Meta:
+        db_table = "orders"
+""",
+    "store/mail.py": """\
+import os, pathlib, time
+from django.core.mail.backends.base import BaseEmailBackend
+
+def stall(moment):
+    if moment == os.environ.get("STALL"):
+        pathlib.Path(os.environ["FOLDER"], "stalled").touch()
+        while not pathlib.Path(os.environ["FOLDER"], "resume").exists():
+            time.sleep(0.02)
+
+class Backend(BaseEmailBackend):
+    def send_messages(self, mails):
+        stall(f"before {mails[0].subject}")
+        with pathlib.Path(os.environ["FOLDER"], "mails").open("a") as sent:
+            print(mails[0].subject, file=sent)
+        stall(f"after {mails[0].subject}")
+""",
+    "reports/sales.py": """\
+import os
+from store.mail import stall
+
+def count_sales(month):
+    stall(f"month {month}")
+    if os.environ.get("BROKEN"):
+        raise ValueError
+    return 10 * month
+""",
+}
+START_REPORT = """\
+import time, worker
+from django.db import transaction
+from reports.tasks import start_report
+
+with transaction.atomic():
+    start_report()
+    time.sleep(0.3)  # A message that is sent too early overtakes the commit.
+"""
+DJANGO_TESTS = """\
+from django.db import transaction
 from django.test import TestCase
 from rabbitmq_workers import App, publish
 from rabbitmq_workers.testing import MemoryBroker
-from shop import Booking, Order, app, transaction
-
-{PAGE[PAGE.index("class BookingTest") :].partition("```")[0]}
+from imports.tasks import import_order
+from jobs import app
+from store.models import Booking
+from store.tasks import book
 
 mixed = App()
 
@@ -81,8 +142,9 @@ class FixturesTest(TestCase):
         Booking.objects.create(id=1, item="teapot")
 
     def test_handler_sees_the_fixture(self):
-        with MemoryBroker(app) as broker:
-            assert broker.deliver("orders", [Order(id=1, item="cup")]).acked
+        with MemoryBroker(app):
+            book.send(1, "cup")
+            import_order.send(1, "cup")
         assert Booking.objects.get().item == "teapot"
 
     def test_both_kinds_in_a_plain_test(self):
@@ -105,7 +167,6 @@ class LastTest(TestCase):
 def postgres(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Postgres]:
     database = Postgres(tmp_path_factory.mktemp("postgres"))
     database.start()
-    database.execute(PAGE.partition("```sql\n")[2].partition("```")[0])
     yield database
     database.stop()
 
@@ -118,34 +179,171 @@ def queue(broker: Broker) -> Iterator[WorkerHarness]:
     harness.end()
 
 
-def write_project(folder: Path, files: dict[str, str]) -> None:
-    for file, text in (files | DJANGO_PROJECT).items():
-        (folder / file).parent.mkdir(exist_ok=True)
-        (folder / file).write_text(text)
+class Shop:
+    """The page's files in a folder, with an empty database and a virtual host of their own."""
+
+    def __init__(self, folder: Path, postgres: Postgres, broker: Broker) -> None:
+        self.folder = folder
+        self.broker = broker
+        self.workers: list[WorkerProcess] = []
+        self._environment = {
+            "PYTHONPATH": str(folder),
+            "FOLDER": str(folder),
+            "DJANGO_SETTINGS_MODULE": "store.settings",
+            "PGPORT": str(postgres.port),
+            "MQ_URL": broker.url(),
+        }
+
+    def python(self, *words: str) -> str:
+        """Run Python in the project, and return its standard error."""
+        done = subprocess.run(
+            [sys.executable, *words],
+            cwd=self.folder,
+            env=os.environ | self._environment,
+            capture_output=True,
+            text=True,
+            timeout=120,
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stderr
+
+    def start(self, module: str = "worker", **environment: str) -> WorkerProcess:
+        """Start a worker that retries quickly, and wait until it consumes."""
+        settings = {"health_port": 0, "backoff": 0.2}
+        worker = WorkerProcess(
+            f"run {module}:app", settings, None, **self._environment, **environment
+        )
+        self.workers.append(worker)
+        worker.wait_for("connected")
+        return worker
+
+    def send(self, queue: str, task: str | None, *calls: dict[str, Any]) -> None:
+        """Publish a message for each call."""
+        with self.broker.channel() as channel:
+            channel.confirm_delivery()
+            for call in calls:
+                channel.basic_publish("", queue, json.dumps(call), BasicProperties(type=task))
+
+    def mails(self) -> list[str]:
+        """Return the subjects of the mails that were sent."""
+        return (self.folder / "mails").read_text().splitlines()
+
+    def wait_until_stalled(self) -> None:
+        """Wait until a job has reached the moment in STALL."""
+        wait_until((self.folder / "stalled").exists)
 
 
-def test_handlers_share_the_transaction_of_a_django_test_case(
-    postgres: Postgres, tmp_path: Path
+@pytest.fixture
+def shop(tmp_path: Path, postgres: Postgres, broker: Broker) -> Iterator[Shop]:
+    for name, text in (OWN_FILES | RECIPES | {"mails": ""}).items():
+        File(name, text).write(tmp_path)
+    postgres.execute("drop schema public cascade; create schema public")
+
+    own = copy.copy(broker)
+    own.vhost = uuid4().hex
+    broker.add_vhost(own.vhost)
+    for name in ("orders", "mail", "imports", "reports"):
+        own.declare(name, x_queue_type="quorum")
+
+    shop = Shop(tmp_path, postgres, own)
+    yield shop
+    for worker in shop.workers:
+        worker.end()
+    broker.delete_vhost(own.vhost)
+
+
+@pytest.fixture
+def django_shop(shop: Shop) -> Shop:
+    shop.python("-m", "django", "migrate", "--run-syncdb")
+    return shop
+
+
+def wait_for_rows(postgres: Postgres, query: str, *rows: tuple[object, ...]) -> None:
+    wait_until(lambda: postgres.execute(query) == list(rows), every_s=0.1)
+
+
+def test_handlers_share_the_transaction_of_a_django_test_case(shop: Shop) -> None:
+    (shop.folder / "test_shop.py").write_text(DJANGO_TESTS)
+    assert "Ran 5 tests" in shop.python("-m", "django", "test", "--noinput")
+
+
+@pytest.mark.parametrize(
+    ("pool", "moment", "repeated"),
+    [("threads", "before", []), ("threads", "after", [38]), ("processes", "before", [])],
+)
+def test_django_job_that_gets_sigterm_repeats_only_a_mail_that_is_sent_and_not_yet_marked(
+    django_shop: Shop, postgres: Postgres, pool: str, moment: str, repeated: list[int]
 ) -> None:
-    write_project(tmp_path, {"shop.py": APPS["with_django.py"], "test_shop.py": DJANGO_TESTS})
+    postgres.execute("insert into orders select generate_series(1, 60), 'cup'")
+    stall = f"{moment} Order 38 is due"
+    first = django_shop.start(MQ_POOL=pool, MQ_SHUTDOWN_TIMEOUT="1", STALL=stall)
+    django_shop.send("mail", "remind", {})
+    django_shop.wait_until_stalled()
 
-    done = subprocess.run(
-        [sys.executable, "-m", "django", "test", "--settings=store.settings", "--noinput"],
-        cwd=tmp_path,
-        env={**os.environ, "PGPORT": str(postgres.port)},
-        capture_output=True,
-        text=True,
-        timeout=120,
+    first.stop()
+    django_shop.start()
+    wait_for_rows(postgres, "select count(*) from orders where is_reminded", (60,))
+
+    expected = [f"Order {number} is due" for number in [*range(1, 61), *repeated]]
+    assert sorted(django_shop.mails()) == sorted(expected)
+
+
+def test_django_task_that_is_sent_after_an_insert_finds_its_row(django_shop: Shop) -> None:
+    worker = django_shop.start()
+
+    django_shop.send("orders", "book", *({"id": each, "item": "cup"} for each in range(50)))
+    wait_until(lambda: len(django_shop.mails()) == 50)
+
+    assert worker.stop() == 0
+    assert worker.find("failed") == []
+
+
+def test_django_connection_is_closed_after_a_task_unless_the_settings_keep_it(
+    django_shop: Shop, postgres: Postgres
+) -> None:
+    File("store/settings.py", 'DATABASES["default"]["CONN_MAX_AGE"] = 0', True).write(
+        django_shop.folder
     )
+    worker = django_shop.start(MQ_RETRIES="0")
 
-    assert done.returncode == 0, done.stderr
-    assert "Ran 5 tests" in done.stderr
+    django_shop.send("mail", "confirm", {"id": 404})
+    worker.until(lambda: "DoesNotExist" in str(worker.lines), "a failure")
+
+    wait_for_rows(postgres, f"select pid {OTHER_CONNECTIONS}")
+
+
+def test_report_shows_its_progress_then_its_result_and_ignores_a_duplicate(
+    django_shop: Shop, postgres: Postgres
+) -> None:
+    worker = django_shop.start(STALL="month 7")
+    django_shop.python("-c", START_REPORT)
+    django_shop.wait_until_stalled()
+    assert postgres.execute(REPORT) == [("running", 50, None)]
+
+    (django_shop.folder / "resume").touch()
+    done = ("done", 100, list(range(10, 130, 10)))
+    wait_for_rows(postgres, REPORT, done)
+    assert worker.stop() == 0
+    assert worker.find("failed") == []
+
+    django_shop.send("reports", "build_report", {"id": 1})
+    assert django_shop.start(BROKEN="1", MQ_COUNT="1").exit_code() == 0
+    assert postgres.execute(REPORT) == [done]
+
+
+@pytest.mark.parametrize("fault", [{"BROKEN": "1"}, {"STALL": "month 1", "MQ_TIMEOUT": "1"}])
+def test_report_that_raises_or_times_out_is_marked_as_failed(
+    django_shop: Shop, postgres: Postgres, fault: dict[str, str]
+) -> None:
+    django_shop.python("-c", START_REPORT)
+    django_shop.start(MQ_RETRIES="0", **fault)
+    wait_for_rows(postgres, REPORT, ("failed", 0, None))
 
 
 def test_async_handler_uses_the_connection_of_an_async_test(postgres: Postgres) -> None:
     async def run_test() -> list[str]:
         connection = await asyncpg.connect(postgres.url)
-        await connection.execute("begin; delete from orders")
+        await connection.execute("begin; create temporary table orders (id integer, item text)")
 
         async def book(item: str) -> None:
             await connection.execute("insert into orders values (1, $1)", item)
@@ -160,45 +358,45 @@ def test_async_handler_uses_the_connection_of_an_async_test(postgres: Postgres) 
     assert asyncio.run(run_test()) == ["cup"]
 
 
-@pytest.mark.parametrize("name", APPS)
+@pytest.mark.parametrize(
+    ("module", "queue", "task", "pool"),
+    [
+        ("with_sqlalchemy", "orders", None, "threads"),
+        ("with_asyncpg", "orders", None, "threads"),
+        ("worker", "orders", "book", "threads"),
+        ("worker", "orders", "book", "processes"),
+        ("worker", "imports", "import_order", "threads"),
+    ],
+)
 def test_app_books_every_order_once_across_cut_connections_and_a_restart(
-    name: str, postgres: Postgres, queue: WorkerHarness, tmp_path: Path
+    module: str, queue: str, task: str | None, pool: str, postgres: Postgres, shop: Shop
 ) -> None:
     def publish(first: int) -> None:
         numbers = [*range(first, first + 10), first]  # The last is a duplicate.
-        queue.publish(*(json.dumps({"id": each, "item": "cup"}).encode() for each in numbers))
+        shop.send(queue, task, *({"id": each, "item": "cup"} for each in numbers))
 
-    def wait_for_rows(count: int) -> None:
-        wait_until(
-            lambda: postgres.execute("select count(*) from orders") == [(count,)], every_s=0.1
-        )
+    if module == "worker":
+        shop.python("-m", "django", "migrate", "--run-syncdb")
+    else:
+        postgres.execute(PAGE.partition("```sql\n")[2].partition("```")[0])
+    scheme = "postgresql+psycopg" if "sqlalchemy" in module else "postgresql"
+    url = postgres.url.replace("postgresql", scheme)
+    worker = shop.start(module, DATABASE_URL=url, MQ_POOL=pool)
+    count = "select count(*) from orders"
 
-    source = APPS[name].replace('consumer("orders"', f"consumer({queue.queue!r}")
-    write_project(tmp_path, {"shop.py": source})
-    postgres.execute("delete from orders")
-    scheme = "postgresql+psycopg" if "sqlalchemy" in name else "postgresql"
-    worker = WorkerProcess(
-        "run shop:app",
-        {"url": queue.broker.url(), "health_port": 0, "backoff": 0.2},
-        PYTHONPATH=str(tmp_path),
-        DATABASE_URL=postgres.url.replace("postgresql", scheme),
-        DJANGO_SETTINGS_MODULE="store.settings",
-        PGPORT=str(postgres.port),
-    )
-    try:
-        worker.wait_for("connected")
-        publish(0)
-        wait_for_rows(10)
-        assert postgres.execute(CUT_CONNECTIONS)
-        publish(10)
-        wait_for_rows(20)
-        postgres.stop()
-        failures = len(worker.find("failed"))
-        publish(20)
-        worker.until(lambda: len(worker.find("failed")) > failures, "a failure")
-        postgres.start()
-        wait_for_rows(30)
-        assert worker.stop() == 0
-    finally:
-        worker.end()
-    assert queue.dead_letters == 0
+    publish(0)
+    wait_for_rows(postgres, count, (10,))
+
+    assert postgres.execute(f"select pg_terminate_backend(pid) {OTHER_CONNECTIONS}")
+    publish(10)
+    wait_for_rows(postgres, count, (20,))
+
+    postgres.stop()
+    failures = len(worker.find("failed"))
+    publish(20)
+    worker.until(lambda: len(worker.find("failed")) > failures, "a failure")
+    postgres.start()
+    wait_for_rows(postgres, count, (30,))
+
+    assert worker.stop() == 0
+    assert worker.find("dead_lettered") == []
