@@ -1,4 +1,4 @@
-"""The Django and Flask recipes of docs/guides/workers/from-celery.md work as written."""
+"""The Flask recipe of docs/guides/workers/from-celery.md works as written."""
 
 from __future__ import annotations
 
@@ -10,33 +10,6 @@ from tests.docs.guide import File, read_files
 from tests.rabbitmq_workers import program
 
 RECIPES = read_files("guides/workers/from-celery.md")
-DJANGO_PROJECT = {
-    "worker.py": RECIPES["worker.py"],
-    "jobs.py": "from rabbitmq_workers import App\napp = App()\n",
-    "store/settings.py": """\
-INSTALLED_APPS = ["store"]
-DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}}
-""",
-    "store/__init__.py": "",
-    "store/models.py": """\
-from django.db import models
-class Booking(models.Model):
-    item = models.TextField()
-""",
-    "store/tasks.py": RECIPES["store/tasks.py"],
-}
-CONFIRM_A_BOOKING = """\
-from rabbitmq_workers.testing import MemoryBroker
-from worker import app
-
-from django.core.management import call_command
-from store.models import Booking
-call_command("migrate", run_syncdb=True, verbosity=0)
-booking = Booking.objects.create(item="cup")
-
-with MemoryBroker(app) as broker:
-    broker.publish({"booking": booking.id}, "mail", type="confirm")
-"""
 FLASK_PROJECT = {
     "jobs.py": RECIPES["jobs.py"],
     "web.py": """\
@@ -48,35 +21,26 @@ def create_app():
     "worker.py": """\
 from flask import current_app
 from jobs import app
-@app.consumer("orders")
+@app.task("orders")
 def book(item: str) -> None:
     print("booked", item, "in", current_app.name)
 """,
 }
 ORDER_A_CUP = """\
 from rabbitmq_workers.testing import MemoryBroker
-from worker import app
+from worker import app, book
 print("imported")
-with MemoryBroker(app) as broker:
-    broker.publish("cup", "orders")
+with MemoryBroker(app):
+    book.send("cup")
 """
 
 
-def run_script(script: str, folder: Path, project: dict[str, str]) -> list[str]:
-    """Write a project, and return the lines that a script prints in it."""
-    for name, text in project.items():
-        File(name, text).write(folder)
+def test_flask_app_is_created_after_the_import_and_is_the_tasks_context(tmp_path: Path) -> None:
+    for name, text in FLASK_PROJECT.items():
+        File(name, text).write(tmp_path)
 
-    variables = program.environment(DJANGO_SETTINGS_MODULE="store.settings")
-    command = [sys.executable, "-c", script]
-    printed = subprocess.check_output(command, cwd=folder, env=variables, text=True, timeout=60)
-    return printed.splitlines()
+    command = [sys.executable, "-c", ORDER_A_CUP]
+    variables = program.environment()
+    printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True, timeout=60)
 
-
-def test_django_worker_finds_the_tasks_of_installed_apps(tmp_path: Path) -> None:
-    assert run_script(CONFIRM_A_BOOKING, tmp_path, DJANGO_PROJECT) == ["confirmed cup"]
-
-
-def test_flask_app_is_created_after_the_import_and_is_the_handlers_context(tmp_path: Path) -> None:
-    printed = run_script(ORDER_A_CUP, tmp_path, FLASK_PROJECT)
-    assert printed == ["imported", "opened the database", "booked cup in shop"]
+    assert printed.splitlines() == ["imported", "opened the database", "booked cup in shop"]

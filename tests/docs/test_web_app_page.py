@@ -18,7 +18,7 @@ from tests.support.postgres import Postgres
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 RECIPES = read_files("guides/workers/web-app.md")
-TASKS = read_files("guides/workers/from-celery.md")["store/tasks.py"]
+TASKS = read_files("guides/workers/databases.md")["store/tasks.py"]
 # It lasts long enough for a second process to begin it too, unless that waits for the lock.
 MIGRATION = """\
 from django.db import migrations
@@ -78,4 +78,4 @@ def test_simultaneous_migrations_succeed_and_only_a_committed_order_is_published
 
     assert start("-c", REQUESTS).wait() == 0
     assert postgres.execute("select id from orders") == [(2,)]
-    assert [body for _, body in queue.fetch(queue.queue)] == [b'{"booking":2}']
+    assert [body for _, body in queue.fetch(queue.queue)] == [b'{"id":2}']
