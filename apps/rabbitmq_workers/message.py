@@ -41,7 +41,15 @@ class Message:
         ```
     """
 
-    __slots__ = ("attempt", "body", "exchange", "properties", "redelivered", "routing_key")
+    __slots__ = (
+        "attempt",
+        "body",
+        "exchange",
+        "is_last_attempt",
+        "properties",
+        "redelivered",
+        "routing_key",
+    )
 
     def __init__(
         self,
@@ -51,11 +59,15 @@ class Message:
         content_type: str | None = None,
         headers: Mapping[str, Any] | None = None,
         attempt: int = 1,
+        is_last_attempt: bool = False,
     ) -> None:
         """Create a message, for example to test a handler."""
         self.body = body
         self.attempt = attempt
         """1 for the first attempt, 2 for the first retry. Crashes and shutdowns don't count."""
+        self.is_last_attempt = is_last_attempt
+        """True if a failure now makes it a dead letter. In a batch of several it is False: if that
+        fails, each message runs alone before it becomes one."""
         self.redelivered = redelivered
         """True if the broker may have delivered it before."""
         self.exchange = self.routing_key = ""
@@ -72,6 +84,7 @@ class Message:
         message.body, message.attempt, message.redelivered = body, 1, method.redelivered
         message.exchange, message.routing_key = method.exchange, method.routing_key
         message.properties = properties
+        message.is_last_attempt = False
         return message
 
     @property

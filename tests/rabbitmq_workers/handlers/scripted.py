@@ -68,6 +68,8 @@ def finish(message: Message) -> None:
             raise ConnectionError("the database restarts")
         case b"later" if message.attempt == 1:
             raise Retry(after=RETRY_AFTER)
+        case b"pending":
+            raise Retry(after=1)
         case b"reject":
             raise Reject("no such shop")
         case b"crash":
@@ -80,7 +82,8 @@ def finish(message: Message) -> None:
 def logged(message: Message) -> Iterator[None]:
     """Log the start, fail if the body says so, and log the end."""
     body = message.body.decode(errors="replace")
-    logs.event("started", body=body, attempt=message.attempt, at=time.time())
+    is_last = message.is_last_attempt
+    logs.event("started", body=body, attempt=message.attempt, is_last=is_last, at=time.time())
     is_handled = False
     try:
         yield

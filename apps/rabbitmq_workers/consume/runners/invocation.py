@@ -148,6 +148,10 @@ class Invocation:
         if watch := current_watch.get():
             watch.start()
 
+        if len(call.messages) == 1:  # A larger batch that fails is split, and makes no dead letter.
+            [message] = call.messages
+            message.is_last_attempt = self.reporter.policy.is_last(message.attempt)
+
         if self._context is None:
             return self._call_handler(call)
 
