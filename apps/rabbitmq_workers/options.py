@@ -105,7 +105,8 @@ class QueueOptions(ConsumerOptions, total=False):
     """Routing key for dead letters; without an exchange, a queue's name."""
 
     throttle_rate: Annotated[float, Field(default=20, ge=0, allow_inf_nan=False)]
-    """Attempts per second after ten failures in a row; 0: no limit."""
+    """Attempts per second in an outage: after ten failures and ten more seconds without a success,
+    or ten failed last attempts; 0: no limit."""
 
 
 def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:

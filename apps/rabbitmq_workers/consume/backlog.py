@@ -13,6 +13,8 @@ from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 
 FAILURES_IN_A_ROW = 10
+GRACE_SECONDS = 10.0
+"""How long further failures run at full speed, so that good messages behind them are reached."""
 
 
 class Throttle:
@@ -27,18 +29,24 @@ class Throttle:
         """When the next attempt may start."""
         self._rate = rate
         self._queue = queue
-        self._failures = 0
+        self._failures = self._dead_letters = 0
+        """Both count from the last success."""
+        self._grace_ends_at = 0.0
 
-    def count(self, result: Result) -> None:
-        """Turn on after FAILURES_IN_A_ROW failures, and off with a success."""
+    def count(self, result: Result, is_last_attempt: bool) -> None:
+        """Turn on if failures outlast the grace or keep making dead letters, and off on success."""
         if result is Result.HANDLED:
-            self._failures = 0
+            self._failures = self._dead_letters = 0
             if self.is_on:
                 self.is_on = False
                 logs.event("unthrottled", queue=self._queue)
-        elif result.failed:
+        elif result.failed and self._rate and not self.is_on:
             self._failures += 1
-            if self._failures == FAILURES_IN_A_ROW and self._rate:
+            self._dead_letters += is_last_attempt
+            if self._failures <= FAILURES_IN_A_ROW:
+                self._grace_ends_at = monotonic() + GRACE_SECONDS
+
+            if self._dead_letters >= FAILURES_IN_A_ROW or monotonic() >= self._grace_ends_at:
                 self._turn_on()
 
     def admits(self) -> bool:
@@ -56,7 +64,7 @@ class Throttle:
 
     def _turn_on(self) -> None:
         self.is_on = True
-        detail = f"{FAILURES_IN_A_ROW} failures in a row: messages are slowed until one succeeds"
+        detail = f"{self._failures} failures in a row: messages are slowed until one succeeds"
         logs.event(
             "throttled", logging.WARNING, queue=self._queue, per_second=self._rate, detail=detail
         )

@@ -172,9 +172,10 @@ class Consumer(Role, ABC):
         self._metrics.count(handler, result, seconds)
 
         # The throttle saves retries. A handler that polls without a limit can't run out of them.
-        is_polling = result is Result.RETRY and self._dispatcher.policy(handler).has_no_limit
+        policy = self._dispatcher.policy(handler)
+        is_polling = result is Result.RETRY and policy.has_no_limit
         if not is_polling:
-            self._throttle.count(result)
+            self._throttle.count(result, policy.is_last(delivery.attempt))
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
 

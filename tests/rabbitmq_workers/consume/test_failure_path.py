@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 import struct
+from contextlib import ExitStack
 from datetime import datetime
 from typing import Any
 
@@ -15,6 +16,7 @@ from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.raw_headers import RawHeaders
 from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.broker import Broker
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")
@@ -54,12 +56,42 @@ def test_good_messages_overtake_the_retries_of_bad_ones(harness: WorkerHarness) 
     assert harness.dead_letters == 0
 
 
+@pytest.mark.parametrize(
+    "bodies",
+    [[b"bad"] * 100 + [b"good"], ([b"bad"] * 29 + [b"good"]) * 3],
+    ids=["a burst fails", "most traffic fails"],
+)
+def test_good_messages_are_not_throttled_behind_failing_ones(
+    harness: WorkerHarness, bodies: list[bytes]
+) -> None:
+    harness.declare_delay_queues()
+    harness.publish(*bodies)
+    consumer = start(harness, backoff=600)
+
+    consumer.until(lambda: len(handled(consumer)) == bodies.count(b"good"), "all good messages")
+    assert not consumer.find("throttled")
+
+
+@pytest.mark.parametrize("retries", [0, pytest.param(3, marks=pytest.mark.slow)])
+def test_outage_that_uses_up_the_retries_leaves_most_messages_in_the_queue(
+    harness: WorkerHarness, retries: int
+) -> None:
+    harness.publish(*[b"bad"] * 300)
+    consumer = start(harness, retries=retries)
+    consumer.until(lambda: len(consumer.find("dead_lettered")) >= 30, "some dead letters")
+
+    assert consumer.stop() == 0
+    starts = [line["at"] for line in consumer.find("started")]
+    assert starts[-1] - starts[-11] > 0.3, "ten attempts take half a second at the throttle's rate"
+    assert harness.dead_letters < 150
+    wait_until(lambda: harness.broker.depth(harness.queue) + harness.dead_letters == 300)
+
+
 def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
     harness: WorkerHarness,
 ) -> None:
-    harness.declare_delay_queues()
     harness.publish(*[b"bad"] * 12)
-    consumer = start(harness, backoff=600)
+    consumer = start(harness, retries=0)
     consumer.wait_for("throttled", per_second=20)
     consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "readiness")
     assert consumer.metric("throttled") == 1
@@ -69,21 +101,32 @@ def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
     assert len(consumer.find("started")) == 13, "a new subscription would deliver some twice"
 
 
-@pytest.mark.parametrize(
-    ("body", "retries", "is_throttled"),
-    [(b"later", -1, False), (b"later", 5, True), (b"bad", -1, True)],
-    ids=["Retry without a limit", "Retry with a limit", "error without a limit"],
-)
-def test_throttle_counts_every_failure_but_a_retry_without_a_limit(
-    harness: WorkerHarness, body: bytes, retries: int, is_throttled: bool
-) -> None:
-    harness.declare_delay_queues()
-    harness.publish(*[body] * 12, b"good")
-    consumer = start(harness, retries=retries, backoff=600)
-    consumer.wait_for("finished", body="good")
+@pytest.mark.slow
+def test_long_outage_is_throttled_unless_it_raises_retry_without_a_limit(broker: Broker) -> None:
+    def begin_outage(body: bytes, retries: int) -> WorkerProcess:
+        harness = WorkerHarness(broker)
+        harness.declare()
+        stack.callback(harness.end)
+        harness.declare_delay_queues()
+        harness.publish(*[body] * 12)
 
-    assert consumer.stop() == 0
-    assert bool(consumer.find("throttled")) == is_throttled
+        consumer = start(harness, retries=retries, backoff=1)
+        consumer.until(lambda: len(consumer.find("finished")) >= 12, "a failure of each")
+        return consumer
+
+    # The cases run side by side, since each takes ten seconds. The first has failed the longest.
+    with ExitStack() as stack:
+        polling = begin_outage(b"pending", retries=-1)
+        others = [
+            begin_outage(b"pending", retries=1000),
+            begin_outage(b"bad", retries=1000),
+            begin_outage(b"bad", retries=-1),
+        ]
+
+        for consumer in others:
+            consumer.wait_for("throttled")
+            assert not consumer.find("dead_lettered")
+        assert not polling.find("throttled")
 
 
 @pytest.mark.parametrize("runner", RUNNERS.values(), ids=list(RUNNERS))
@@ -115,6 +158,7 @@ def test_last_failure_is_recorded_on_dead_letter_and_reported_once(
     assert ["traceback" in line for line in consumer.find("failed")] == [True, False, False]
     assert 'raise KeyError("price")' in consumer.find("failed")[0]["traceback"]
     assert len(consumer.find("dead_lettered")) == 1
+    assert [line["is_last"] for line in consumer.find("started")] == [False, False, True]
     [event] = consumer.find("sentry")
     assert (event["type"], event["functions"][-1]) == ("KeyError", "finish")
     assert event["tags"] == {"queue": harness.queue, "handler": name}

@@ -32,9 +32,12 @@ def send_all(send: Callable[[Job], object]) -> None:
         sleep(POLL_SECONDS)
     WAITS.write_text("")
 
-    for _ in range(int(os.environ["BENCH_BAD"])):
-        send({"fails_after": float(os.environ["BENCH_FAILS_AFTER"])})
+    def send_bad(count: int) -> None:
+        for _ in range(count):
+            send({"fails_after": float(os.environ["BENCH_FAILS_AFTER"])})
 
+    send_bad(int(os.environ["BENCH_BAD"]))
     for _ in range(int(os.environ["BENCH_GOOD"])):
+        send_bad(int(os.environ["BENCH_BAD_PER_GOOD"]))
         send({"sent_at": time()})
         sleep(1 / float(os.environ["BENCH_PER_SECOND"]))
