@@ -122,12 +122,13 @@ def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
 
 
 def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
-    """Return the properties for a retry, a dead letter or a redrive, without earlier failures.
+    """Return the properties for a retry, a dead letter or a redrive, without earlier attempts.
 
+    A dead letter's cause stays, since a handler of dead letters needs it in its retries too.
     The copy must not expire, and the broker refuses a `user_id` that isn't the publisher's.
     """
     copy = copy_for_forwarding(encoded)
-    copy.drop_headers(headers.RETRIES, *headers.DEATHS, *headers.CAUSE)
+    copy.drop_headers(headers.RETRIES, *headers.DEATHS)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)
 

@@ -24,6 +24,8 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 LONGEST_TRACEBACK = 16 * 1024
 """Bytes."""
+KEEP_SECONDS = 600
+"""How long a message of NAME.dead waits for another attempt, once its retries have ended."""
 TAKEN_BACK = (
     "the broker took the message back, as it does after the queue's consumer timeout;"
     " give the handler a timeout and apply `workers values` or `workers definitions` again, which"
@@ -136,6 +138,12 @@ class FailurePath:
             self._acks.ack(delivery)
             self._metrics.dead_lettered.labels(failure.handler).inc()
             logs.event("dead_lettered", logging.WARNING, **fields)
+            return
+
+        if self._spec.queue.endswith(DEAD_SUFFIX):
+            # A dead-letter queue has no other behind it, so the broker would drop the message.
+            self._parking.retry(delivery, Turn(delivery.attempt + 1, time() + KEEP_SECONDS))
+            logs.event("kept", logging.WARNING, **fields, retry=f"in {KEEP_SECONDS} s")
             return
 
         self._acks.reject(delivery, requeue=False)

@@ -204,7 +204,8 @@ def _check_target(session: Session, argument: str, name: str, reason: str) -> No
             channel.exchange_declare(name, passive=True)
 
     def on_close(_channel: Channel, error: Any) -> None:
-        if "NOT_FOUND" in str(error):
+        keeps_failed_messages = session.queue.endswith(DEAD_SUFFIX)
+        if "NOT_FOUND" in str(error) and not keeps_failed_messages:
             detail = f"dead letters of queue {session.queue!r} are dropped: {reason}"
             logs.event("no_dead_letters", logging.WARNING, queue=session.queue, detail=detail)
 

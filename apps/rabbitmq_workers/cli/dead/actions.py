@@ -216,6 +216,7 @@ def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publi
     # The dead-letter exchange is not where the message came from.
     origin = spec.Basic.Deliver(exchange=letter.exchange, routing_key=letter.routing_key)
     copy = copy_for_new_attempt(origin, received.properties.encoded)
+    copy.drop_headers(*headers.CAUSE)
     copy.set_header(headers.REDRIVES, letter.redrives + 1)
     copy.set_header(headers.REPUBLISHED, True)
     if copy.size > reader.scan.largest_properties:

@@ -11,6 +11,7 @@ from typing import Any
 
 from rabbitmq_workers import headers
 from rabbitmq_workers.cli import terminal
+from rabbitmq_workers.delays import find_owner
 from rabbitmq_workers.headers import read_count, read_text
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.runtime.shutdown import Exit
@@ -103,9 +104,12 @@ class DeadLetter:
 
 
 def _last_death(table: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return the newest entry of x-death, which comes first (RabbitMQ's docs: dlx, "Effects")."""
+    """Return the newest entry of x-death, which comes first (RabbitMQ's docs: dlx, "Effects").
+
+    A delay queue's entry is no cause: a handler of the dead letters has only retried this one.
+    """
     match table.get(headers.DEATH):
-        case [dict(death), *_]:
+        case [dict(death), *_] if not find_owner(read_text(death, "queue") or ""):
             return death
     return {}
 
