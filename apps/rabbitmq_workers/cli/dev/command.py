@@ -37,8 +37,10 @@ def dev(arguments: argparse.Namespace) -> Exit:
     """Run an app on your own machine, and reload it on every save.
 
     It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
-    another broker. It declares what `workers definitions` prints, and retries a failed message
-    three times within a second. `Retry(after=)` and `delay=` take their time. Stop it with Ctrl-C.
+    another broker. It declares what `workers definitions` prints. Stop it with Ctrl-C.
+
+    A failed message gets all its retries, but each waits only 0.1 seconds, or 5 if they have no
+    limit. `Retry(after=)` and `delay=` take their time.
 
     Periodic handlers run only when you call `workers trigger`.
 

@@ -22,14 +22,16 @@ from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementE
 from rabbitmq_workers.cli.process import run_and_exit
 from rabbitmq_workers.cli.run import resolve_consumers, serve
 from rabbitmq_workers.consume.definitions import app_definitions
+from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 
-RETRIES = 3
 RETRY_DELAY = 0.1
 """Seconds before each retry."""
+UNLIMITED_RETRY_DELAY = 5
+"""The same for retries without a limit, which would otherwise flood the terminal."""
 MANAGEMENT_ADVICE = "check --management, and that the user has the policymaker tag"
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 POLL_SECONDS = 0.5
@@ -77,9 +79,7 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error))
 
-    detail = (
-        f"a failed message is retried up to {RETRIES} times within a second, unlike in production"
-    )
+    detail = f"retries wait only {RETRY_DELAY} s, unlike in production"
     logs.event("declared", queues=", ".join(app.queues), detail=detail)
     for periodic in app.schedules:
         detail = f"it has no schedule here; run it with `workers trigger {name} {periodic}`"
@@ -101,10 +101,9 @@ def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
 
 
 def _for_development(options: QueueOptions) -> QueueOptions:
-    retries = options["retries"]
+    has_no_limit = options["retries"] == UNLIMITED
     return options | {
-        "retries": retries if 0 <= retries < RETRIES else RETRIES,
-        "backoff": RETRY_DELAY,
+        "backoff": UNLIMITED_RETRY_DELAY if has_no_limit else RETRY_DELAY,
         "dead_letter_exchange": "",
         "dead_letter_routing_key": "",
     }

@@ -116,9 +116,9 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     packages.mkdir(parents=True)
     save(tmp_path, "v1")
     with dev(tmp_path, "--url", url) as terminal:
-        terminal.expect("retried up to 3 times within a second")
+        terminal.expect("retries wait only 0.1 s")
         assert publish("order.new", '{"n": 0}').returncode == 0
-        terminal.expect("dead_lettered .* attempts=4 .*ZeroDivisionError")
+        terminal.expect("dead_lettered .* attempts=11 .*ZeroDivisionError")
 
         (tmp_path / "shop.py").write_text("def (")
         terminal.expect(r"SyntaxError: .*shop.py:1\)\nWaiting for the next save")
@@ -138,6 +138,37 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     assert "guest:guest" not in terminal.text
     assert "KeyboardInterrupt" not in terminal.text
     assert "library.py" not in terminal.text
+
+
+UNLIMITED = """\
+import rabbitmq_workers
+
+app = rabbitmq_workers.App()
+
+@app.consumer("orders")
+def book(order: dict) -> None: ...
+
+@app.consumer("orders.dead")
+def report(order: dict) -> None: ...
+
+@app.consumer("polls", retries=-1, backoff=3600)
+def poll(job: dict) -> None:
+    raise ConnectionError
+"""
+
+
+def test_dev_keeps_unlimited_retries_and_a_dead_letter_that_fails_again(
+    tmp_path: Path, url: str
+) -> None:
+    (tmp_path / "shop.py").write_text(UNLIMITED)
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect("(connected(.|\n)*){3}")
+        program.run("publish", "polls", "{}", MQ_URL=url)
+        terminal.expect("in 5 s, without a limit")
+
+        program.run("publish", "orders", "not JSON", MQ_URL=url)
+        terminal.expect("kept +queue=orders.dead")
+    assert "no_delay_queues" not in terminal.text
 
 
 def test_app_in_src_runs_from_the_root_also_in_a_pool_of_processes(
