@@ -279,7 +279,7 @@ class App:
 
             app = App()
 
-            @app.consumer("mails", exchange="shop", routing_key="order.*", retries=5)
+            @app.consumer("mails", exchange="shop", routing_key="order.*")
             async def send_receipt(order: dict) -> None:
                 print(order["email"])
             ```

@@ -91,7 +91,9 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
     cluster: NodeCluster, user: Reader
 ) -> None:
     page = read_guide(cluster)
-    page = page.replace("-f - --wait", f"-f - {TRAFFIC} --wait").replace(HANDLER, HANDLER + FAILURE)
+    page = page.replace("-f - --wait", f"-f - {TRAFFIC} --wait")
+    # The default retries would take 53 minutes to make a dead letter.
+    page = page.replace(f")\n{HANDLER}", f", retries=1)\n{HANDLER}{FAILURE}")
     uninstalling, deleting = section(page, "Retire a service").split("So `billing-invoices`")
     timeline = Timeline()
 
