@@ -104,6 +104,32 @@ def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
     assert "consumerTimeoutSeconds" in outcome.printed
 
 
+MAILS = """\
+failed = []
+mark_as_failed = failed.append
+
+def send(address):
+    if address != "ada@example.com":
+        raise ConnectionError
+"""
+
+
+def test_mail_is_marked_as_failed_once_when_its_retries_end(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    check_page(section(RETRIES, "Act when the retries end"), tmp_path)
+    (tmp_path / "mails.py").write_text(MAILS)
+    monkeypatch.syspath_prepend(tmp_path)
+    app = runpy.run_path(str(tmp_path / "mailer.py"))["app"]
+    mails = sys.modules.pop("mails")
+
+    with MemoryBroker(app, raise_errors=False) as broker:
+        consumed = broker.deliver("mail", ["ada@example.com", "nobody@example.com"])
+
+    assert mails.failed == ["nobody@example.com"]
+    assert len(consumed.dead) == 1
+
+
 def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
