@@ -1,7 +1,7 @@
 """`make bench-bad-deploy`: how long failing messages delay good ones; JSON in the last line.
 
 It writes the last section of docs/reference/worker-benchmarks.md. The workers mostly sleep, so
-all cases run side by side, each in a virtual host of its own. No timing fails anything.
+the cases run side by side, each in a virtual host of its own. No timing fails anything.
 """
 
 from __future__ import annotations
@@ -44,8 +44,9 @@ CASES = {
     "15 that fail at once": Case(15, 0),
     "1,000 that fail at once": Case(1000, 0),
     "15 that fail after 10 s": Case(15, 10),
-    "19 of every 20 fail at once": Case(0, 0, bad_per_good=19),
 }
+BUSY_CASES = {"19 of every 20 fail at once": Case(0, 0, bad_per_good=19)}
+"""These keep the workers busy, so they run after the others."""
 WORKERS = {
     "workers": "rabbitmq_workers run contestants.with_workers:app",
     "Celery": "celery --app contestants.with_celery worker --concurrency 1",
@@ -58,18 +59,24 @@ def main() -> None:
     """Run every case in every library, and write the page."""
     environment.python()  # Install the others before any clock runs.
 
-    with Broker() as broker, ThreadPoolExecutor(len(CASES) * len(WORKERS)) as pool:
-        runs = {
-            name: {library: pool.submit(longest_wait, broker, library, case) for library in WORKERS}
-            for name, case in CASES.items()
-        }
-        results = {
-            name: {library: run.result() for library, run in row.items()}
-            for name, row in runs.items()
-        }
+    with Broker() as broker:
+        results = run_side_by_side(broker, CASES) | run_side_by_side(broker, BUSY_CASES)
 
     page.write_last_section(describe(results))
     print(json.dumps(results))
+
+
+def run_side_by_side(broker: Broker, cases: dict[str, Case]) -> dict[str, dict[str, float]]:
+    """Return the longest wait by case and library."""
+    with ThreadPoolExecutor(len(cases) * len(WORKERS)) as pool:
+        runs = {
+            name: {library: pool.submit(longest_wait, broker, library, case) for library in WORKERS}
+            for name, case in cases.items()
+        }
+        return {
+            name: {library: run.result() for library, run in row.items()}
+            for name, row in runs.items()
+        }
 
 
 def longest_wait(broker: Broker, library: str, case: Case) -> float:
