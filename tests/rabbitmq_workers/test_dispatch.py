@@ -542,7 +542,7 @@ def test_invalid_message_type_is_refused(name: Any, target: type, error: str) ->
         message_type(name)(target)
 
 
-def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
+def test_dev_keeps_each_handlers_retries_and_shortens_their_delays() -> None:
     mail = Mail()
     mail.add("failing_once", Welcome, retries=0)
     mail.add("failing_forever", DeleteAccount, retries=-1)
@@ -550,8 +550,11 @@ def test_dev_shortens_each_handlers_retries_and_adds_none() -> None:
     spec = _with_quick_retries(mail.app.consumers["mail"].resolve())
 
     retries = {handler.name: handler.options["retries"] for handler in spec.handlers}
-    assert retries == {"failing_once": 0, "failing_forever": 3}
-    assert spec.options["retries"] == 3  # for a message that no handler takes
+    assert retries == {"failing_once": 0, "failing_forever": -1}
+    assert [handler.options["backoff"] for handler in spec.handlers] == [0.1, 5]
+
+    unclaimed = spec.options  # for a message that no handler takes
+    assert (unclaimed["retries"], unclaimed["backoff"]) == (10, 0.1)
 
 
 @pytest.mark.parametrize("option", [(), "*"])

@@ -43,7 +43,7 @@ def test_only_the_attempt_without_a_retry_is_the_last(
 @in_both
 @pytest.mark.parametrize("retries", [0, 2])
 def test_failing_batch_has_a_last_attempt_only_for_its_dead_letter(run: Run, retries: int) -> None:
-    given_up = []
+    given_up: list[bytes] = []
 
     def handle(messages: list[Message]) -> None:
         if any(message.body == b"bad" for message in messages):
