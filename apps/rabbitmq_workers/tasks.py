@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import sys
 from codecs import BOM_UTF8
 from collections.abc import Callable
 from contextlib import suppress
@@ -26,10 +27,11 @@ from pydantic_core import from_json
 from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.amqp.encoding import JSON, check_complete, encode_json
-from rabbitmq_workers.errors import ConfigError, InvalidPayloadError
+from rabbitmq_workers.amqp.encoding import JSON, encode_json
+from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
 from rabbitmq_workers.handlers import HandlerSpec, Signature, UndefinedNameError, resolve_annotation
 from rabbitmq_workers.message import Message, Properties
+from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
 from rabbitmq_workers.runtime import loader
 
@@ -64,6 +66,18 @@ class TaskSpec(HandlerSpec):
         parameters = loader.parameters(self.function) or []
         return inspect.Signature(parameters[1:] if self._takes_message else parameters)
 
+    def check(self) -> None:
+        """Also raise ConfigError for a decorator above `@app.task`, which no worker would run."""
+        super().check()
+
+        in_module = getattr(sys.modules.get(self.function.__module__), self.name, self.function)
+        innermost = inspect.unwrap(in_module, stop=lambda each: each is self.function)
+        if innermost is self.function and in_module is not self.function:
+            raise ConfigError(
+                f"{self.name}: a worker would skip the decorator above @app.task; put @app.task on"
+                f" top{loader.defined_at(self.function)}"
+            )
+
     @property
     def _takes_message(self) -> bool:
         parameters = loader.parameters(self.function)
@@ -86,8 +100,8 @@ class TaskSender(Generic[Sent]):
         The body is a JSON object of the arguments that you pass. The worker adds the defaults.
 
         Raises:
-            TypeError: An argument is unknown, missing, or of the wrong type. Nothing was sent.
-            BadMessageError: An argument can't be written as JSON. Nothing was sent.
+            TypeError: An argument is unknown, missing, of the wrong type, or can't be written as
+                JSON. Nothing was sent.
             PublishError: The broker has not confirmed the message, as with `publish`.
         """
         publish(self._encode(args, kwargs), self._queue, **self._properties)
@@ -98,6 +112,10 @@ class TaskSender(Generic[Sent]):
 
     def using(self, **properties: Unpack[Properties]) -> TaskSender[Sent]:
         """Return a sender whose messages have these fields of `Publishing`, such as `delay`."""
+        known = list(Properties.__annotations__)
+        if unknown := [name for name in properties if name not in known]:
+            raise TypeError(f"using() has no option {unknown[0]!r}; {suggest(unknown[0], known)}")
+
         return TaskSender(self._queue, self._spec, self._properties | properties)
 
     def _encode(self, args: tuple[object, ...], kwargs: dict[str, object]) -> bytes:
@@ -109,15 +127,11 @@ class TaskSender(Generic[Sent]):
             expected = ", ".join(self._spec.sent.parameters)
             raise TypeError(f"can't send {name}({expected}): {error}") from None
 
-        for argument in arguments.values():
-            check_complete(argument)
-        body = encode_json(arguments, name)
-
-        # Otherwise a worker would find the mistake, and retry the message for 53 minutes.
         decode: Any = self._spec.signature.decode
         try:
-            decode(Message(body))
-        except InvalidPayloadError as error:
+            body = _encode_arguments(arguments)
+            decode(Message(body))  # A worker would retry a wrong type for 53 minutes.
+        except (BadMessageError, InvalidPayloadError) as error:
             raise TypeError(f"can't send {name}: {error}") from None
         return body
 
@@ -170,6 +184,8 @@ def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
         )
 
     if parameter.annotation is parameter.empty:
+        if parameter.name == "self":
+            raise ConfigError("it is no method; in place of Celery's self, take message: Message")
         if type(parameter.default) in SIMPLE_TYPES:
             return type(parameter.default)
         raise ConfigError(f"{subject} has no annotation; add one, such as {parameter.name}: int")
@@ -201,6 +217,15 @@ def _has_table_model(annotation: Any) -> bool:
     SQLModel doesn't validate a table model, and gives it a new id if the body has none.
     """
     return hasattr(annotation, "__table__") or any(map(_has_table_model, get_args(annotation)))
+
+
+def _encode_arguments(arguments: dict[str, object]) -> bytes:
+    """Return a JSON object. Each argument is written alone, so that a BadMessageError names it."""
+    members = [
+        b'"%s":%s' % (name.encode(), encode_json(argument, name))
+        for name, argument in arguments.items()
+    ]
+    return b"{%s}" % b",".join(members)
 
 
 def _decode_arguments(task: str, decode: payloads.Decoder, message: Message) -> object:

@@ -211,7 +211,7 @@ def test_argument_arrives_as_its_annotated_type(annotation: Any, argument: objec
         (lambda task: task.send(7, "de", True), "too many positional arguments"),
         (lambda task: task.send(7, language="de"), "unexpected keyword argument 'language'"),
         (lambda task: task.send(None), "welcome: .*user: Input should be a valid integer"),
-        (lambda task: task.using(countdown=60).send(7), "'countdown'"),
+        (lambda task: task.using(countdown=60), "no option 'countdown'; choose from .*delay"),
         (lambda task: asyncio.run(task.send_async()), "missing a required argument"),
     ],
 )
@@ -223,10 +223,16 @@ def test_wrong_call_raises_and_sends_nothing(call: Callable[[Any], None], error:
 
 @pytest.mark.parametrize(
     ("argument", "error"),
-    [(object(), "can't be written as JSON"), (SecretStr("hunter2"), "draw.extra is a secret")],
+    [
+        (
+            object(),
+            "can't send draw: extra can't be written as JSON: .* For a database row, pass its id",
+        ),
+        (SecretStr("hunter2"), "can't send draw: extra is a secret"),
+    ],
 )
 def test_argument_without_a_json_form_raises_and_sends_nothing(argument: Any, error: str) -> None:
-    with MemoryBroker(app) as broker, pytest.raises(BadMessageError, match=error):
+    with MemoryBroker(app) as broker, pytest.raises(TypeError, match=error):
         draw.send(Point(1), argument)
     assert not broker.published()
 
@@ -291,9 +297,10 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
     with MemoryBroker() as broker, jobs.Session(engine) as session:
         session.add(hero := jobs.Hero())
         session.commit()
-        for send in (jobs.greet.send, lambda row: publish(row, "jobs")):
-            with pytest.raises(BadMessageError, match=r"Hero has no value for id; .* send its id"):
-                send(hero)
+        with pytest.raises(BadMessageError, match=r"Hero has no value for id; .* send its id"):
+            publish(hero, "jobs")
+        with pytest.raises(TypeError, match="Hero has no value for id"):
+            jobs.greet.send(hero)
 
         session.refresh(hero)
         publish(hero, "jobs")
@@ -306,6 +313,7 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
     [
         ("", "def job(user): ...", "'user' has no annotation; add one, such as user: int"),
         ("", "def job(user=None): ...", "'user' has no annotation"),
+        ("", "def job(self, user: int): ...", "in place of Celery's self, take message: Message"),
         ("", "def job(*users: int): ...", "'users' is variadic positional"),
         ("", "def job(**options: int): ...", "'options' is variadic keyword"),
         ("", "def job(user: int, /): ...", "'user' is positional-only"),
@@ -377,6 +385,24 @@ def test_undefined_annotation_is_refused_by_send_and_at_the_start(
         check_app(jobs.app)
     with MemoryBroker(), pytest.raises(ConfigError, match="'Item' is not defined"):
         jobs.stock.send({})
+
+
+def test_decorator_that_the_worker_would_skip_is_refused(load: Callable[[str], Any]) -> None:
+    source = """
+        from contextlib import contextmanager
+
+        @contextmanager
+        def atomic():
+            yield
+
+        {}
+        {}
+        def job(): ...
+    """
+
+    check_app(load(source.format("@app.task('jobs')", "@atomic()")).app)
+    with pytest.raises(ConfigError, match=r"job: .* put @app.task on top"):
+        check_app(load(source.format("@atomic()", "@app.task('jobs')")).app)
 
 
 def test_namesakes_are_refused_on_one_queue_but_not_on_two(load: Callable[[str], Any]) -> None:

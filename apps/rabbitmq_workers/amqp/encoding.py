@@ -125,7 +125,6 @@ def _encode_payload(payload: object) -> _Encoded:
         encoding = decode_short_string(payload.properties.content_encoding)
         return _Encoded(payload.body, payload.content_type, payload.type, encoding)
     if _is_model(payload):
-        check_complete(payload)
         body = encode_json(payload, type(payload).__name__)
         return _Encoded(body, JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
@@ -152,7 +151,7 @@ def _check_list(items: list[object]) -> None:
         )
 
 
-def check_complete(payload: object) -> None:
+def _check_complete(payload: object) -> None:
     """Raise BadMessageError for a model that lacks fields, which pydantic would silently omit.
 
     A commit removes all fields from a SQLModel row, until something reads one of them.
@@ -170,13 +169,17 @@ def check_complete(payload: object) -> None:
 
 def encode_json(payload: object, name: str) -> bytes:
     """Return what pydantic writes. Raises BadMessageError, which calls the payload `name`."""
+    _check_complete(payload)
+
     try:
         body = to_json(payload, by_alias=True)
         if MASK.encode() not in body:
             return body
         values = TypeAdapter(object).dump_python(payload, by_alias=True)
     except (TypeError, ValueError) as error:
-        raise BadMessageError(f"the body can't be written as JSON: {error}") from None
+        raise BadMessageError(
+            f"{name} can't be written as JSON: {error}. For a database row, pass its id"
+        ) from None
 
     if path := next(_find_masked(values, from_json(body), name), None):
         raise BadMessageError(
