@@ -5,9 +5,9 @@ from __future__ import annotations
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.render import render
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
+from chartproof.lint.values.context import LintContext
 from tests.support.charts import chart
 
 

@@ -11,9 +11,9 @@ from chartproof import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.render import render
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
+from chartproof.lint.values.context import LintContext
 
 CHART_YAML = "apiVersion: v2\nname: shop\nversion: 1.0.0\n"
 

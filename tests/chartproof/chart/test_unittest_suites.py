@@ -14,10 +14,10 @@ from chartproof.chart.rendering.template_selection import is_selected
 from chartproof.cli.main import app
 from chartproof.errors import InputError
 from chartproof.lint.findings import Severity
-from chartproof.lint.made_up import RULES_OF_WHOLE_RELEASES
 from chartproof.lint.options import LintOptions
 from chartproof.lint.rules import RULES
 from chartproof.lint.run import lint
+from chartproof.lint.synthetic.made_up import RULES_OF_WHOLE_RELEASES
 from chartproof.testing.coverage import measure
 from tests.support.inline import write_chart
 

@@ -8,9 +8,9 @@ from rich.console import Console
 from rich.text import Text
 
 from chartproof.lint.findings import Finding, Severity, without_notes
-from chartproof.lint.generated import Reached
 from chartproof.lint.repository import IN_BASELINE
 from chartproof.lint.run import Report
+from chartproof.lint.synthetic.generated import Reached
 from chartproof.terminal import pluralize, sanitize
 
 _STYLE = {Severity.ERROR: "bold red", Severity.WARNING: "yellow", Severity.NOTE: "cyan"}

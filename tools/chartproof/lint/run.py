@@ -14,7 +14,6 @@ from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render
 from chartproof.kubernetes.crds import unchecked_kinds
-from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import (
     CASE_FAILS_AS_EXPECTED,
     EXPLAINED,
@@ -24,11 +23,12 @@ from chartproof.lint.explanations import (
 )
 from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
-from chartproof.lint.generated import Reached, check_generated
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
-from chartproof.lint.partial_cases import with_partial_cases
 from chartproof.lint.rules import RULES
+from chartproof.lint.synthetic.generated import Reached, check_generated
+from chartproof.lint.synthetic.partial_cases import with_partial_cases
 from chartproof.lint.unread_files import unread_files
+from chartproof.lint.values.context import LintContext
 from chartproof.lint.waivers import Waived, apply_waivers, check_rules, report_unused, waivers_of
 from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE

@@ -14,10 +14,10 @@ from chartproof import Chart, RenderOptions, yamlio
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import render
-from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import examples
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
+from chartproof.lint.values.context import LintContext
 from chartproof.paths import FieldPath, dig
 from scripts.rules_page import PAGE, page
 from tests.support.charts import CHARTS, chart

@@ -6,8 +6,8 @@ import pytest
 
 from chartproof import Case
 from chartproof.chart.helm import helm_sdk
-from chartproof.lint.context import LintContext
 from chartproof.lint.rules import RULES
+from chartproof.lint.values.context import LintContext
 from tests.support.inline import CHART_YAML, write_chart
 
 APP = {

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding
 from chartproof.lint.rules import RULES
+from chartproof.lint.values.context import LintContext
 from tests.support.inline import CHART_YAML, write_chart
 
 FILES = {

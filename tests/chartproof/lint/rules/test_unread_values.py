@@ -9,8 +9,8 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.lint.effects import Trial
 from chartproof.lint.findings import Severity
+from chartproof.lint.values.effects import Trial
 from tests.support.charts import CHARTS
 from tests.support.findings import found
 from tests.support.inline import CHART_YAML, found_with, messages, write_chart

@@ -14,8 +14,8 @@ from pkgutil import iter_modules
 from types import ModuleType
 
 from chartproof.chart.rendering.release import Release
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm.kube_version import allows
 from chartproof.errors import InputError
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 from chartproof.paths import each
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -21,8 +21,8 @@ from chartproof.chart.values_schema import (
     resolve,
     used_locations,
 )
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 from chartproof.paths import each, fields, format_pointer
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)

@@ -17,8 +17,8 @@ from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.kubernetes.names import invalid_names, invalid_pod_names
 from chartproof.kubernetes.pods import pods
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 
 SEVERITIES = (Severity.ERROR, Severity.NOTE)
 

@@ -7,8 +7,8 @@ So `kindIs "int64"` passes a test that uses `--set`, and ignores the same number
 import re
 from collections.abc import Iterator
 
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 
 SEVERITIES = (Severity.WARNING,)
 

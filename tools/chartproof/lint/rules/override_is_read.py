@@ -17,10 +17,10 @@ from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.values import load_values, paths, read
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity, across_cases
-from chartproof.lint.stray_keys import StrayKey, known_paths, stray_keys
-from chartproof.lint.unread_values import find_unread, leaf_paths
+from chartproof.lint.values.context import LintContext
+from chartproof.lint.values.stray_keys import StrayKey, known_paths, stray_keys
+from chartproof.lint.values.unread_values import find_unread, leaf_paths
 from chartproof.paths import FieldPath, format_path
 
 SEVERITIES = (Severity.WARNING,)

@@ -43,7 +43,7 @@ from chartproof.kubernetes.references import Reference, find, references
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.kubernetes.services import needs_pod_dns
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import origins_of
+from chartproof.lint.values.value_origin import origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 

@@ -19,7 +19,7 @@ from chartproof.kubernetes.operators import operator_resource_for
 from chartproof.kubernetes.rbac import kinds_of, may_create
 from chartproof.kubernetes.scope import SYSTEM_NAMESPACES, exists_in_every_cluster, namespace_of
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import origins_of
+from chartproof.lint.values.value_origin import origins_of
 from chartproof.paths import FieldPath, dig, each
 
 SEVERITIES = (Severity.WARNING,)

@@ -32,7 +32,7 @@ from chartproof.kubernetes.scripts import is_conditional
 from chartproof.kubernetes.services import format_ports, is_alias, reachable
 from chartproof.kubernetes.texts import name_of, text_at
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.value_origin import Mention, origins_of
+from chartproof.lint.values.value_origin import Mention, origins_of
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 

@@ -14,10 +14,10 @@ from itertools import takewhile
 
 from chartproof import yamlio
 from chartproof.chart.values import paths
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.stray_keys import known_paths, stray_keys
-from chartproof.lint.unread_values import find_unread, leaf_paths
+from chartproof.lint.values.context import LintContext
+from chartproof.lint.values.stray_keys import known_paths, stray_keys
+from chartproof.lint.values.unread_values import find_unread, leaf_paths
 from chartproof.paths import format_path
 
 SEVERITIES = (Severity.WARNING,)

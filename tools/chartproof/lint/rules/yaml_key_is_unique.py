@@ -9,8 +9,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from chartproof.chart.rendering.release import Release
-from chartproof.lint.context import LintContext
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 from chartproof.paths import FieldPath, format_path
 from chartproof.yamlio import DuplicateKey, decode, duplicate_keys, read_text
 

@@ -10,7 +10,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.values import parse, with_value
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.mentions import Mentions
+from chartproof.lint.values.mentions import Mentions
 from chartproof.paths import FieldPath, format_path
 
 

@@ -19,7 +19,8 @@ from chartproof.chart.rendering.template_selection import with_selected_template
 from chartproof.errors import ChartproofError
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.made_up import (
+from chartproof.lint.rules import RULES
+from chartproof.lint.synthetic.made_up import (
     RULES_OF_WHOLE_RELEASES,
     is_key_in_template,
     is_unknown_field,
@@ -27,7 +28,6 @@ from chartproof.lint.made_up import (
     rate,
     turns_off,
 )
-from chartproof.lint.rules import RULES
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
 

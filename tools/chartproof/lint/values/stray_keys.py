@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 from chartproof import yamlio
 from chartproof.chart.values import paths
 from chartproof.errors import is_typo, nearest
-from chartproof.lint.context import LintContext
-from chartproof.lint.unread_values import leaf_paths
+from chartproof.lint.values.context import LintContext
+from chartproof.lint.values.unread_values import leaf_paths
 from chartproof.paths import FieldPath, fields
 
 _ANCHOR = re.compile(r"[^#]*:\s+&([\w.-]+)")

@@ -10,9 +10,9 @@ from chartproof.chart.generated.usage import ASSIGNED, TESTED, Path, Usage
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.values import paths
-from chartproof.lint.context import LintContext
 from chartproof.lint.explanations import VALUE_IS_HONORED
 from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.values.context import LintContext
 from chartproof.paths import FieldPath, dig, format_path, leaves
 
 _Field = tuple[Manifest, FieldPath]

@@ -7,9 +7,9 @@ from typing import Any
 from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import FEATURE_SWITCHES
 from chartproof.chart.values import merge, paths, with_value
-from chartproof.lint.context import LintContext
-from chartproof.lint.effects import Changes, Trial
-from chartproof.lint.mentions import Mentions
+from chartproof.lint.values.context import LintContext
+from chartproof.lint.values.effects import Changes, Trial
+from chartproof.lint.values.mentions import Mentions
 from chartproof.paths import FieldPath, fields
 
 

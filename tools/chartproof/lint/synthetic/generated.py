@@ -19,7 +19,8 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.made_up import (
+from chartproof.lint.rules import RULES, Rule
+from chartproof.lint.synthetic.made_up import (
     RULES_OF_WHOLE_RELEASES,
     is_key_in_template,
     is_unknown_field,
@@ -27,8 +28,7 @@ from chartproof.lint.made_up import (
     rate,
     turns_off,
 )
-from chartproof.lint.partly_honored import find_partly_honored
-from chartproof.lint.rules import RULES, Rule
+from chartproof.lint.synthetic.partly_honored import find_partly_honored
 
 _Key = tuple[str, str, int | None, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")

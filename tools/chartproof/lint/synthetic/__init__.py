@@ -1,0 +1,1 @@
+"""Lints cases that chartproof makes up, to reach templates that the chart's own cases miss."""
