@@ -4,6 +4,8 @@ import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
+from pathlib import Path
+from typing import NamedTuple
 
 from chartproof.terminal import sanitize
 
@@ -13,6 +15,22 @@ SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _MAX_TYPO_LENGTH_DIFFERENCE = 2
+
+
+class Place(NamedTuple):
+    """A file, and the lines in it that may be meant. Several lines are a tie."""
+
+    file: Path
+    lines: tuple[int, ...] = ()
+    column: int = 0
+
+    @property
+    def line(self) -> int | None:
+        """The line, or None if it is unknown or a tie."""
+        return self.lines[0] if len(self.lines) == 1 else None
+
+    def __str__(self) -> str:
+        return ":".join(str(part) for part in (self.file, self.line, self.column) if part)
 
 
 class ChartproofError(Exception):

@@ -164,6 +164,10 @@ class Chart:
                 folder, parts = source.folder, parts[2:]
         return folder.joinpath(*parts)
 
+    def template_at(self, file: Path) -> str:
+        """Return the text of a template by its path on disk, or "" if it is no template."""
+        return next((text for name, text in self.templates.items() if self.locate(name) == file), "")
+
     @cached_property
     def local_charts(self) -> list[str]:
         """Helm's names for the folders of this chart, and its `file://` and unpacked subcharts."""

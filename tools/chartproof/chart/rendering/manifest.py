@@ -14,7 +14,7 @@ import yaml
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.templates import source_map
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, Place
 from chartproof.paths import FieldPath, Item, dig, fields, format_path
 
 HOOK = "helm.sh/hook"
@@ -79,12 +79,12 @@ class Manifest:
             problem = found.problem if found else "more than one document"
             return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
 
-        template, line = self._source_line(found.line)
+        place = self._place_of_line(found.line) or Place(self.chart.locate(self.source))
         # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
         problem = f"its output is invalid YAML at line {found.line}: {problem}"
-        located = yamlio.Problem(line or 0, 0, problem)
-        return located.format(self.chart.locate(template), self.chart.files.get(template, ""))
+        located = yamlio.Problem(place.line or 0, 0, problem)
+        return located.format(place.file, self.chart.template_at(place.file))
 
     @cached_property
     def kind(self) -> str:
@@ -154,19 +154,30 @@ class Manifest:
     def origin(self, path: FieldPath) -> tuple[Path, int | None]:
         """Return the template file and line that render the field at `path`.
 
-        Fall back to the closest enclosing field. The line is None if nothing matches.
+        Fall back to the closest enclosing field. The line is None if no line matches, or several.
         """
-        for depth in range(len(path), 0, -1):
-            template, line = self._source_line(yamlio.line_of(self.text, path[:depth]))
-            if line:
-                return self.chart.locate(template), line
-        return self.chart.locate(self.source), None
+        place = self.place(path)
+        return place.file, place.line
 
-    def _source_line(self, line: int) -> tuple[str, int | None]:
-        """Return the template (a key of `Chart.files`) and line behind a line of output."""
+    def place(self, path: FieldPath) -> Place:
+        """Like `origin`, but keep all the lines of a tie."""
+        for depth in range(len(path), 0, -1):
+            if place := self._place_of_line(yamlio.line_of(self.text, path[:depth])):
+                return place
+        return Place(self.chart.locate(self.source))
+
+    def _place_of_line(self, line: int) -> Place | None:
+        """Return the place behind a line of output, or None if no template line matches."""
         template = self.chart.stored(self.source)
         partials = self.chart.includes.partials(template)
-        return source_map.origin(self.chart.files, template, partials, self.text, line)
+        found = source_map.origins(self.chart.files, template, partials, self.text, line)
+        if not found:
+            return None
+
+        files, lines = zip(*found, strict=True)
+        if len(set(files)) > 1:
+            return Place(self.chart.locate(template))
+        return Place(self.chart.locate(files[0]), lines)
 
     def field_name(self, path: FieldPath) -> str:
         """Format `path` for display, using the names of list items if they have any."""

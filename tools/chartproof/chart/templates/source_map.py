@@ -2,6 +2,7 @@
 
 Helm has no source maps, so this is a heuristic. A template line is a candidate if its literal parts
 appear in the rendered line, in order. The candidate whose preceding lines match best wins.
+Conditions aren't evaluated, so the same line in two branches is a tie.
 """
 
 import re
@@ -9,29 +10,31 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from chartproof.chart.templates.lexer import with_actions
+from chartproof.chart.templates.lexer import actions, with_actions
 
 _GAP = "\0"
 """The placeholder for an action, which matches any output."""
 _CONTEXT_LINES, _ENOUGH_MATCHES = 12, 3
+_OPENS_A_BLOCK = ("if", "with", "range", "define", "block")
 
 
 class _Pattern(NamedTuple):
     """A template line as literal parts with wildcards between them.
 
-    `size` is the pattern's length, including the wildcards.
+    `size` is the pattern's length, including the wildcards. `branches` are those around the line.
     """
 
     fixed: Sequence[str]
     size: int
+    branches: frozenset[int]
 
 
-def origin(
+def origins(
     files: Mapping[str, str], template: str, partials: Iterable[str], text: str, line: int
-) -> tuple[str, int | None]:
-    """Return the file and 1-based line that produced `line` of `text`, `template`'s output.
+) -> list[tuple[str, int]]:
+    """Return each file and 1-based line that may have produced `line` of `template`'s output.
 
-    Also search `partials`. Return (template, None) if there is no clear match.
+    Also search `partials`. Several results are a tie.
     """
     rendered = text.splitlines()[:line]
     candidates = [
@@ -42,15 +45,11 @@ def origin(
 
     best = max((score for score, *_ in candidates), default=_Score(0, 0, 0))
     if best.matched < min(_ENOUGH_MATCHES, line - 1):
-        return template, None
+        return []
 
     locations = [(name, number) for score, name, number in candidates if score == best]
     in_template = [location for location in locations if location[0] == template]
-    if in_template:
-        return in_template[-1]
-    if len(locations) == 1:
-        return locations[0]
-    return template, None
+    return in_template or locations
 
 
 class _Score(NamedTuple):
@@ -67,19 +66,26 @@ def _candidates(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, 
     patterns = _patterns(source)
     for index, pattern in enumerate(patterns):
         if pattern and _matches(pattern, last):
-            matched, above = _match_context(patterns[:index], before[-_CONTEXT_LINES:])
-            yield _Score(matched, pattern.size, above - index), index + 1
+            matched, skipped = _match_context(pattern, patterns[:index], before[-_CONTEXT_LINES:])
+            yield _Score(matched, pattern.size, -skipped), index + 1
 
 
-def _match_context(patterns: Sequence[_Pattern | None], rendered: Sequence[str]) -> tuple[int, int]:
-    """Match lines from the bottom up. Return the count and the index of the topmost match."""
-    matched, above = 0, len(patterns)
+def _match_context(
+    candidate: _Pattern, patterns: Sequence[_Pattern | None], rendered: Sequence[str]
+) -> tuple[int, int]:
+    """Match lines from the bottom up. Count the matches, and the template lines between them.
+
+    A line in another branch than the candidate's doesn't count, because it may be turned off.
+    """
+    matched, skipped, above = 0, 0, len(patterns)
     for line in reversed(rendered):
         for index in reversed(range(above)):
             if _matches(patterns[index], line):
+                between = filter(None, patterns[index + 1 : above])
+                skipped += sum(other.branches <= candidate.branches for other in between)
                 matched, above = matched + 1, index
                 break
-    return matched, above
+    return matched, skipped
 
 
 def _matches(pattern: _Pattern | None, line: str) -> bool:
@@ -107,12 +113,27 @@ def _matches(pattern: _Pattern | None, line: str) -> bool:
 def _patterns(source: str) -> tuple[_Pattern | None, ...]:
     """Convert each line of a template to a pattern."""
     text = with_actions(source, lambda action: _GAP + f"\n{_GAP}" * action.count("\n"))
-    return tuple(_pattern(line.strip()) for line in text.splitlines())
+    return tuple(map(_pattern, text.split("\n"), _branches_by_line(source)))
 
 
-def _pattern(line: str) -> _Pattern | None:
+def _branches_by_line(source: str) -> Iterator[frozenset[int]]:
+    """Yield the branches that are open at the start of each line, by their offsets."""
+    branches: list[int] = []
+    position = 0
+    yield frozenset()
+    for action in actions(source):
+        yield from [frozenset(branches)] * source.count("\n", position, action.start)
+        position = action.start
+        if action.word.startswith("else") or action.word == "end":
+            branches = branches[:-1]
+        if action.word.startswith("else") or action.word in _OPENS_A_BLOCK:
+            branches.append(action.start)
+    yield from [frozenset(branches)] * source.count("\n", position)
+
+
+def _pattern(line: str, branches: frozenset[int]) -> _Pattern | None:
     """Split a line at its actions. Return None if it has no literal letters or digits."""
     fixed = [part.strip() for part in line.split(_GAP)]
     if not any(char.isalnum() for part in fixed for char in part):
         return None
-    return _Pattern(fixed, len(".*".join(map(re.escape, fixed))))
+    return _Pattern(fixed, len(".*".join(map(re.escape, fixed))), branches)
