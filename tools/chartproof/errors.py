@@ -1,9 +1,10 @@
 """User-facing errors and "did you mean" suggestions."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from difflib import get_close_matches
+from enum import Enum, auto
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,6 +16,16 @@ SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
 _MAX_TYPO_LENGTH_DIFFERENCE = 2
+
+
+class ProblemKind(Enum):
+    """The problems that code tells apart, so that it never has to read a message."""
+
+    OTHER = auto()
+    INVALID_YAML = auto()
+    MISSING_FIELD = auto()
+    UNKNOWN_FIELD = auto()
+    WRONG_TYPE = auto()
 
 
 class Place(NamedTuple):
@@ -36,7 +47,8 @@ class Place(NamedTuple):
 class ChartproofError(Exception):
     """A failure with a complete message for the user, possibly on several lines.
 
-    Credentials in URLs are masked, and control characters are escaped.
+    Credentials in URLs are masked, and control characters are escaped. `places` are where a
+    template failed, and then its callers. `details` are lines below the `problem`.
 
     Example:
         >>> print(ChartproofError("cannot fetch https://me:secret@example.com"))
@@ -45,8 +57,23 @@ class ChartproofError(Exception):
 
     exit_code = 1
 
+    def __init__(
+        self, *args: object, places: Sequence[Place] = (), details: Sequence[str] = ()
+    ) -> None:
+        super().__init__(*args)
+        self.problem = super().__str__()
+        self.places = places
+        self.details = details
+
+    @property
+    def message(self) -> str:
+        """The problem and its details, without the place."""
+        text = "\n".join([self.problem, *filter(None, self.details)])
+        return sanitize(_LOGIN.sub("***", text))
+
     def __str__(self) -> str:
-        return sanitize(_LOGIN.sub("***", super().__str__()))
+        place = f"{self.places[0]}: " if self.places else ""
+        return sanitize(place) + self.message
 
 
 class InputError(ChartproofError):

@@ -243,6 +243,28 @@ def test_lint_ignores_placeholders_and_objects_that_a_test_turns_off(
     assert [finding for finding in findings if finding.cases == ("pod/test",)] == []
 
 
+@pytest.mark.parametrize(
+    ("action", "expected"),
+    [
+        (".Values.no.such", [(Severity.NOTE, 2)]),
+        ("b64enc .Values.name", [(Severity.NOTE, 2)]),
+        ('required "give a name" .Values.name', []),
+    ],
+)
+def test_lint_notes_a_crash_outside_a_suite_but_no_refusal(
+    tmp_path: Path, action: str, expected: list[tuple[Severity, int]]
+) -> None:
+    files = {
+        "values.yaml": "name: null",
+        "templates/own.yaml": "",
+        "templates/other.yaml": "{{ if .Values.a }}\n# {{ " + action + " }}\n{{ end }}",
+        SUITE: "templates: [own.yaml]\ntests: [{it: test, set: {a: true}}]",
+    }
+    findings = lint(write_chart(tmp_path, files), suite_cases(tmp_path))
+    crashes = [finding for finding in findings if finding.rule == "templates-render"]
+    assert [(crash.severity, crash.line) for crash in crashes] == expected
+
+
 def test_lint_reports_a_problem_once_whatever_the_release_is_called(tmp_path: Path) -> None:
     suite = pod_suite({}, release={"name": "other"})
     chart = write_chart(tmp_path, {**TEMPLATES, SUITE: suite, "values.yaml": "port: 80"})

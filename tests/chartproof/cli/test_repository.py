@@ -120,6 +120,18 @@ def test_baseline_hides_no_finding_that_spreads_from_a_case_to_the_defaults(run:
     assert run("lint", "other/alone").code == 1
 
 
+@pytest.mark.parametrize("suffix", ["randAlpha 8 | lower", "randAlpha 30", "uuidv4"])
+def test_baseline_covers_an_object_with_a_random_name_but_no_other(run: Run, suffix: str) -> None:
+    template = "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: %s-{{ %s }} }, typo: 1}"
+    append("other/alone/templates/a.yaml", template % ("old", suffix))
+    run("lint", "other/alone", "--update-baseline")
+    assert run("lint", "other/alone").code == 0
+
+    append("other/alone/templates/a.yaml", template % ("new", suffix))
+    code, out, _ = run("lint", "other/alone")
+    assert (code, "ConfigMap/new-" in out, "ConfigMap/old-" in out) == (1, True, False)
+
+
 def test_baseline_of_invalid_yaml_does_not_cover_another_value(run: Run) -> None:
     block = "\n{{ with .Values.%s }}{{ print `x: ` (toYaml .) }}{{ end }}"
     append("other/alone/values.yaml", "labels: {}\nannotations: {}")

@@ -359,3 +359,51 @@ def test_false_in_place_of_an_existing_name_is_no_switch(tmp_path: Path) -> None
     user = pod("envFrom: [{secretRef: {name: {{ .Values.existingSecret }} }}]")
     template = when(".Values.existingSecret", user)
     assert generated(tmp_path, "existingSecret: false", template) == []
+
+
+@pytest.mark.parametrize("body", [CRASH, config_map("b: c: d")])
+def test_crash_in_a_subchart_is_no_finding(tmp_path: Path, body: str) -> None:
+    files = {
+        "values.yaml": "sub: {a: false}",
+        "charts/sub/Chart.yaml": "{apiVersion: v2, name: sub, version: 1.0.0}",
+        "charts/sub/templates/a.yaml": when(".Values.a", body),
+        "templates/a.yaml": when(".Values.sub.a", "# on"),
+    }
+    assert of_generated(lint(write_chart(tmp_path, files), [DEFAULTS])) == []
+
+
+def test_crash_in_a_subcharts_helper_is_an_error_if_the_chart_calls_it(tmp_path: Path) -> None:
+    files = {
+        "values.yaml": "a: false",
+        "charts/sub/Chart.yaml": "{apiVersion: v2, name: sub, version: 1.0.0, type: library}",
+        "charts/sub/templates/_a.tpl": '{{ define "name" }}{{ .Release.Name }}{{ end }}',
+        "templates/a.yaml": when(".Values.a", '{{ include "name" "no context" }}'),
+    }
+    (finding,) = of_generated(lint(write_chart(tmp_path, files), [DEFAULTS]))
+    assert (finding.rule, finding.severity) == ("templates-render", Severity.ERROR)
+
+
+def test_crash_has_its_template_and_line(tmp_path: Path) -> None:
+    (finding,) = generated(tmp_path, "a: false", when(".Values.a", CRASH))
+    assert (finding.template, finding.line) == (str(tmp_path / "templates/a.yaml"), 2)
+    assert finding.message.startswith("no template 'missing' is defined")
+
+
+def test_pull_secrets_that_break_the_yaml_are_an_error(tmp_path: Path) -> None:
+    secrets = "\n  imagePullSecrets: {{ toYaml .Values.imagePullSecrets }}"
+    (finding,) = generated(tmp_path, "imagePullSecrets: []", pod("") + secrets)
+    assert (finding.rule, finding.severity) == ("templates-render", Severity.ERROR)
+
+
+def test_misplaced_key_in_an_item_with_a_made_up_name_is_an_error(tmp_path: Path) -> None:
+    volume = "  - name: {{ .name }}\n    secretName: a"
+    volumes = "\n  volumes:\n{{- range .Values.mounts }}\n" + volume + "\n{{- end }}"
+    (finding,) = generated(tmp_path, "mounts: []", pod("") + volumes)
+    assert (finding.message, finding.severity) == ("unknown field 'secretName'", Severity.ERROR)
+
+
+def test_misplaced_key_in_two_branches_is_an_error_without_a_line(tmp_path: Path) -> None:
+    key = "    workdir: {{ .Values.thing }}"
+    branches = when(".Release.IsInstall", f"{key}\n{{{{ else }}}}\n{key}")
+    (finding,) = generated(tmp_path, "thing: ''", pod("\n") + when(".Values.thing", branches))
+    assert (finding.severity, finding.line) == (Severity.ERROR, None)

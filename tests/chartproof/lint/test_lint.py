@@ -53,7 +53,8 @@ def test_finding_shared_by_cases_is_reported_once() -> None:
     findings = lint(chart("failing-templates"), cases, LintOptions(generates_cases=False))
     (failed,) = by_rule(findings, "templates-render")
     assert failed.cases == ("one", "two")
-    assert failed.message.startswith(f"{CHARTS}/failing-templates/templates/all.yaml:7:19: nil")
+    assert (failed.template, failed.line) == (f"{CHARTS}/failing-templates/templates/all.yaml", 7)
+    assert failed.message.startswith("nil pointer")
 
 
 def test_refused_defaults_are_a_note_if_a_case_supplies_the_values() -> None:

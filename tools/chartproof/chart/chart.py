@@ -166,7 +166,9 @@ class Chart:
 
     def template_at(self, file: Path) -> str:
         """Return the text of a template by its path on disk, or "" if it is no template."""
-        return next((text for name, text in self.templates.items() if self.locate(name) == file), "")
+        return next(
+            (text for name, text in self.templates.items() if self.locate(name) == file), ""
+        )
 
     @cached_property
     def local_charts(self) -> list[str]:

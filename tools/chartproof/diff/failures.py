@@ -19,8 +19,6 @@ from chartproof.errors import ChartproofError
 from chartproof.paths import fields
 
 REUSE_VALUES = "reuse-values-fails"
-_POSITION = re.compile(r"\S+\.\w+:\d+(?::\d+)?|^ *\d+ \|.*", re.MULTILINE)
-"""A file and line, or a quoted line of a template."""
 
 
 def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Change:
@@ -35,12 +33,11 @@ def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Ch
         rule, subject = "upgrade-refused", CHART_YAML
         summary = "Helm rejects the new chart"
 
-    text = format_error(error, new)
-    first, *notes = text.splitlines()
+    first, *notes = format_error(error, new).splitlines()
     message = f"{summary}: {first}"
     change = Change(rule, Level.MAJOR, subject, message, notes=tuple(notes), is_refused=True)
 
-    if _is_same_error(text, _upgrade_error(installed, installed.chart, installed.values)):
+    if _problem(error, new) == _upgrade_problem(installed, installed.chart, installed.values):
         return replace(change, message=f"the upgrade is rejected: {first}").as_routine()
     return change
 
@@ -59,10 +56,11 @@ def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
     error = _reuse_error(upgrade, values)
     if error is None:
         return
-    if _is_same_error(error, _upgrade_error(installed, _without_defaults(installed.chart), values)):
+    old_problem = _upgrade_problem(installed, _without_defaults(installed.chart), values)
+    if _problem(error, new) == old_problem:
         return
 
-    first, *notes = error.splitlines()
+    first, *notes = format_error(error, new).splitlines()
     message = f"helm upgrade --reuse-values fails, because it ignores the new defaults: {first}"
     notes.append("upgrade with --reset-then-reuse-values, or make the chart accept the old values")
     yield Change(REUSE_VALUES, Level.MINOR, VALUES, message, notes=tuple(notes))
@@ -74,32 +72,32 @@ def format_error(error: ChartproofError, chart: Chart) -> str:
     return re.sub(rf"(?<![\w./-]){folder}", "", str(error))
 
 
-def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> str | None:
+def _reuse_error(upgrade: Upgrade, values: Mapping[str, Any]) -> ChartproofError | None:
     """Return why Helm or the API server refuses the new chart without its defaults, or None."""
     chart = _without_defaults(upgrade.new.chart)
     try:
         reused = render_upgrade(upgrade.old, chart, values)
     except ChartproofError as error:
-        return format_error(error, chart)
+        return error
 
     known = set(new_violations(upgrade.baseline, upgrade.new))
     for subject, field, problem in new_violations(upgrade.baseline, reused):
         if (subject, field, problem) not in known:
-            return f"Kubernetes rejects {subject} {field}: {problem}"
+            return ChartproofError(f"Kubernetes rejects {subject} {field}: {problem}")
     return None
 
 
-def _upgrade_error(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
+def _upgrade_problem(installed: Release, chart: Chart, values: Mapping[str, Any]) -> str | None:
     try:
         render_upgrade(installed, chart, values)
     except ChartproofError as error:
-        return format_error(error, chart)
+        return _problem(error, chart)
     return None
 
 
-def _is_same_error(error: str, other: str | None) -> bool:
-    """Return whether two errors differ at most in their position."""
-    return other is not None and _POSITION.sub("", error) == _POSITION.sub("", other)
+def _problem(error: ChartproofError, chart: Chart) -> str:
+    """Return an error without its place and source line, which any edit of the chart moves."""
+    return format_error(ChartproofError(error.problem), chart)
 
 
 def _coalesced(release: Release) -> dict[str, Any]:

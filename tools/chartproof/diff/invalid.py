@@ -6,6 +6,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.diff.change import Change, Level
 from chartproof.diff.upgrade import UPGRADE_EVENTS, Upgrade
+from chartproof.errors import ProblemKind
 from chartproof.kubernetes.hooks import events
 from chartproof.kubernetes.served import schema_violations, schemas_of
 from chartproof.kubernetes.validation import networking, objects, pods, resources, workloads
@@ -41,7 +42,7 @@ def _violations(manifest: Manifest, release: Release) -> Iterator[tuple[str, str
     version = schemas_of(release)[0].version
     for violation in schema_violations(manifest, version):
         # Only a wrong type is certain to fail. The API server may drop an unknown field.
-        if " is expected" in violation.problem:
+        if violation.kind is ProblemKind.WRONG_TYPE:
             yield manifest.field_name(violation.path), f"the value {violation.problem}"
     for checks in _TABLES:
         for violation in validate(manifest, version, checks):

@@ -157,7 +157,7 @@ def _ratio(one: FieldPath, other: FieldPath) -> float:
 def _rate_changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
     path, sides = change.path, (change.old, change.new)
     kinds = [_KINDS.get(type(side), "a scalar") for side in sides]
-    is_retyped = "a map" in kinds and None not in sides
+    is_retyped = dict in map(type, sides) and None not in sides
     if is_retyped and (
         not upgrades or any(refuses(upgrade, path, change.old) for upgrade in upgrades)
     ):

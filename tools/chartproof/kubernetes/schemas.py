@@ -6,7 +6,7 @@ That package is slow to import, so we only read its files: 2 MB per version, on 
 import json
 import math
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property, lru_cache
 from importlib.util import find_spec
@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 from jsonschema_rs import Draft202012, Draft202012Validator, Registry, ValidationError
 
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.errors import ChartproofError, nearest
+from chartproof.errors import ChartproofError, ProblemKind, nearest
 from chartproof.paths import FieldPath, dig, fields
 
 Version = tuple[int, int]
@@ -34,15 +34,29 @@ _TYPE_NAMES = {
 
 
 class Violation(NamedTuple):
-    """A schema violation, with an optional suggestion."""
+    """A schema violation, with an optional suggestion. `names` are the missing fields."""
 
     path: FieldPath
     problem: str
     hint: str | None = None
+    kind: ProblemKind = ProblemKind.OTHER
+    names: tuple[str, ...] = ()
+
+    @classmethod
+    def unknown_field(cls, path: FieldPath, name: str, known: Iterable[str]) -> "Violation":
+        """Report a field that the map at `path` can't have."""
+        problem = f"unknown field {name!r}"
+        return cls((*path, name), problem, nearest(name, known), ProblemKind.UNKNOWN_FIELD)
+
+    @classmethod
+    def missing_fields(cls, path: FieldPath, names: Sequence[str]) -> "Violation":
+        """Report the required fields that the map at `path` lacks."""
+        problem = f"lacks {', '.join(names)}"
+        return cls(path, problem, kind=ProblemKind.MISSING_FIELD, names=tuple(names))
 
     def describe(self, manifest: Manifest) -> str:
         """Return the problem as a sentence that names the field."""
-        if self.problem.startswith("unknown"):
+        if self.kind is ProblemKind.UNKNOWN_FIELD:
             return self.problem
         return f"{manifest.field_name(self.path) or manifest.kind} {self.problem}"
 
@@ -108,16 +122,17 @@ class Schemas:
         if keyword == "additionalProperties":
             known = fields(schema, "properties")
             for key in sorted(fields(found).keys() - known.keys()):
-                yield Violation((*path, key), f"unknown field {key!r}", nearest(key, known))
+                yield Violation.unknown_field(path, key, known)
         elif keyword == "required":
             missing = [key for key in schema["required"] if key not in fields(found)]
-            yield Violation(path, f"lacks {', '.join(missing)}")
+            yield Violation.missing_fields(path, missing)
         else:
             alternatives = schema.get("oneOf", [schema])
             types = [kind for one in alternatives for kind in _types(one) if kind != "null"]
             quote = ": quote it" if types == ["string"] and type(found) in _SCALARS else ""
             actual = _TYPE_NAMES.get(type(found), "a map")
-            yield Violation(path, f"is {actual} where {' or '.join(types)} is expected{quote}")
+            problem = f"is {actual} where {' or '.join(types)} is expected{quote}"
+            yield Violation(path, problem, kind=ProblemKind.WRONG_TYPE)
 
 
 def group_of(api_version: str) -> str:

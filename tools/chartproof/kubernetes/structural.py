@@ -12,7 +12,7 @@ from typing import Any
 
 from jsonschema_rs import Draft202012Validator, RegexOptions
 
-from chartproof.errors import nearest
+from chartproof.errors import ProblemKind, nearest
 from chartproof.kubernetes.schemas import Violation
 from chartproof.paths import FieldPath, each, fields
 
@@ -91,14 +91,14 @@ def _unknown_fields(schema: Schema, value: Any, path: FieldPath) -> Iterator[Vio
         if name in known or allows_others:
             yield from _unknown_fields(_field_schema(schema, name), item, (*path, name))
         else:
-            yield Violation((*path, name), f"unknown field {name!r}", nearest(name, known))
+            yield Violation.unknown_field(path, name, known)
 
 
 def _validate(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation]:
     if value is None and schema.get("nullable"):
         return
     if problem := _type_problem(schema, value):
-        yield Violation(path, problem)
+        yield Violation(path, problem, kind=ProblemKind.WRONG_TYPE)
         return
 
     allowed = _list(schema, "enum")
@@ -182,7 +182,7 @@ def _validate_map(schema: Schema, value: dict[str, Any], path: FieldPath) -> Ite
     if schema.get(_EMBEDDED):
         required_keys += ["apiVersion", "kind"]
     if missing := [key for key in dict.fromkeys(required_keys) if key not in value]:
-        yield Violation(path, f"lacks {', '.join(missing)}")
+        yield Violation.missing_fields(path, missing)
 
     for key, item in value.items():
         if field_schema := _field_schema(schema, key):

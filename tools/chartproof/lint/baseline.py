@@ -13,6 +13,7 @@ from chartproof import yamlio
 from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.config.node import Node
 from chartproof.chart.generated.changes import is_generated
+from chartproof.errors import ProblemKind
 from chartproof.files import write
 from chartproof.lint.findings import Finding, Severity
 from chartproof.workspace import Workspace
@@ -21,6 +22,7 @@ BASELINE_FILE = "chartproof-baseline.yaml"
 _HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
 _GENERATED = "generated"
 _LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
+"""A file and line in a message from Helm."""
 _VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
 """Line numbers, versions and checksums."""
 
@@ -106,7 +108,7 @@ def _scope(finding: Finding) -> str:
         return ""
 
     # All invalid YAML in a file has much the same message, so only the options tell it apart.
-    return finding.cases[0] if "invalid YAML" in finding.message else _GENERATED
+    return finding.cases[0] if finding.kind is ProblemKind.INVALID_YAML else _GENERATED
 
 
 def _non_empty_fields(entry: Entry) -> dict[str, str]:

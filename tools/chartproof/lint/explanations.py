@@ -37,9 +37,10 @@ TEMPLATES_RENDER = Documented(
     "templates-render",
     """Every template renders valid YAML in every case.
 
-The message gives the template's file, line and column, or the invalid line of output. Other
-rules can't check a case that doesn't render.""",
-    (Severity.ERROR,),
+The finding gives the template's file and line, or the invalid line of output. Other rules can't
+check a case that doesn't render. If a helm-unittest test crashes a template outside its suite,
+that is a note.""",
+    (Severity.ERROR, Severity.NOTE),
 )
 VALUE_IS_HONORED = Documented(
     "value-is-honored",

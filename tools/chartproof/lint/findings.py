@@ -6,10 +6,13 @@ import dataclasses
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from pathlib import Path
 from typing import Any
 
 from chartproof.chart.config.cases import Case
-from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.manifest import Manifest, ManifestError
+from chartproof.errors import ChartproofError, Place, ProblemKind
+from chartproof.kubernetes.schemas import Violation
 from chartproof.paths import FieldPath, dig
 
 
@@ -27,6 +30,9 @@ class Finding:
 
     `template` and `line` are its source, if known. `hint` is a suggested name, and `cases` names
     the affected cases. `manifest` and `path` are the object and the field themselves.
+
+    Code never reads `message`. It uses `kind`, `names` (the missing fields, or the volumes and
+    files that the message lists), and `lines`, which are all that may be the source.
     """
 
     message: str
@@ -40,6 +46,9 @@ class Finding:
     cases: tuple[str, ...] = ()
     manifest: Manifest | None = dataclasses.field(default=None, compare=False, repr=False)
     path: FieldPath = dataclasses.field(default=(), compare=False, repr=False)
+    kind: ProblemKind = dataclasses.field(default=ProblemKind.OTHER, compare=False, repr=False)
+    names: tuple[str, ...] = dataclasses.field(default=(), compare=False, repr=False)
+    lines: tuple[int, ...] = dataclasses.field(default=(), repr=False)
 
     @classmethod
     def at(
@@ -50,20 +59,57 @@ class Finding:
         *,
         hint: str | None = None,
         severity: Severity = Severity.ERROR,
+        names: Iterable[str] = (),
     ) -> Finding:
         """Create a finding for the field at `path` of an object."""
-        template, line = manifest.origin(path)
+        place = manifest.place(path)
         return cls(
             message,
             severity,
             object=f"{manifest.kind}/{manifest.name}",
             field=manifest.field_name(path),
-            template=str(template),
-            line=line,
+            template=str(place.file),
+            line=place.line,
             hint=hint,
             manifest=manifest,
             path=path,
+            names=tuple(names),
+            lines=place.lines,
         )
+
+    @classmethod
+    def from_violation(cls, manifest: Manifest, violation: Violation) -> Finding:
+        """Create a finding for an object that doesn't fit its schema."""
+        finding = cls.at(manifest, violation.path, violation.describe(manifest))
+        return replace(finding, hint=violation.hint, kind=violation.kind, names=violation.names)
+
+    @classmethod
+    def from_error(cls, error: ChartproofError, rule: str = "") -> Finding:
+        """Create a finding for a failed render, at the place where it failed."""
+        if not error.places:
+            return cls(error.message, rule=rule)
+
+        place = error.places[0]
+        return cls(
+            error.message,
+            rule=rule,
+            template=str(place.file),
+            line=place.line,
+            kind=ProblemKind.INVALID_YAML
+            if isinstance(error, ManifestError)
+            else ProblemKind.OTHER,
+            lines=place.lines,
+        )
+
+    @property
+    def place(self) -> Place:
+        """Its template, with every line that may be the source."""
+        return Place(Path(self.template), (self.line,) if self.line else self.lines)
+
+    @property
+    def object_kind(self) -> str:
+        """The kind of its object, or "" if it has none."""
+        return self.manifest.kind if self.manifest else ""
 
     @property
     def value(self) -> Any:

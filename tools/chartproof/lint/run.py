@@ -24,6 +24,7 @@ from chartproof.lint.explanations import (
 from chartproof.lint.extra_crds import read_crds
 from chartproof.lint.findings import Finding, Severity, across_cases, sort_key
 from chartproof.lint.options import DEFAULT_OPTIONS, LintOptions
+from chartproof.lint.random_names import with_stable_names
 from chartproof.lint.rules import RULES
 from chartproof.lint.synthetic.generated import Reached, check_generated
 from chartproof.lint.synthetic.partial_cases import with_partial_cases
@@ -150,24 +151,30 @@ def _render_case(
         release = render(chart, case.values, case.options).sharing(documents)
         release.parse()
     except ValuesError as error:
-        return _Outcome(case, Finding(str(error), rule=VALUES_ARE_ACCEPTED.id))
+        return _Outcome(case, Finding.from_error(error, VALUES_ARE_ACCEPTED.id))
     except (TemplateError, ManifestError) as error:
-        return _Outcome(case, Finding(str(error), rule=TEMPLATES_RENDER.id))
+        return _Outcome(case, Finding.from_error(error, TEMPLATES_RENDER.id))
     return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
 
 
 def _check_case(outcome: _Outcome) -> list[Finding]:
     case, result = outcome
     if case.expected_failure is not None:
-        error = result.message if isinstance(result, Finding) else None
-        problem = case.failure_mismatch(error)
+        problem = case.failure_mismatch(_error_text(result))
         if not problem:
             return []
         return [Finding(problem, rule=CASE_FAILS_AS_EXPECTED.id, template=str(case.home or ""))]
 
     if isinstance(result, Finding):
         return [result]
-    return [finding for rule in RULES.values() for finding in rule.findings(result)]
+    findings = [finding for rule in RULES.values() for finding in rule.findings(result)]
+    return with_stable_names(findings, result)
+
+
+def _error_text(result: Release | Finding) -> str | None:
+    if isinstance(result, Release):
+        return None
+    return f"{result.place}: {result.message}" if result.template else result.message
 
 
 def _downgrade_rejected_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:

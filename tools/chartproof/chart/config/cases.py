@@ -65,12 +65,15 @@ class Case:
     @cached_property
     def values(self) -> dict[str, Any]:
         """Its values, merged. Raises InputError."""
-        try:
-            return load_values(self.files, self.sets, self.inline)
-        except InputError as error:
-            if self.is_environment and str(error).startswith(f"{self.home}:"):
-                raise InputError(f"{error}\n{_EXCLUDE_ADVICE}") from error
-            raise
+        values: dict[str, Any] = {}
+        for file in self.files:
+            try:
+                values = merge(values, load_values([file]))
+            except InputError as error:
+                if self.is_environment and file == self.home:
+                    raise InputError(f"{error}\n{_EXCLUDE_ADVICE}") from error
+                raise
+        return load_values(sets=self.sets, inline=merge(values, self.inline))
 
     def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
         """Return a copy with extra values files and `--set` expressions. Raises InputError."""

@@ -60,6 +60,7 @@ _STANDARD: _Table = {
     "security_context": lambda _: {"runAsUser": 1000},
     "env|envs|env_vars": _variables,
     "env_from": lambda word: [{"configMapRef": {"name": word}}],
+    "pull_secrets": lambda word: [{"name": word}],
     "volumes": lambda word: [{"name": word, "emptyDir": {}}],
     "volume_mounts": lambda word: [{"name": word, "mountPath": f"/{word}"}],
     "containers|sidecars": lambda word: [{"name": word, "image": "example.com/sample:1"}],
@@ -75,7 +76,6 @@ _STANDARD: _Table = {
 }
 """Samples by the end of a value's name, for the fields of Kubernetes."""
 _LIKELY: _Table = {
-    "pull_secrets": lambda word: [{"name": word}],
     "(extra|additional)_(objects|manifests|deploy|resources)": _objects,
     "(liveness|readiness|startup)_probe": lambda word: {"exec": {"command": [word]}},
     "tls": lambda word: [{"secretName": word, "hosts": [f"{word}.example.com"]}],

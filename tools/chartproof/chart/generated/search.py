@@ -31,9 +31,8 @@ from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import ValuesError, render
 from chartproof.chart.templates.branches import Branch
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, Place
 
-_PLACE = re.compile(r"^(?:  called from )?(?P<file>[^\n:]+)(?::(?P<line>\d+))?", re.MULTILINE)
 NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global", "namespace"))
 """The values that, by convention, move a release to another namespace."""
 
@@ -67,7 +66,7 @@ class Search:
         self._checked_chart = with_fake_keys(self.chart)
         self._fast_chart = self._checked_chart.without_schema
         self._results: dict[frozenset[Change], Release | ChartproofError] = {}
-        self._files = {str(self.chart.locate(name)): name for name in self.chart.templates}
+        self._files = {self.chart.locate(name): name for name in self.chart.templates}
         self._culprits = set(self._refused_guesses())
         self._needed = self._needed_changes()
         self.switches_on: Changes = ()
@@ -133,17 +132,19 @@ class Search:
             self._results[key] = self._render(changes)
         return self._results[key]
 
-    def suspects(self, changes: Changes, message: str) -> list[Change]:
-        """Return the changes that a message names, or that the lines that it names depend on."""
-        found = [change for change in reversed(changes) if _names(message, change)]
-        for place in _PLACE.finditer(message):
-            for path in self._paths_at(place["file"], int(place["line"] or 0)):
+    def suspects(self, changes: Changes, places: Iterable[Place], text: str = "") -> list[Change]:
+        """Return the changes whose paths are in `text`, or that the `places` depend on."""
+        found = [change for change in reversed(changes) if _names(text, change)]
+        for place in places:
+            for path in self._paths_at(place):
                 found += (change for change in changes if _overlap(change.path, path))
         return [*dict.fromkeys(found)]
 
-    def _paths_at(self, file: str, line: int) -> Iterator[tuple[str, ...]]:
-        """Yield the values that a line of a template on disk depends on."""
-        return filter(None, self.choices.usage.paths_at(self._files.get(file, ""), line))
+    def _paths_at(self, place: Place) -> Iterator[tuple[str, ...]]:
+        """Yield the values that the lines of a template depend on."""
+        file = self._files.get(place.file, "")
+        for line in place.lines:
+            yield from filter(None, self.choices.usage.paths_at(file, line))
 
     def _refused_guesses(self) -> Iterator[Change]:
         """Yield the guesses that lead straight to a `fail`, as those for obsolete values do."""
@@ -241,7 +242,7 @@ class Search:
             return _first_failing(changes, self._breaks_schema)
 
         key = failure_key(error)
-        suspects = self.suspects(changes, str(error))
+        suspects = self.suspects(changes, error.places, str(error))
         for suspect in sorted(suspects, key=lambda change: -change.kind)[:_MAX_SUSPECTS]:
             if failure_key(self.result(_without(changes, suspect))) != key:
                 return suspect, changes
@@ -285,10 +286,11 @@ def failure_key(result: Release | ChartproofError) -> str:
     if isinstance(result, Release):
         return ""
 
-    place = _PLACE.match(str(result))
-    if isinstance(result, ValuesError) or not place:
+    if isinstance(result, ValuesError) or not result.places:
         return str(result)
-    return place["file"] if isinstance(result, ManifestError) else place[0]
+
+    place = result.places[0]
+    return str(place.file) if isinstance(result, ManifestError) else f"{place.file}:{place.line}"
 
 
 def render_error(

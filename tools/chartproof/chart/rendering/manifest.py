@@ -60,31 +60,34 @@ class Manifest:
         try:
             body = yamlio.load(self.text)
         except yaml.YAMLError as error:
-            raise ManifestError(self._describe_invalid()) from error
+            raise self._invalid_yaml() from error
 
         if "*" in self.text and yamlio.is_inflated(body):
-            file = self.chart.locate(self.source)
-            raise ManifestError(f"{file}: Helm rejects its output: excessive aliasing")
+            problem = "Helm rejects its output: excessive aliasing"
+            raise ManifestError(problem, places=[self.place(())])
         if not isinstance(body, dict | None):
-            raise ManifestError(self._describe_invalid())
+            raise self._invalid_yaml()
         return body or {}
 
-    def _describe_invalid(self) -> str:
+    def _invalid_yaml(self) -> ManifestError:
         """Describe invalid output, quoting the template line that produced it.
 
         Never quote the output itself, because any object may contain passwords.
         """
+        template = self.place(())
         found = yamlio.find_problem(self.text)
         if found is None or not found.line:
             problem = found.problem if found else "more than one document"
-            return f"{self.chart.locate(self.source)}: its output is not a YAML object: {problem}"
+            return ManifestError(f"its output is not a YAML object: {problem}", places=[template])
 
-        place = self._place_of_line(found.line) or Place(self.chart.locate(self.source))
+        place = self._place_of_line(found.line) or template
         # PyYAML quotes tags and aliases, which may be the start of a password.
         problem = re.sub(r"\b(tag|alias|anchor|handle) ['\"].*", r"\1", found.problem)
-        problem = f"its output is invalid YAML at line {found.line}: {problem}"
-        located = yamlio.Problem(place.line or 0, 0, problem)
-        return located.format(place.file, self.chart.template_at(place.file))
+        return ManifestError(
+            f"its output is invalid YAML at line {found.line}: {problem}",
+            places=[place] if place.file == template.file else [place, template],
+            details=[yamlio.quote(self.chart.template_at(place.file), place.line or 0)],
+        )
 
     @cached_property
     def kind(self) -> str:

@@ -131,11 +131,12 @@ def render_files(chart: Chart, values: Mapping[str, Any], options: RenderOptions
     except helm_sdk.ValuesRefusedError as error:
         raise ValuesError(schema_errors.explain(str(error), chart)) from error
     except helm_sdk.NotUtf8Error as error:
-        raise TemplateError(template_errors.explain_not_utf8(chart, *error.args)) from error
+        problem, place = template_errors.explain_not_utf8(chart, *error.args)
+        raise TemplateError(problem, places=[place]) from error
     except helm_sdk.TemplateFailedError as error:
         is_refusal = template_errors.is_refusal(str(error))
         error_class = ValuesError if is_refusal else TemplateError
-        raise error_class(template_errors.explain(str(error), chart)) from error
+        raise template_errors.explain(str(error), chart, error_class) from error
 
 
 def _check_installable(chart: Chart, options: RenderOptions) -> None:

@@ -5,7 +5,7 @@ import re
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.templates.lexer import DEFINE
-from chartproof.errors import nearest
+from chartproof.errors import ChartproofError, Place, nearest
 from chartproof.yamlio import quote
 
 _LOCATION = re.compile(
@@ -31,11 +31,11 @@ def is_refusal(report: str) -> bool:
     return report.startswith(_REFUSAL)
 
 
-def explain(report: str, chart: Chart) -> str:
-    """Format an error with its location, message, source line and hints."""
+def explain(report: str, chart: Chart, error_class: type[ChartproofError]) -> ChartproofError:
+    """Create an error with its places, message, source line and hints."""
     locations = list(_LOCATION.finditer(report))
     if not locations:
-        return f"{chart.path}: {report.strip()}"
+        return error_class(f"{chart.path}: {report.strip()}")
 
     innermost, callers = locations[-1], locations[-2::-1]
     if report.startswith(_PARSE_ERROR):
@@ -46,16 +46,15 @@ def explain(report: str, chart: Chart) -> str:
         _hint_missing_value(report),
         _hint_missing_template(report, chart),
         _hint_missing_function(report),
-        *(f"  called from {_format_location(caller, chart)}" for caller in callers),
+        *(f"  called from {_place(caller, chart)}" for caller in callers),
     ]
-    return "\n".join(
-        [f"{_format_location(innermost, chart)}: {message(report)}", *filter(None, details)]
-    )
+    places = [_place(location, chart) for location in (innermost, *callers)]
+    return error_class(message(report), places=places, details=details)
 
 
-def _format_location(location: re.Match[str], chart: Chart) -> str:
-    column = f":{location['column']}" if int(location["column"] or 0) else ""
-    return f"{chart.locate(location['file'])}:{location['line']}{column}"
+def _place(location: re.Match[str], chart: Chart) -> Place:
+    file = chart.locate(location["file"])
+    return Place(file, (int(location["line"]),), int(location["column"] or 0))
 
 
 def message(report: str) -> str:
@@ -106,7 +105,7 @@ def _hint_missing_template(report: str, chart: Chart) -> str | None:
     return f"  did you mean {near!r}?" if near else None
 
 
-def explain_not_utf8(chart: Chart, template: str, output_line: int) -> str:
+def explain_not_utf8(chart: Chart, template: str, output_line: int) -> tuple[str, Place]:
     """Describe output that isn't UTF-8, and name the file that the template probably reads."""
     problem = f"line {output_line} of its output is not UTF-8, so Helm refuses it"
     source = chart.files.get(chart.stored(template), "")
@@ -117,5 +116,5 @@ def explain_not_utf8(chart: Chart, template: str, output_line: int) -> str:
         if relative_name in source and content.decode(errors="replace").encode() != content:
             line = source.partition(relative_name)[0].count("\n") + 1
             advice = f"convert {relative_name} to UTF-8, or encode it with b64enc"
-            return f"{chart.locate(template)}:{line}: {problem}; {advice}"
-    return f"{chart.locate(template)}: {problem}; convert the text, or encode it with b64enc"
+            return f"{problem}; {advice}", Place(chart.locate(template), (line,))
+    return f"{problem}; convert the text, or encode it with b64enc", Place(chart.locate(template))

@@ -24,6 +24,4 @@ def check(release: Release) -> Iterator[Finding]:
             violations += validate_resource(definition, resource)
 
         for violation in violations:
-            yield Finding.at(
-                resource, violation.path, violation.describe(resource), hint=violation.hint
-            )
+            yield Finding.from_violation(resource, violation)

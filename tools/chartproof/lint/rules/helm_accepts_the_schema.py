@@ -1,8 +1,9 @@
 """Helm can load values.schema.json, and accepts it in a subchart.
 
 Helm resolves a relative `$ref` from the root of the file system, not from the chart, so every
-install fails. A `$ref` to a URL or an absolute path is a warning: Helm 3.18.5 refuses URLs, and
-other versions need the network or that file for every install.
+install fails. An absolute path is a warning, because every machine that installs needs that file.
+A URL is a note: Helm 3.18.5 refuses it, other versions need the network, and chartproof checks no
+value against it. References with the same problem are one finding.
 
 Helm passes `global` to every subchart. A schema with `additionalProperties: false` must list it.
 That is an error in a subchart, and a warning in a chart that could become one.
@@ -25,7 +26,7 @@ from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.context import LintContext
 from chartproof.paths import each, fields, format_pointer
 
-SEVERITIES = (Severity.ERROR, Severity.WARNING)
+SEVERITIES = (Severity.ERROR, Severity.WARNING, Severity.NOTE)
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
@@ -35,14 +36,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
         schema = fields(json.loads(chart.files[name]))
         file = str(chart.locate(name))
 
-        references = chart.external_refs.get(name, [])
-        used = used_locations(schema) if references else set()
-        for reference in references:
-            if reference.path[:-1] in used and reference.address not in embedded_ids(schema):
-                problem, severity = _problem(reference)
-                field = format_pointer(reference.path)
-                message = f"{field} is {_without_login(reference.text)}, {problem}"
-                yield Finding(message, severity, field=field, template=file)
+        yield from _check_references(schema, chart.external_refs.get(name, []), file)
 
         if _refuses_global(schema):
             is_subchart = "/charts/" in name
@@ -55,11 +49,27 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
             )
 
 
+def _check_references(
+    schema: Schema, references: list[ExternalRef], file: str
+) -> Iterator[Finding]:
+    used = used_locations(schema) if references else set()
+    by_problem: dict[tuple[str, Severity], list[ExternalRef]] = {}
+    for reference in references:
+        if reference.path[:-1] in used and reference.address not in embedded_ids(schema):
+            by_problem.setdefault(_problem(reference), []).append(reference)
+
+    for (problem, severity), (first, *others) in by_problem.items():
+        field = format_pointer(first.path)
+        more = f" (and {len(others)} more like it)" if others else ""
+        message = f"{field} is {_without_login(first.text)}, {problem}{more}"
+        yield Finding(message, severity, field=field, template=file)
+
+
 def _problem(reference: ExternalRef) -> tuple[str, Severity]:
     advice = "copy it into the schema's $defs"
     scheme = urlsplit(reference.address).scheme
     if scheme in ("http", "https", "urn"):
-        return f"which Helm 3.18.5 refuses to load; {advice}", Severity.WARNING
+        return f"which Helm 3.18.5 refuses and chartproof doesn't check; {advice}", Severity.NOTE
     if scheme == "file" and reference.text.startswith(("/", "file:")):
         return f"which Helm needs on every machine that installs; {advice}", Severity.WARNING
     return f"which Helm can't load, even from the chart; {advice}", Severity.ERROR

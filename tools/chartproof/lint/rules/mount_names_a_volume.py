@@ -34,6 +34,7 @@ def check(release: Release) -> Iterator[Finding]:
                 (*at, "name"),
                 f"the pod has no volume {name!r}, it has {', '.join(pod_volumes) or 'none'}",
                 hint=nearest(name, pod_volumes),
+                names=[name, *pod_volumes],
             )
 
 
@@ -55,4 +56,5 @@ def _check_sub_path(
         f"it has {', '.join(sorted(available)) or 'none'}",
         hint=nearest(sub_path, available),
         severity=Severity.ERROR if is_opened or is_typo(sub_path, available) else Severity.WARNING,
+        names=[str(mount["name"]), sub_path, *available],
     )

@@ -27,10 +27,8 @@ def check(release: Release) -> Iterator[Finding]:
         try:
             manifests += parsed_objects(document)
         except ManifestError as error:
-            yield Finding(str(error), template=str(release.chart.locate(document.source)))
+            yield Finding.from_error(error)
 
     for manifest in manifests:
         for violation in schema_violations(manifest, schemas.version):
-            yield Finding.at(
-                manifest, violation.path, violation.describe(manifest), hint=violation.hint
-            )
+            yield Finding.from_violation(manifest, violation)

@@ -63,6 +63,7 @@ def _check_paths(
                 f"container {name} has no file {match['path']}: "
                 f"{mount_point} contains {', '.join(sorted(known))}",
                 hint=nearest(relative_path, known),
+                names=[str(name), match["path"], *known],
             )
 
 

@@ -9,6 +9,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from chartproof.chart.rendering.release import Release
+from chartproof.errors import Place
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.values.context import LintContext
 from chartproof.paths import FieldPath, format_path
@@ -23,9 +24,9 @@ def check(release: Release) -> Iterator[Finding]:
     """Find duplicate keys in rendered objects."""
     for manifest in release.manifests:
         # A block that is included twice repeats all its keys, but is one mistake.
-        by_origin: dict[tuple[Path, int | None], FieldPath] = {}
+        by_origin: dict[Place, FieldPath] = {}
         for duplicate in _duplicates_in_output(manifest.text):
-            by_origin.setdefault(manifest.origin(duplicate.path), duplicate.path)
+            by_origin.setdefault(manifest.place(duplicate.path), duplicate.path)
 
         for path in by_origin.values():
             yield Finding.at(manifest, path, _message(path[-1]), severity=Severity.WARNING)

@@ -15,7 +15,8 @@ from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.reach import Reach, branches_of
 from chartproof.chart.rendering.release import Release
-from chartproof.errors import ChartproofError, InputError
+from chartproof.chart.rendering.template_errors import missing_template
+from chartproof.errors import ChartproofError, InputError, Place, ProblemKind
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
@@ -23,14 +24,13 @@ from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.synthetic.made_up import (
     RULES_OF_WHOLE_RELEASES,
     is_key_in_template,
-    is_unknown_field,
     lacks_input,
     rate,
     turns_off,
 )
 from chartproof.lint.synthetic.partly_honored import find_partly_honored
 
-_Key = tuple[str, str, int | None, str]
+_Key = tuple[str, object, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
 """These render or compress a release again, so they only get those with a new template."""
 _SKIPPED_RULES = (
@@ -45,7 +45,7 @@ _RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
     "target-port-is-a-container-port",
 }
 _FAILS_WITH_ANY_VALUE = re.compile(
-    r"no template '[^']*' is defined|wrong number of args"
+    r"wrong number of args"
     r"|(?:evaluate field |evaluating interface \{\}\.)(?:Values|Release|Chart|Capabilities|Files)\b"
 )
 
@@ -90,9 +90,11 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
         key = _place(crash.error, [crash.culprit])
         if isinstance(crash.error, InputError) or key in seen:
             continue
+        if _is_in_subchart(search.chart, crash.error.places):
+            continue
 
         values = search.case(crash.changes).values
-        needs_value = lacks_input(search.chart, values, Finding(str(crash.error)))
+        needs_value = lacks_input(search.chart, values, Finding.from_error(crash.error))
         if needs_value or _is_our_mistake(crash, [crash.culprit]):
             continue
 
@@ -104,7 +106,7 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
 
         is_new = _place(error, changes) not in seen
         seen |= {key, _place(error, changes)}
-        finding = Finding(str(error), rule=TEMPLATES_RENDER.id, cases=(case.name,))
+        finding = replace(Finding.from_error(error, TEMPLATES_RENDER.id), cases=(case.name,))
         if is_new and reported.isdisjoint(_keys(finding)):
             yield finding
 
@@ -114,21 +116,25 @@ def _place(error: ChartproofError, changes: Sequence[Change]) -> str:
     if not isinstance(error, ManifestError):
         return failure_key(error)
 
-    place = str(error).partition(": ")[0]
-    has_line = place.rpartition(":")[2].isdigit()
-    return place if has_line else f"{place} {sorted(change.path for change in changes)}"
+    place = error.places[0]
+    return str(place) if place.line else f"{place} {sorted(change.path for change in changes)}"
 
 
 def _is_our_mistake(crash: Failure, changes: Sequence[Change]) -> bool:
-    message = str(crash.error).partition("\n")[0]
-    if _FAILS_WITH_ANY_VALUE.search(message) and not MARKER.search(message):
+    problem = crash.error.problem
+    helm_report = str(crash.error.__cause__)
+    always_fails = missing_template(helm_report) or _FAILS_WITH_ANY_VALUE.search(problem)
+    if always_fails and not MARKER.search(problem):
         return False
     return any(change.kind in (Kind.RENAME, Kind.GUESS) for change in changes)
 
 
 def _fewest_for_crash(search: Search, crash: Failure) -> Changes:
     key = failure_key(crash.error)
-    suspects = [crash.culprit, *search.suspects(crash.changes, str(crash.error))]
+    suspects = [
+        crash.culprit,
+        *search.suspects(crash.changes, crash.error.places, str(crash.error)),
+    ]
     return fewest(
         crash.changes, suspects, lambda changes: failure_key(search.result(changes)) == key
     )
@@ -145,7 +151,7 @@ def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> I
 
         found = (_findings(rule, release) for rule in RULES.values() if rule.id not in skipped)
         for finding in chain.from_iterable(found):
-            if reported & _keys(finding) or _is_in_subchart(search.chart, finding):
+            if reported & _keys(finding) or _is_in_subchart(search.chart, [finding.place]):
                 continue
             if _is_half_a_pair(finding, changes):
                 continue
@@ -165,9 +171,9 @@ def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
 def _is_half_a_pair(finding: Finding, changes: Changes) -> bool:
     """Return whether users set a value only together with something else."""
     if finding.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
-        return MARKER.search(finding.message) is not None  # a mount, with its volume
+        return any(map(MARKER.search, finding.names))  # a mount, with its volume
     if finding.rule == "api-is-served":
-        return finding.object.startswith("PodSecurityPolicy/")  # its switch, with an old cluster
+        return finding.object_kind == "PodSecurityPolicy"  # its switch, with an old cluster
 
     # Such as `loadBalancerSourceRanges`, with `type: LoadBalancer`.
     samples = (change.value for change in changes if change.kind is Kind.SAMPLE)
@@ -179,8 +185,8 @@ def _without_doubts(changes: Changes, finding: Finding) -> Changes:
     if finding.rule in RULES_OF_WHOLE_RELEASES:
         changes = tuple(change for change in changes if not turns_off(change.path, change.value))
 
-    is_about_key = is_unknown_field(finding) or finding.rule == "yaml-key-is-unique"
-    if is_about_key and is_key_in_template(finding) and not MARKER.search(finding.field):
+    is_about_key = finding.kind is ProblemKind.UNKNOWN_FIELD or finding.rule == "yaml-key-is-unique"
+    if is_about_key and is_key_in_template(finding):
         return changes
     return without_guesses(changes)
 
@@ -196,7 +202,7 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
     if same_finding(changes) is None:
         return None
 
-    suspects = search.suspects(changes, f"{finding.template}:{finding.line or 0}")
+    suspects = search.suspects(changes, [finding.place])
     smallest = fewest(changes, suspects, lambda subset: same_finding(subset) is not None)
     case = search.case(smallest)
     if render_error(with_fake_keys(search.chart), case.values, case.options):
@@ -217,16 +223,20 @@ def _is_left_behind(finding: Finding, change: Change) -> bool:
     return str(change.value) not in text_at(finding.manifest, finding.path)
 
 
-def _is_in_subchart(chart: Chart, finding: Finding) -> bool:
-    return finding.template.startswith(f"{chart.path / 'charts'}/")
+def _is_in_subchart(chart: Chart, places: Sequence[Place]) -> bool:
+    """Return whether all places are in subcharts. A chart that calls their helper may be wrong."""
+    subcharts = chart.path / "charts"
+    return bool(places) and all(place.file.is_relative_to(subcharts) for place in places)
 
 
 def _keys(finding: Finding) -> set[_Key]:
     """Identify a problem by its line or by its field, because other values change either."""
-    sample = MARKER.search(finding.message)
-    if sample and finding.rule == "yaml-key-is-unique":  # One helper repeats it in many objects.
-        return {(finding.rule, sample[0], None, "")}
+    is_duplicate = finding.rule == "yaml-key-is-unique" and finding.path
+    if is_duplicate and (sample := MARKER.search(str(finding.path[-1]))):
+        return {(finding.rule, sample[0], "")}  # One helper repeats it in many objects.
+    if not finding.template:
+        return {(finding.rule, finding.message, "")}
 
-    place = finding.template or finding.message.partition(": ")[0]
-    by_line = finding.rule, place, finding.line, re.sub(r"\[[^\]]*\]", "", finding.field)
-    return {by_line, (finding.rule, place, None, finding.field)} if finding.field else {by_line}
+    by_line = finding.rule, finding.place, re.sub(r"\[[^\]]*\]", "", finding.field)
+    by_field = finding.rule, Place(finding.place.file), finding.field
+    return {by_line, by_field} if finding.field else {by_line}

@@ -13,6 +13,7 @@ from chartproof.chart.chart import Chart
 from chartproof.chart.generated.expressions import ITEM
 from chartproof.chart.generated.usage import Path, Usage
 from chartproof.chart.values import merge
+from chartproof.errors import ProblemKind
 from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, fields
@@ -35,30 +36,26 @@ RULES_OF_WHOLE_RELEASES = frozenset(
 _CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
 """What text/template says when a function gets nil."""
-_SHOWS_A_GAP = re.compile(r"<nil>|<no value>|'[-.:/]|[-.:/]'|invalid YAML")
-_PLACE = re.compile(r"(?P<file>[^\n:]+):(?P<line>\d+)")
+_PRINTED_NIL = re.compile(r"<nil>|<no value>")
+_GAP_IN_NAME = re.compile(r"^[-.:/]|(?://|@)[-.:/]|[-.:]$|^[^:]*/$")
+"""A separator with nothing on one side, as in `-settings`. A URL may end in a slash."""
 
 
 def rate(finding: Finding) -> Finding:
     """Give a finding the severity that it has under made-up values."""
-    is_error = finding.rule == TEMPLATES_RENDER.id or is_unknown_field(finding)
+    is_error = finding.rule == TEMPLATES_RENDER.id or finding.kind is ProblemKind.UNKNOWN_FIELD
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
-
-
-def is_unknown_field(finding: Finding) -> bool:
-    """Return whether a finding is about a field that its kind doesn't have."""
-    return finding.message.startswith("unknown field")
 
 
 def is_key_in_template(finding: Finding) -> bool:
     """Return whether a template spells out the last key of a finding's field."""
     manifest = finding.manifest
-    if not (manifest and finding.path and finding.line):
+    if not (manifest and finding.path):
         return False
 
-    source = _source(manifest.chart, finding.template)
-    lines = source.split("\n")[finding.line - 1 : finding.line]
-    return any(line.lstrip(" -").startswith(f"{finding.path[-1]}:") for line in lines)
+    source = manifest.chart.template_at(finding.place.file).split("\n")
+    key = f"{finding.path[-1]}:"
+    return any(source[line - 1].lstrip(" -").startswith(key) for line in finding.lines)
 
 
 def turns_off(path: FieldPath, value: Any) -> bool:
@@ -71,13 +68,13 @@ def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bo
 
     For example, `ingress.enabled` needs a host and a certificate.
     """
-    is_certificate = finding.object.startswith("Ingress/") and "secretName" in finding.path
+    is_certificate = finding.object_kind == "Ingress" and "secretName" in finding.path
     if is_certificate and finding.rule in RULES_OF_WHOLE_RELEASES:
         return True
 
     summary = finding.message.partition("\n")[0]
     is_empty = _is_field_empty(finding) or _NIL_ARGUMENT.search(summary)
-    if not (is_empty or _SHOWS_A_GAP.search(summary)):
+    if not (is_empty or _PRINTED_NIL.search(summary) or _shows_a_gap(finding)):
         return False
 
     all_values = merge(chart.own_values, values)
@@ -85,15 +82,20 @@ def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bo
     return bool(is_empty or unset) and all(_is_documented(chart, path) for path in unset)
 
 
-def _read_by(chart: Chart, finding: Finding) -> list[Path]:
-    """Return the values that a finding's line reads. A crash has its line in its message."""
-    file, line = finding.template, finding.line or 0
-    if not file and (place := _PLACE.match(finding.message)):
-        file, line = place["file"], int(place["line"])
+def _shows_a_gap(finding: Finding) -> bool:
+    """Return whether an empty value may have left a hole in the YAML, a key or a name."""
+    if finding.kind is ProblemKind.INVALID_YAML:
+        return True
+    texts = (finding.value, *finding.path[-1:])
+    return any(isinstance(text, str) and _GAP_IN_NAME.search(text) for text in texts)
 
+
+def _read_by(chart: Chart, finding: Finding) -> list[Path]:
+    """Return the values that a finding's lines read."""
     usage = Usage()
-    usage.add(file, _source(chart, file))
-    return [path for path in usage.read_at(file, line) if path and ITEM not in path]
+    usage.add(finding.template, chart.template_at(finding.place.file))
+    paths = (path for line in finding.place.lines for path in usage.read_at(finding.template, line))
+    return [path for path in paths if path and ITEM not in path]
 
 
 def _is_documented(chart: Chart, path: Path) -> bool:
@@ -105,16 +107,10 @@ def _is_documented(chart: Chart, path: Path) -> bool:
 
 def _is_field_empty(finding: Finding) -> bool:
     """Return whether a template writes the faulty or lacking field, but with nothing in it."""
-    lacking = re.findall(r" lacks (\w+)", finding.message)
+    lacking = finding.names[:1] if finding.kind is ProblemKind.MISSING_FIELD else ()
     path = (*finding.path, *lacking)
-    if not (finding.manifest and path) or is_unknown_field(finding):
+    if not (finding.manifest and path) or finding.kind is ProblemKind.UNKNOWN_FIELD:
         return False
 
     is_written = isinstance(path[-1], int) or path[-1] in fields(finding.manifest.body, *path[:-1])
     return is_written and dig(finding.manifest.body, *path) in (None, "", [])
-
-
-def _source(chart: Chart, file: str) -> str:
-    """Return the text of a template, by its path on disk."""
-    texts = (text for name, text in chart.templates.items() if str(chart.locate(name)) == file)
-    return next(texts, "")

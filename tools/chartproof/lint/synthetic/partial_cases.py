@@ -14,16 +14,15 @@ from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import Manifest, ManifestError
 from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import TemplateError, render
+from chartproof.chart.rendering.render import TemplateError
 from chartproof.chart.rendering.template_selection import with_selected_templates
-from chartproof.errors import ChartproofError
+from chartproof.errors import ChartproofError, ProblemKind
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from chartproof.lint.synthetic.made_up import (
     RULES_OF_WHOLE_RELEASES,
     is_key_in_template,
-    is_unknown_field,
     lacks_input,
     rate,
     turns_off,
@@ -59,7 +58,8 @@ def with_partial_cases(
     for case, result in zip(checked, results, strict=True):
         for finding in result:
             key = _location(finding)
-            if key in known or lacks_input(chart, case.values, finding):
+            is_note = finding.severity is Severity.NOTE
+            if key in known or (not is_note and lacks_input(chart, case.values, finding)):
                 continue
 
             first = added.setdefault(key, finding)
@@ -70,16 +70,16 @@ def with_partial_cases(
 
 
 def _location(finding: Finding) -> tuple[object, ...]:
-    return finding.rule, finding.template, finding.line, finding.field or finding.message
+    return finding.rule, finding.place, finding.field or finding.message
 
 
 def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
     try:
-        release, is_whole = _render_case(chart, case)
+        release, outside_error = _render_case(chart, case)
         release = release.sharing(documents)
         release.parse()
     except (TemplateError, ManifestError) as error:
-        yield Finding(str(error), rule=TEMPLATES_RENDER.id)
+        yield Finding.from_error(error, TEMPLATES_RENDER.id)
         return
     except ChartproofError as error:
         if chart.missing_dependencies:
@@ -87,8 +87,13 @@ def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
         yield Finding(str(error), Severity.NOTE, VALUES_ARE_ACCEPTED.id, template=str(case.home))
         return
 
+    if isinstance(outside_error, TemplateError | ManifestError):
+        crash = Finding.from_error(outside_error, TEMPLATES_RENDER.id)
+        message = f"a test's values crash this template, outside its suite: {crash.message}"
+        yield replace(crash, message=message, severity=Severity.NOTE)
+
     skipped = _SKIPPED_RULES
-    if not is_whole or _turns_anything_off(chart, case):
+    if outside_error or _turns_anything_off(chart, case):
         skipped |= RULES_OF_WHOLE_RELEASES
 
     for rule in RULES.values():
@@ -106,12 +111,13 @@ def _counts(finding: Finding) -> bool:
     return finding.severity is Severity.ERROR
 
 
-def _render_case(chart: Chart, case: Case) -> tuple[Release, bool]:
-    """Render all templates, or else the suite's. Also return whether the release is whole."""
+def _render_case(chart: Chart, case: Case) -> tuple[Release, ChartproofError | None]:
+    """Render all templates, or else the suite's. Also return why the others don't render."""
     try:
-        return render_pinned(chart, case.values, case.options, FIXED), True
-    except ChartproofError:
-        return render(with_selected_templates(chart, case), case.values, case.options), False
+        return render_pinned(chart, case.values, case.options, FIXED), None
+    except ChartproofError as error:
+        selected = with_selected_templates(chart, case)
+        return render_pinned(selected, case.values, case.options, FIXED), error
 
 
 def _turns_anything_off(chart: Chart, case: Case) -> bool:
@@ -123,11 +129,12 @@ def _turns_anything_off(chart: Chart, case: Case) -> bool:
 
 def _is_placeholder(finding: Finding, values: Mapping[str, Any]) -> bool:
     """Return whether a test leaves a field out, or supplies its text, key and value, or block."""
-    if " lacks " in finding.message:
+    if finding.kind is ProblemKind.MISSING_FIELD:
         return True
 
     manifest, path, value = finding.manifest, finding.path, finding.value
-    if not (manifest and path) or (is_unknown_field(finding) and is_key_in_template(finding)):
+    is_unknown = finding.kind is ProblemKind.UNKNOWN_FIELD
+    if not (manifest and path) or (is_unknown and is_key_in_template(finding)):
         return False
 
     blocks = [dig(manifest.body, *path[:depth]) for depth in range(1, len(path))]

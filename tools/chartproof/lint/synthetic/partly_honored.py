@@ -21,7 +21,7 @@ _Field = tuple[Manifest, FieldPath]
 def find_partly_honored(search: Search) -> Iterator[Finding]:
     """Yield a warning for each place that ignores a value."""
     findings = [*_only_tested(search), *_stale_namespaces(search), *_stale_registries(search)]
-    for finding in {(found.template, found.line): found for found in findings}.values():
+    for finding in {found.place: found for found in findings}.values():
         yield replace(finding, rule=VALUE_IS_HONORED.id, cases=finding.cases or (search.base.name,))
 
 
@@ -72,11 +72,13 @@ def _is_own_namespace(manifest: Manifest, path: FieldPath) -> bool:
     if path[:2] != ("metadata", "namespace") and path[0] != "subjects":
         return False
 
-    file, line = manifest.origin(path)
-    source = manifest.chart.files.get(manifest.chart.stored(manifest.source), "").split("\n")
-    if not line or file != manifest.chart.locate(manifest.source):
+    place = manifest.place(path)
+    if not place.lines or place.file != manifest.chart.locate(manifest.source):
         return False
-    return ".Release.Namespace" in source[line - 1] and "default" not in source[line - 1]
+
+    source = manifest.chart.template_at(place.file).split("\n")
+    lines = (source[line - 1] for line in place.lines)
+    return all(".Release.Namespace" in line and "default" not in line for line in lines)
 
 
 def _stale_registries(search: Search) -> Iterator[Finding]:
@@ -126,8 +128,7 @@ def _describe(search: Search, changes: Changes, found: _Field, message: str) -> 
         same = (other for other in manifests if other.source == manifest.source)
         return next((other for other in same if dig(other.body, *path) is not None), None)
 
-    template, line = manifest.origin(path)
-    suspects = search.suspects(search.switches_on, f"{template}:{line or 0}")
+    suspects = search.suspects(search.switches_on, [manifest.place(path)])
     switches = fewest(search.switches_on, suspects, lambda some: same_object(some) is not None)
 
     finding = Finding.at(
