@@ -58,7 +58,7 @@ class ChartproofError(Exception):
     exit_code = 1
 
     def __init__(
-        self, *args: object, places: Sequence[Place] = (), details: Sequence[str] = ()
+        self, *args: object, places: Sequence[Place] = (), details: Sequence[str | None] = ()
     ) -> None:
         super().__init__(*args)
         self.problem = super().__str__()

@@ -12,7 +12,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.templates.branches import Branch, branches
 from chartproof.chart.templates.lexer import with_actions
-from chartproof.errors import InputError
+from chartproof.errors import InputError, Place
 
 _COMMENT = re.compile(r"\{\{-?\s*/\*")
 _HASH_LINE = re.compile(r"\s*#[^{]*")
@@ -63,9 +63,9 @@ class ChangedLines:
         self.branches = [*dict.fromkeys(branch for line in self._lines for branch in line.branches)]
 
     @property
-    def places(self) -> list[str]:
-        """Each line as `file:line`."""
-        return [f"{self._chart.locate(line.file)}:{line.number}" for line in self._lines]
+    def places(self) -> list[Place]:
+        """The place of each line."""
+        return [Place(self._chart.locate(line.file), (line.number,)) for line in self._lines]
 
     def runs(self, *, is_old: bool) -> Iterator[Lines]:
         """Yield the runs of changed lines. Of the old chart, only those that were removed."""

@@ -157,7 +157,7 @@ class ExtraCases:
         return fewest(changes, self._suspects(search, changes), differs)
 
     def _suspects(self, search: Search, changes: Changes) -> list[Change]:
-        return search.suspects(changes, "\n".join(self._new_lines.places))
+        return search.suspects(changes, self._new_lines.places)
 
     def _learn(self, case: Case) -> bool:
         """Remember what a case shows, and return whether any of it is new."""

@@ -26,7 +26,7 @@ SCHEMAS: list[tuple[str, dict[str, Any], Severity | None]] = [
     ("", {"$ref": "ftp://example.invalid/a.json"}, Severity.ERROR),
     ("charts/sub/", RELATIVE, Severity.ERROR),
     ("", {"$ref": "urn:example:a"}, Severity.NOTE),
-    ("", {"allOf": [{"$ref": f"https://example.invalid/{n}"} for n in range(44)]}, Severity.NOTE),
+    ("", {"allOf": [{"$ref": f"urn:example:{n}"} for n in range(44)]}, Severity.NOTE),
     ("", {"properties": {"a": RELATIVE, "b": RELATIVE}}, Severity.ERROR),
     ("", {"$defs": {"unused": RELATIVE}}, None),
     ("", {"properties": {"a": {"default": RELATIVE}}}, None),

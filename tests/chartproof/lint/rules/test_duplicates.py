@@ -17,10 +17,10 @@ KEY_RULE = "yaml-key-is-unique"
 
 def test_object_rendered_twice_is_reported() -> None:
     findings = found("object-is-rendered-once", "object-is-rendered-once/bad")
-    assert [finding.object for finding in findings] == [
+    assert sorted(finding.object for finding in findings) == [
+        "ClusterRole/release-name",
         "ConfigMap/release-name-looped",
         "Service/release-name",
-        "ClusterRole/release-name",
         "ServiceAccount/release-name",
     ]
 

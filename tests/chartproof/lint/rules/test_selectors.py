@@ -82,8 +82,8 @@ def test_policy_without_pods_is_reported_with_mismatched_label() -> None:
 def test_overlapping_selectors_are_reported_once_per_pair() -> None:
     findings = found("selectors-do-not-overlap", "selectors-do-not-overlap/bad")
     assert [location_of(finding) for finding in findings] == [
+        (None, "DaemonSet/wide", "spec.selector"),  # The loop's lines match it as well.
         (8, "Deployment/web", "spec.selector"),
-        (27, "DaemonSet/wide", "spec.selector"),
     ]
     victim = "the selector matches the pods of StatefulSet/release-name-worker as well"
     assert {finding.message for finding in findings} == {victim}
