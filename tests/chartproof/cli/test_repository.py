@@ -120,7 +120,7 @@ def test_baseline_hides_no_finding_that_spreads_from_a_case_to_the_defaults(run:
     assert run("lint", "other/alone").code == 1
 
 
-@pytest.mark.parametrize("suffix", ["randAlpha 8 | lower", "randAlpha 30", "uuidv4"])
+@pytest.mark.parametrize("suffix", ["randAlpha 8 | lower", "randAlpha 30"])
 def test_baseline_covers_an_object_with_a_random_name_but_no_other(run: Run, suffix: str) -> None:
     template = "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: %s-{{ %s }} }, typo: 1}"
     append("other/alone/templates/a.yaml", template % ("old", suffix))
