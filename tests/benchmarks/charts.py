@@ -19,15 +19,9 @@ OWN_CHART = Path(__file__).parents[2] / "chart"
 COMPONENT_TEMPLATES = Path(__file__).with_name("large")
 COMPONENTS = 40
 
-PYTEST_INI = """\
-[pytest]
-testpaths = tests
-chartproof_charts = chart
-"""
-
 
 def make_project(folder: Path, kind: str, cases: int) -> None:
-    """Make `folder` with a chart of this kind in chart/, its cases, and one plain test."""
+    """Make `folder` with a chart of this kind in chart/, and its cases."""
     make_chart, values_of_cases = CHARTS[kind]
     chart = folder / "chart"
     folder.mkdir()
@@ -35,9 +29,6 @@ def make_project(folder: Path, kind: str, cases: int) -> None:
     (chart / "ci").mkdir()
     for number, values in enumerate(islice(values_of_cases(), cases)):
         (chart / "ci" / f"case-{number:03}-values.yaml").write_text(json.dumps(values))
-    (folder / "pytest.ini").write_text(PYTEST_INI)
-    (folder / "tests").mkdir()
-    (folder / "tests" / "test_plain.py").write_text("def test_plain():\n    pass\n")
 
 
 def make_scaffold(chart: Path) -> None:

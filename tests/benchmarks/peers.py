@@ -14,12 +14,9 @@ from tests.support.go_modules import HELM_UNITTEST
 from tests.support.tools import HELM4
 from tests.support.words import Words
 
-# Pytest with chartproof and what it brings along, whatever plugins this environment holds.
-PYTEST = (sys.executable, "-m", "pytest")
-WITH_CHARTPROOF = ("-p", "syrupy", "-p", "chartproof.plugin")
+CHARTPROOF = Path(sys.executable).with_name("chartproof")
 AS_INSTALLED = {"PYTHONDONTWRITEBYTECODE": ""}
 """Allow cached bytecode, as after a pip install."""
-NO_OTHER_PLUGINS = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", **AS_INSTALLED}
 
 
 def cases_in(project: Path) -> list[Path]:
@@ -28,15 +25,15 @@ def cases_in(project: Path) -> list[Path]:
 
 
 def check(project: Path, *options: str) -> Command:
-    """Run the project's plain test and the snapshot check of the defaults and every case."""
-    passed = f"{len(cases_in(project)) + 2} passed"
-    words = [*PYTEST, *WITH_CHARTPROOF, *options]
-    return Command(words, project, passed, NO_OTHER_PLUGINS)
+    """Compare the defaults and every case with their snapshots."""
+    summary = f"chartproof: {len(cases_in(project)) + 1} cases"
+    words: Words = [CHARTPROOF, "test", "chart", *options]
+    return Command(words, project, summary, AS_INSTALLED)
 
 
 def lint(chart: Path) -> Command:
     """Lint a chart with its defaults and every case, as after a change of it."""
-    words: Words = [Path(sys.executable).with_name("chartproof"), "lint", chart]
+    words: Words = [CHARTPROOF, "lint", chart]
     return Command(words, chart.parent, env=AS_INSTALLED)
 
 

@@ -22,7 +22,7 @@ from tests.benchmarks import charts, peers
 from tests.benchmarks.measure import Cost, cost, in_turns, noise, one_by_one, typical
 
 CASES = {"scaffold": 20, "own": 20, "large": 40}
-CHECK, LINT = "chartproof", "chartproof lint"
+CHECK, LINT = "chartproof test", "chartproof lint"
 UNITTEST, TEMPLATE = "helm-unittest", "helm template, one process per case"
 
 
@@ -52,7 +52,7 @@ def main() -> None:
 def ways(project: Path, kind: str, cases: int) -> Mapping[str, Callable[[], Cost]]:
     """Make a project, approve its snapshots, and return the commands to measure."""
     charts.make_project(project, kind, cases)
-    cost(peers.check(project, "--snapshot-update"))
+    cost(peers.check(project, "--update"))
     peers.write_suites(project)
     cost(peers.run_suites(project, "--update-snapshot"))
     templates = [peers.helm_template(project, case) for case in peers.cases_in(project)]
