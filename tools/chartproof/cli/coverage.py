@@ -70,7 +70,7 @@ def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dic
     cases = [find_case(path, name) for name in names]
     if not cases:
         cases = [*all_cases(path), *suite_cases(path)]
-    return measure(chart, cases, libraries, generates_cases=not names)
+    return measure(chart, cases, libraries)
 
 
 def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:

@@ -76,8 +76,16 @@ def test_invalid_coverage_arguments_exit_with_2(
     assert fault in ended.err
 
 
-def test_branches_of_generated_cases_are_counted_apart(run: Run) -> None:
-    Path("shop/ci/on-values.yaml").unlink()
+def test_coverage_with_a_unittest_suite_says_which_cases_it_counted(run: Run) -> None:
+    Path("shop/tests").mkdir()
+    Path("shop/tests/a_test.yaml").write_text("{suite: a, tests: [{it: works, set: {a: 2}}]}")
+
+    assert "Counted 2 cases, and 1 helm-unittest test that no snapshot shows.\n" in run("shop").out
+    assert "Counted 1 case.\n" in run("shop", "--case", "on").out
     report = json.loads(run("shop", "-o", "json").out)
-    assert (report["taken"], report["onlyGenerated"], report["percent"]) == (2, 2, 50)
-    assert run("shop", "--fail-under", "51").code == 1
+    assert (report["cases"], report["unittestCases"]) == (2, 1)
+
+
+def test_coverage_of_several_charts_counts_the_cases_of_each(run: Run) -> None:
+    write_chart(Path("cart"), {"templates/a.yaml": TEMPLATE})
+    assert "Counted 3 cases.\n" in run().out

@@ -40,11 +40,11 @@ def written(folder: Path, how: str, **templates: str) -> str:
         (
             "{{ if .Values.a }}{{ end }}",
             "shop/templates/a.yaml:1: never false: if .Values.a\n\n"
-            "shop/templates/a.yaml     1 of    2\n50.0 % of 2 branches\n",
+            "shop/templates/a.yaml     1 of    2\nCounted 1 case.\n50.0 % of 2 branches\n",
         ),
         (
             "{{ range list 1 }}{{ end }}",
-            "shop/templates/a.yaml     1 of    1\n100.0 % of 1 branches\n",
+            "shop/templates/a.yaml     1 of    1\nCounted 1 case.\n100.0 % of 1 branches\n",
         ),
         ("a: 1\n", "no branches to cover\n"),
     ],
@@ -54,6 +54,16 @@ def test_text_report_lists_missed_branches_then_totals(
     template: str, expected: str, tmp_path: Path
 ) -> None:
     assert written(tmp_path, "text", a=template) == expected
+
+
+def test_text_report_only_counts_the_branches_inside_a_missed_one(tmp_path: Path) -> None:
+    unreached = NESTED.replace(".Values.a", ".Values.off")
+    missed, _ = written(tmp_path, "text", a=NESTED, b=unreached).split("\n\n")
+    assert missed.splitlines() == [
+        "shop/templates/a.yaml:4: never true: if .Values.b",
+        "shop/templates/a.yaml:1: never false: if .Values.a",
+        "shop/templates/b.yaml:1: never true: if .Values.off (and 2 inside)",
+    ]
 
 
 def test_percentage_is_rounded_down(tmp_path: Path) -> None:
@@ -69,7 +79,8 @@ def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
         "chart": "shop",
         "branches": 2,
         "taken": 1,
-        "onlyGenerated": 0,
+        "cases": 1,
+        "unittestCases": 0,
         "percent": 50.0,
         "files": {
             "shop/templates/a.yaml": [
@@ -78,7 +89,6 @@ def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
                     "condition": "with .Values.a",
                     "missed": missed,
                     "takenBy": by,
-                    "isOnlyGenerated": False,
                 }
                 for missed, by in (("always empty", "it"), ("never empty", None))
             ]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 from chartproof.chart.templates.branches import Branch
 
@@ -12,25 +13,21 @@ from chartproof.chart.templates.branches import Branch
 class Coverage:
     """A chart's branches, and the name of a case that takes each covered one.
 
-    Files are named by their paths. `sources` has the text of each. `generated` are the branches
-    that generated cases take. They don't count as covered, because no snapshot shows them.
+    Files are named by their paths. `sources` has the text of each. `cases` and `unittest_cases`
+    identify what was rendered, each by its chart's path and its name.
     """
 
     chart: str
     branches: Sequence[Branch]
     taken: Mapping[Branch, str]
     sources: Mapping[str, str]
-    generated: frozenset[Branch] = frozenset()
+    cases: frozenset[tuple[Path, str]]
+    unittest_cases: frozenset[tuple[Path, str]]
 
     @property
     def missing(self) -> list[Branch]:
         """The branches that no case takes."""
         return [branch for branch in self.branches if branch not in self.taken]
-
-    @property
-    def only_generated(self) -> list[Branch]:
-        """The missing branches that a generated case takes."""
-        return [branch for branch in self.missing if branch in self.generated]
 
     @property
     def percent(self) -> float:
@@ -50,5 +47,9 @@ class Coverage:
 
     def merged(self, other: Coverage) -> Coverage:
         """Add the branches that another measurement of the same chart has taken."""
-        generated = self.generated | other.generated
-        return replace(self, taken={**other.taken, **self.taken}, generated=generated)
+        return replace(
+            self,
+            taken={**other.taken, **self.taken},
+            cases=self.cases | other.cases,
+            unittest_cases=self.unittest_cases | other.unittest_cases,
+        )

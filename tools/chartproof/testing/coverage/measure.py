@@ -8,7 +8,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.search import generate, render_error
+from chartproof.chart.generated.search import render_error
 from chartproof.chart.rendering.reach import Reach, branches_of
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage
@@ -16,11 +16,7 @@ from chartproof.threads import parallel_map
 
 
 def measure(
-    chart: Chart,
-    cases: Sequence[Case],
-    libraries: Sequence[Path] = (),
-    *,
-    generates_cases: bool = False,
+    chart: Chart, cases: Sequence[Case], libraries: Sequence[Path] = ()
 ) -> dict[Path, Coverage]:
     """Measure the coverage of a chart's own templates, and of those `libraries` that it uses.
 
@@ -43,13 +39,9 @@ def measure(
     parallel_map(reach.record_marks, written)
     parallel_map(reach.record_failures, written)
 
-    generated = Reach(chart, reach.missing)
-    if generates_cases and reach.missing:
-        parallel_map(generated.record_failures, generate(chart, cases, generated).cases)
-
     coverages: dict[Path, Coverage] = {}
     for name, folder in folders.items():
-        coverage = _coverage(chart, reach, generated, name, folder)
+        coverage = _coverage(chart, reach, written, name, folder)
         # A library is loaded once for each subchart that uses it.
         coverages[folder] = coverage.merged(coverages.get(folder, coverage))
     return coverages
@@ -69,7 +61,7 @@ def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
     return False
 
 
-def _coverage(chart: Chart, reach: Reach, generated: Reach, name: str, folder: Path) -> Coverage:
+def _coverage(chart: Chart, reach: Reach, cases: Sequence[Case], name: str, folder: Path) -> Coverage:
     """Return the result for the chart that Helm calls `name`, with its files in `folder`."""
     located, sources = {}, {}
     for branch in reach.branches:
@@ -79,5 +71,6 @@ def _coverage(chart: Chart, reach: Reach, generated: Reach, name: str, folder: P
             sources[file] = chart.files[branch.file]
 
     taken = {located[branch]: case for branch, case in reach.taken.items() if branch in located}
-    by_generated = frozenset(located[branch] for branch in generated.taken if branch in located)
-    return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources, by_generated)
+    own = frozenset((chart.path, case.name) for case in cases if not case.is_partial)
+    unittest = frozenset((chart.path, case.name) for case in cases if case.is_partial)
+    return Coverage(name.rpartition("/")[2], [*located.values()], taken, sources, own, unittest)

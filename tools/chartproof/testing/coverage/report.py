@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from chartproof.chart.templates.branches import Branch
 from chartproof.terminal import pluralize
 from chartproof.testing.coverage.coverage import Coverage
 
@@ -23,7 +24,8 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
         "chart": coverage.chart,
         "branches": len(coverage.branches),
         "taken": len(coverage.taken),
-        "onlyGenerated": len(coverage.only_generated),
+        "cases": len(coverage.cases),
+        "unittestCases": len(coverage.unittest_cases),
         "percent": round(coverage.percent, 2),
         "files": {
             file: [
@@ -32,8 +34,6 @@ def as_object(coverage: Coverage) -> dict[str, Any]:
                     "condition": branch.condition,
                     "missed": branch.missed,
                     "takenBy": coverage.taken.get(branch),
-                    "isOnlyGenerated": branch in coverage.generated
-                    and branch not in coverage.taken,
                 }
                 for branch in coverage.for_file(file).branches
             ]
@@ -52,13 +52,7 @@ def lcov(coverage: Coverage) -> str:
 
 
 def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
-    missing = [branch for coverage in coverages for branch in coverage.missing]
-    generated = {branch for coverage in coverages for branch in coverage.only_generated}
-    lines = [
-        f"{branch.file}:{branch.line}: {branch.missed}: {branch.condition}"
-        + (" (generated)" if branch in generated else "")
-        for branch in missing
-    ]
+    lines = [line for coverage in coverages for line in _outermost_missing(coverage)]
     if lines:
         lines.append("")
 
@@ -66,19 +60,42 @@ def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> 
     for name, row in rows.items():
         lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
 
-    if generated:
-        lines.append(
-            f"Generated cases take {len(generated)} of the {len(missing)} missing branches."
-        )
-
     total = sum(len(coverage.branches) for coverage in coverages)
     if total:
-        percent = _format_percent(100 * (total - len(missing)) / total)
+        lines.append(_counted_cases(coverages))
+        percent = _format_percent(100 * sum(len(coverage.taken) for coverage in coverages) / total)
         in_charts = f" in {pluralize(len(coverages), 'chart')}" if len(coverages) > 1 else ""
         lines.append(f"{percent} % of {total} branches{in_charts}")
     else:
         lines.append("no branches to cover")
     return "".join(f"{line}\n" for line in lines)
+
+
+def _outermost_missing(coverage: Coverage) -> Iterator[str]:
+    """Describe the missed branches. Only count those inside another, which no case could reach."""
+    for file in coverage.files:
+        missing = coverage.for_file(file).missing
+        for branch in missing:
+            if any(_contains(outer, branch) for outer in missing):
+                continue
+
+            nested = sum(_contains(branch, inner) for inner in missing)
+            inside = f" (and {nested} inside)" if nested else ""
+            yield f"{file}:{branch.line}: {branch.missed}: {branch.condition}{inside}"
+
+
+def _contains(outer: Branch, inner: Branch) -> bool:
+    return outer.start < inner.start < outer.end
+
+
+def _counted_cases(coverages: Sequence[Coverage]) -> str:
+    cases = {case for coverage in coverages for case in coverage.cases}
+    tests = {case for coverage in coverages for case in coverage.unittest_cases}
+
+    counted = f"Counted {pluralize(len(cases), 'case')}"
+    if tests:
+        counted += f", and {pluralize(len(tests), 'helm-unittest test')} that no snapshot shows"
+    return f"{counted}."
 
 
 def _format_percent(percent: float) -> str:
