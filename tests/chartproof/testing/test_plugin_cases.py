@@ -77,7 +77,9 @@ def test_environment_is_tested_and_defaults_that_do_not_render_are_skipped(
     result = pytester.runpytest("--snapshot-update")
     result.assert_outcomes(passed=2, skipped=1)
     result.stdout.fnmatch_lines(["skipped: the defaults of chart don't render: *cannot log in*"])
-    assert "berta" in (SNAPSHOTS / "prod/login-secret.yaml").read_text()
+    result.stdout.fnmatch_lines(["masked the values of Secrets in the environments: prod"])
+    assert "user: '<masked>'" in (SNAPSHOTS / "prod/login-secret.yaml").read_text()
+    assert "user: anna" in (SNAPSHOTS / "given/login-secret.yaml").read_text()
 
 
 def test_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:

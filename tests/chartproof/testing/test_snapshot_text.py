@@ -115,7 +115,7 @@ def test_notes_and_crds_have_snapshots_but_comments_do_not(folder: Path) -> None
     )
     (folder / "crds" / "cart.yaml").write_text(definition)
     files = snapshots(folder, "# {{ .Release.Name }} needs nothing more\n")
-    assert sorted(files) == ["carts.shop.io-customresourcedefinition.yaml", "notes.txt"]
+    assert sorted(files) == ["crds.txt", "notes.txt"]
     assert files["notes.txt"].text == "Thank you for\nusing shop\n"
 
 

@@ -1,6 +1,7 @@
 """Snapshots survive releases, are stored once, and never pass for output that nobody approved."""
 
 import shutil
+from collections.abc import Callable
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -8,6 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from chartproof.chart.helm.archive import pack_files
 from chartproof.testing.snapshots import run as snapshots
 from tests.support.clones import commit, git
 from tests.support.command_line import Run, runner
@@ -298,13 +300,124 @@ def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unappro
                 assert passes == (cases == approved)
 
 
-def test_changed_secret_of_an_environment_is_not_printed(test: Run) -> None:
-    secret = "kind: Secret\nmetadata: {name: web}\nstringData: {password: {{ .Values.password }} }"
-    Path("chart/templates/secret.yaml").write_text(secret)
+SECRET = """\
+kind: Secret
+metadata: {name: web}
+data: {token: {{ .Values.password | default "" | b64enc | quote }} }
+stringData: {password: {{ .Values.password | quote }} }
+"""
+PROD_SECRET = SNAPSHOTS / "prod/web-secret.yaml"
+DECLARED = "cases: {prod: {values: values-prod.yaml}}"
+
+
+def add_environment_with_a_password() -> None:
+    Path("chart/templates/secret.yaml").write_text(SECRET)
     Path("chart/values-prod.yaml").write_text("password: hunter2")
+
+
+def test_secret_of_an_environment_keeps_only_its_keys_and_update_says_so(test: Run) -> None:
+    add_environment_with_a_password()
+
+    assert "masked the values of Secrets in the environments: prod\n" in test("chart", "-u").out
+    assert "  token: '<masked>'\nstringData:\n  password: '<masked>'\n" in PROD_SECRET.read_text()
+    assert test("chart") == (0, "chartproof: 3 cases, 9 snapshots unchanged\n", "")
+
+    edit("chart/templates/secret.yaml", "token", "key")
+    assert test("chart", "--case", "prod").code == 1
+
+
+def test_environment_without_a_secret_gets_no_word_about_masks(test: Run) -> None:
+    Path("chart/values-prod.yaml").write_text("color: blue")
+    assert "masked" not in test("chart", "--update").out
+
+
+def test_environment_that_is_declared_as_a_case_keeps_its_secret_values(test: Run) -> None:
+    add_environment_with_a_password()
+    Path("chart/chartproof.yaml").write_text(DECLARED)
+
+    assert "masked" not in test("chart", "--update").out
+    assert "password: hunter2" in PROD_SECRET.read_text()
+
+
+def test_password_in_an_unmasked_snapshot_of_an_environment_is_not_printed(test: Run) -> None:
+    add_environment_with_a_password()
+    Path("chart/chartproof.yaml").write_text(DECLARED)
     test("chart", "--update")
 
-    edit("chart/values-prod.yaml", "hunter2", "hunter3")
+    Path("chart/chartproof.yaml").unlink()
     code, out, _ = test("chart")
 
-    assert (code, "stringData.password" in out, "hunter" in out) == (1, True, False)
+    assert (code, "stringData.password" in out) == (1, True)
+    assert "hunter" not in out
+    assert "aHVudGVy" not in out
+
+
+def crd(name: str, field_type: str = "string") -> str:
+    fields = "".join(f"  field{number}:\n    type: {field_type}\n" for number in range(50))
+    return f"kind: CustomResourceDefinition\nmetadata: {{name: {name}}}\nspec:\n{fields}"
+
+
+def write_own_crds(crds: dict[str, str]) -> None:
+    shutil.rmtree("chart/crds", ignore_errors=True)
+    Path("chart/crds").mkdir()
+    for name, text in crds.items():
+        Path(f"chart/crds/{name}.yaml").write_text(text)
+
+
+def write_packaged_crds(crds: dict[str, str]) -> None:
+    files = {f"part/crds/{name}.yaml": text.encode() for name, text in crds.items()}
+    files["part/Chart.yaml"] = CHART_YAML.replace("shop", "part").encode()
+    Path("chart/charts").mkdir(exist_ok=True)
+    Path("chart/charts/part-1.0.0.tgz").write_bytes(pack_files(files.items()))
+
+
+@pytest.mark.parametrize(
+    ("write", "folder"), [(write_own_crds, "crds"), (write_packaged_crds, "charts/part/crds")]
+)
+def test_static_crd_that_changes_comes_or_goes_fails_with_its_name(
+    test: Run, write: Callable[[dict[str, str]], None], folder: str
+) -> None:
+    write({name: crd(name) for name in ("carts", "kept", "old")})
+    test("chart", "--update")
+    assert len((SNAPSHOTS / "default/crds.txt").read_text().splitlines()) == 3
+
+    write({"carts": crd("carts", "integer"), "moved": f"# Same.\n{crd('kept')}", "new": crd("new")})
+    code, out, _ = test("chart")
+
+    assert code == 1
+    _, changed, advice, new, removed = out.split("\n\n")[0].splitlines()
+    assert changed == f"changed CRD: carts, from {folder}/carts.yaml"
+    assert "git diff" in advice
+    assert (new, removed) == (f"new CRD: new, from {folder}/new.yaml", "removed CRD: old")
+
+    write({})
+    assert "no longer rendered: crds.txt" in test("chart").out
+
+
+def test_long_failure_is_cut_but_names_every_changed_file(test: Run) -> None:
+    for name in "abcde":
+        Path(f"chart/templates/{name}.yaml").write_text(crd(name))
+    test("chart", "--update")
+
+    for name in "abcde":
+        Path(f"chart/templates/{name}.yaml").write_text(crd(name, f"type-{name}"))
+    out = test("chart").out
+
+    assert len(out.splitlines()) < 120
+    assert all(f"changed: {name}-customresourcedefinition.yaml" in out for name in "abcde")
+    assert "+     type: type-b" in out
+    assert "To see every line, update the snapshots and run git diff." in out
+
+
+def test_changed_key_that_a_template_has_twice_is_traced_to_no_line(test: Run) -> None:
+    block = "kind: Service\nmetadata:\n  name: web\nspec:\n  port: {{ .Values.NAME }}\n"
+    first, second = (block.replace("NAME", name) for name in ("replicas", "other"))
+    template = f"{{{{ if .Values.color }}}}\n{first}{{{{ else }}}}\n{second}{{{{ end }}}}\n"
+    Path("chart/templates/service.yaml").write_text(template)
+    test("chart", "--update")
+
+    edit("chart/values.yaml", "1", "2")
+    out = test("chart").out
+
+    assert "+   port: 2" in out
+    assert "spec.port is from" not in out

@@ -9,14 +9,16 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.release import Release
 from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, format_path, indexed
-from chartproof.testing.snapshots.files import Texts
+from chartproof.testing.snapshots.files import CRDS, Texts
 from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.report import Change
 from chartproof.text_diff import NEW, OLD, Line, edits
 
 _MAX_CAUSES = 5
+_CRD_ADVICE = ("To see how, run git diff. For a packaged subchart, compare `helm show crds`.",)
 _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 
@@ -26,7 +28,7 @@ def explain(
 ) -> Iterator[Change]:
     """Yield each edit of the `rendered` files, the first few with their template lines."""
     release = render(chart, case.values, case.options)
-    manifests = by_file_name([*release.crds, *release.manifests], case.masks)
+    manifests = by_file_name(release.manifests, case.masks)
 
     for file, new in rendered.items():
         old = approved.get(file, b"").decode(errors="replace")
@@ -35,9 +37,12 @@ def explain(
             continue
         if old.splitlines() == new.text.splitlines():
             yield Change("changed line endings", (), file)
+        if file == CRDS:
+            yield from _crd_changes(old, new.text, release)
+            continue
 
         objects = manifests.get(file.removesuffix(".yaml"), ())
-        # An environment's passwords may be real, and more people read a CI log than the snapshots.
+        # The approved snapshot may be from before the masks, and hold a real password.
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         for number, (path, diff) in enumerate(edits(old, new.text)):
             lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*map(str, diff)]
@@ -46,6 +51,21 @@ def explain(
             if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
             yield Change("changed", _identify(path, diff), file, new.templates, lines)
+
+
+def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
+    """Name the static CRDs whose digests differ. `describe` joins the names on one line."""
+    old_lines, new_lines = set(old.splitlines()), set(new.splitlines())
+    before = {line.rpartition(" ")[0] for line in old_lines - new_lines}
+    after = {line.rpartition(" ")[0] for line in new_lines - old_lines}
+
+    for name in sorted(after):
+        files = [crd.template for crd in release.crds if crd.name == name]
+        if name in before:
+            yield Change("changed CRD", (), name, files, _CRD_ADVICE)
+        else:
+            yield Change("new CRD", (), name, files)
+    yield from (Change("removed CRD", (), name) for name in sorted(before - after))
 
 
 def _identify(path: FieldPath, diff: Sequence[Line]) -> tuple[str, ...]:

@@ -9,6 +9,8 @@ from chartproof.errors import InputError
 from chartproof.files import write
 
 NOTES = "notes.txt"
+CRDS = "crds.txt"
+"""Lists the objects in crds/ folders, a name and a digest on each line."""
 SHARED = "same-as-default.txt"
 """Lists the snapshots that a case takes from the default case, one name on each line."""
 
@@ -66,4 +68,4 @@ def holds_any(folder: Path) -> bool:
 
 def is_snapshot(name: str) -> bool:
     """Return whether a file of this name is a snapshot."""
-    return name.endswith(".yaml") or name in (NOTES, SHARED)
+    return name.endswith(".yaml") or name in (NOTES, CRDS, SHARED)

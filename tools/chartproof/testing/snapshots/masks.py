@@ -1,10 +1,11 @@
 """Masking fields in snapshots."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from typing import Any
 
-from chartproof.chart.config.cases import Mask
+from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.paths import parse_pointer
 
@@ -12,6 +13,12 @@ MASKED = "<masked>"
 """The placeholder for a masked value."""
 
 NAME = "/metadata/name"
+_SECRET_VALUES = Mask("Secret/*", ("/data/*", "/stringData/*"))
+
+
+def with_secrets_masked(case: Case) -> Case:
+    """Mask the Secrets of an environment: nobody declared it, and its passwords may be real."""
+    return replace(case, masks=(*case.masks, _SECRET_VALUES)) if case.is_environment else case
 
 
 def covers(mask: Mask, manifest: Manifest) -> bool:

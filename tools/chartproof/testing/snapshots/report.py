@@ -9,6 +9,7 @@ from chartproof.text_diff import NEW, OLD
 
 _COLORS = {f"  {OLD}": "red", f"  {NEW}": "green"}
 _MAX_NAMES = 4
+_MAX_LINES_PER_FILE, _MAX_LINES = 40, 100
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class Result:
     unchanged: int = 0
     written: int = 0
     deleted: Sequence[str] = ()
+    has_masked_secrets: bool = False
 
 
 def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterable[str]]]:
@@ -55,21 +57,34 @@ def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterabl
 
 
 def describe(changes: Iterable[Change]) -> Iterator[str]:
-    """Yield the lines of each distinct change, below the names of its files."""
+    """Yield each distinct change below the names of its files. Cut long diffs, but no heading."""
+    room, is_cut = _MAX_LINES, False
+    for heading, lines in _lines_by_heading(changes).items():
+        shown = lines[: min(room, _MAX_LINES_PER_FILE)]
+        room -= len(shown)
+
+        yield heading
+        yield from (f"  {line}" for line in shown)
+        if rest := len(lines) - len(shown):
+            yield f"  ... {pluralize(rest, 'line')} not shown"
+            is_cut = True
+
+    if is_cut:
+        yield "To see every line, update the snapshots and run git diff."
+
+
+def _lines_by_heading(changes: Iterable[Change]) -> dict[str, list[str]]:
     occurrences = defaultdict(list)
     for change in changes:
         occurrences[change].append(change)
 
-    previous = ""
+    lines: dict[str, list[str]] = defaultdict(list)
     for change, same in occurrences.items():
         heading = f"{change.label}: {_abridge(other.file for other in same)}"
         if templates := _abridge(name for other in same for name in other.templates):
             heading += f", from {templates}"
-
-        if heading != previous:
-            yield heading
-        yield from (f"  {line}" for line in change.lines)
-        previous = heading
+        lines[heading] += change.lines
+    return lines
 
 
 def _abridge(names: Iterable[str]) -> str:
@@ -84,11 +99,15 @@ def color_of(line: str) -> str | None:
 
 
 def summary(results: Sequence[Result], charts: int = 1) -> Iterator[str]:
-    """List the skipped cases and the deleted snapshots, then count the others."""
+    """List what was skipped, deleted or masked, then count the cases and snapshots."""
     for result in results:
         if result.skip_reason:
             yield f"skipped: {result.skip_reason}"
         yield from (f"deleted unused snapshot: {file}" for file in result.deleted)
+
+    if masked := _abridge(result.case for result in results if result.has_masked_secrets):
+        yield f"masked the values of Secrets in the environments: {masked}"
+        yield "Passwords elsewhere are not masked, so look before you commit."
 
     counts = [pluralize(charts, "chart")] if charts > 1 else []
     counts.append(pluralize(sum(not result.skip_reason for result in results), "case"))

@@ -21,6 +21,7 @@ from chartproof.testing.snapshots import files
 from chartproof.testing.snapshots.explain import explain
 from chartproof.testing.snapshots.files import SHARED, Texts
 from chartproof.testing.snapshots.location import read_pins
+from chartproof.testing.snapshots.masks import with_secrets_masked
 from chartproof.testing.snapshots.nondeterminism import random_fields, suggest_masks
 from chartproof.testing.snapshots.report import Change, Result
 from chartproof.testing.snapshots.texts import render_case
@@ -46,7 +47,7 @@ class Suite:
         self._start = start
 
         defaults, *written = all_cases(folder)
-        self.cases = {case.name: case for case in written}
+        self.cases = {case.name: with_secrets_masked(case) for case in written}
         if DEFAULT not in self.cases:
             self.cases[DEFAULT] = replace(defaults, name=DEFAULT)
         elif _overrides(self.cases[DEFAULT], defaults):
@@ -94,7 +95,10 @@ class Suite:
         result = Result(name, unchanged=len(rendered) - len(new))
         if update:
             deleted = [f"{folder}/{file}" for file in unused]
-            return replace(result, written=self._update(name, rendered), deleted=deleted)
+            written = self._update(name, rendered)
+            has_secrets = any(file.endswith("-secret.yaml") for file in rendered)
+            is_masked = has_secrets and self.cases[name].is_environment
+            return replace(result, written=written, deleted=deleted, has_masked_secrets=is_masked)
         if not (new or unused):
             return result
 

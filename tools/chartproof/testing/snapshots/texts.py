@@ -1,8 +1,9 @@
 """Rendering a case into snapshot files."""
 
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from hashlib import sha256
 from typing import Any, NamedTuple
 
 from chartproof.chart.chart import Chart
@@ -12,7 +13,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import Draw, render_pinned
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
-from chartproof.testing.snapshots.files import NOTES, Text, Texts
+from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
 from chartproof.testing.snapshots.identity import Identity, file_names
 from chartproof.testing.snapshots.masks import masked
 from chartproof.testing.snapshots.versions import without_app_version_label
@@ -58,10 +59,10 @@ def render_snapshots(
     else:
         release = render(chart, values, options)
 
-    documents = (*release.crds, *release.documents)
-    objects = [
-        entry for document in documents for entry in _serialize(document, masks, app_version)
-    ]
+    def serialize(documents: Sequence[Manifest]) -> list[_Serialized]:
+        return [entry for it in documents for entry in _serialize(it, masks, app_version)]
+
+    objects = serialize(release.documents)
 
     files = defaultdict(list)
     names = file_names(tuple(entry.identity for entry in objects))
@@ -72,6 +73,8 @@ def render_snapshots(
         name: Text("---\n".join(entry.text for entry in group), [entry.template for entry in group])
         for name, group in files.items()
     }
+    if crds := serialize(release.crds):
+        snapshots[CRDS] = _digests(crds)
     if notes := release.notes.strip():
         snapshots[NOTES] = Text("\n".join([*notes.splitlines(), ""]), ["NOTES.txt"])
     return snapshots
@@ -81,6 +84,12 @@ class _Serialized(NamedTuple):
     identity: Identity
     template: str
     text: str
+
+
+def _digests(crds: Sequence[_Serialized]) -> Text:
+    """List static CRDs by digest. They aren't templates, so their text would only be a copy."""
+    lines = {f"{crd.identity.name} {sha256(crd.text.encode()).hexdigest()}\n" for crd in crds}
+    return Text("".join(sorted(lines)), [crd.template for crd in crds])
 
 
 @lru_cache(maxsize=4096)
