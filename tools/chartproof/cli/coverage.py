@@ -51,7 +51,10 @@ def coverage(
         for chart, result in measured.items():
             coverages[chart] = coverages.get(chart, result).merged(result)
 
-    echo(_format(coverages, output, is_single=selection.is_single), nl=False)
+    if changed_since and output is Format.TEXT:
+        _print_totals(coverages)
+    else:
+        echo(_format(coverages, output, is_single=selection.is_single), nl=False)
 
     below = [str(chart) for chart, result in coverages.items() if result.percent < fail_under]
     if below:
@@ -71,6 +74,15 @@ def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dic
     if not cases:
         cases = [*all_cases(path), *suite_cases(path)]
     return measure(chart, cases, libraries)
+
+
+def _print_totals(coverages: Mapping[Path, Coverage]) -> None:
+    """Print no branch: most are older than a pull request, and `diff` names its untested lines."""
+    from chartproof.testing.coverage.report import totals_by_chart
+
+    echo(totals_by_chart({str(chart): result for chart, result in coverages.items()}), nl=False)
+    if any(result.missing for result in coverages.values()):
+        echo("To list the missed branches, leave out --changed-since.")
 
 
 def _format(coverages: Mapping[Path, Coverage], output: Format, *, is_single: bool) -> str:

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.guide import follow, read_page, section
+from tests.support.clones import commit
 from tests.support.command_line import Run, runner
 from tests.support.inline import write_chart
 
@@ -78,7 +79,7 @@ def test_invalid_coverage_arguments_exit_with_2(
 
 def test_coverage_with_a_unittest_suite_says_which_cases_it_counted(run: Run) -> None:
     Path("shop/tests").mkdir()
-    Path("shop/tests/a_test.yaml").write_text("{suite: a, tests: [{it: works, set: {a: 2}}]}")
+    Path("shop/tests/a_test.yaml").write_text("suite: a\ntests:\n- {it: works, set: {a: 2}}")
 
     assert "Counted 2 cases, and 1 helm-unittest test that no snapshot shows.\n" in run("shop").out
     assert "Counted 1 case.\n" in run("shop", "--case", "on").out
@@ -89,3 +90,15 @@ def test_coverage_with_a_unittest_suite_says_which_cases_it_counted(run: Run) ->
 def test_coverage_of_several_charts_counts_the_cases_of_each(run: Run) -> None:
     write_chart(Path("cart"), {"templates/a.yaml": TEMPLATE})
     assert "Counted 3 cases.\n" in run().out
+
+
+def test_coverage_of_changed_charts_prints_only_totals_and_how_to_see_more(run: Run) -> None:
+    commit(Path())
+    Path("shop/ci/on-values.yaml").write_text("a: 1\n")
+
+    assert run("--changed-since", "HEAD").out.splitlines() == [
+        "shop     3 of    4",
+        "Counted 2 cases.",
+        "75.0 % of 4 branches",
+        "To list the missed branches, leave out --changed-since.",
+    ]

@@ -72,11 +72,6 @@ class Search:
         self.switches_on: Changes = ()
         """The switches that the chart accepts being turned on together."""
 
-    @property
-    def cases(self) -> list[Case]:
-        """The cases that the chart accepts."""
-        return [self.case(changes) for changes in self.accepted]
-
     def case(self, changes: Changes) -> Case:
         """Return the case for some changes. Its name is the options that reproduce it."""
         changes = self._with_needed(changes)

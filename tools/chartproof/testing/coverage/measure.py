@@ -61,7 +61,9 @@ def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
     return False
 
 
-def _coverage(chart: Chart, reach: Reach, cases: Sequence[Case], name: str, folder: Path) -> Coverage:
+def _coverage(
+    chart: Chart, reach: Reach, cases: Sequence[Case], name: str, folder: Path
+) -> Coverage:
     """Return the result for the chart that Helm calls `name`, with its files in `folder`."""
     located, sources = {}, {}
     for branch in reach.branches:

@@ -10,12 +10,18 @@ from chartproof.testing.coverage.coverage import Coverage
 
 def text(coverage: Coverage) -> str:
     """List the missed branches, then the totals per template."""
-    return _with_table([coverage], {file: coverage.for_file(file) for file in coverage.files})
+    rows = {file: coverage.for_file(file) for file in coverage.files}
+    return _missed([coverage]) + _totals([coverage], rows)
 
 
 def text_by_chart(coverages: Mapping[str, Coverage]) -> str:
     """List the missed branches of several charts, given by path, then the totals per chart."""
-    return _with_table([*coverages.values()], coverages)
+    return _missed([*coverages.values()]) + totals_by_chart(coverages)
+
+
+def totals_by_chart(coverages: Mapping[str, Coverage]) -> str:
+    """List only the totals of each chart."""
+    return _totals([*coverages.values()], coverages)
 
 
 def as_object(coverage: Coverage) -> dict[str, Any]:
@@ -51,11 +57,13 @@ def lcov(coverage: Coverage) -> str:
     )
 
 
-def _with_table(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
-    lines = [line for coverage in coverages for line in _outermost_missing(coverage)]
-    if lines:
-        lines.append("")
+def _missed(coverages: Sequence[Coverage]) -> str:
+    lines = "".join(f"{line}\n" for coverage in coverages for line in _outermost_missing(coverage))
+    return f"{lines}\n" if lines else ""
 
+
+def _totals(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
+    lines = []
     width = max(map(len, rows), default=0)
     for name, row in rows.items():
         lines.append(f"{name:<{width}}  {len(row.taken):>4} of {len(row.branches):>4}")
