@@ -18,6 +18,8 @@ from chartproof.testing.snapshots.report import Change
 from chartproof.text_diff import NEW, OLD, Line, edits
 
 _MAX_CAUSES = 5
+_MAX_TRACED_LINES = 1000
+"""Tracing parses the object again and again, which takes minutes for large CRDs."""
 _CRD_ADVICE = ("To see how, run git diff. For a packaged subchart, compare `helm show crds`.",)
 _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
@@ -44,10 +46,11 @@ def explain(
         objects = manifests.get(file.removesuffix(".yaml"), ())
         # The approved snapshot may be from before the masks, and hold a real password.
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
+        is_traceable = len(objects) == 1 and new.text.count("\n") <= _MAX_TRACED_LINES
         for number, (path, diff) in enumerate(edits(old, new.text)):
             lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*map(str, diff)]
             adds_lines = any(line.mark == NEW for line in diff)
-            is_traced = adds_lines and len(objects) == 1 and number < _MAX_CAUSES
+            is_traced = adds_lines and is_traceable and number < _MAX_CAUSES
             if is_traced and (source := cause(objects[0], path, start)):
                 lines.append(f"{format_path(path)} is from {source}")
             yield Change("changed", _identify(path, diff), file, new.templates, lines)
