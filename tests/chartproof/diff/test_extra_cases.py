@@ -135,6 +135,16 @@ def test_object_that_stops_following_the_namespace_override_is_shown(tmp_path: P
     assert verdict.changes[0].cases[0].startswith("--set namespaceOverride=")
 
 
+def test_known_change_is_not_repeated_under_a_made_up_name(tmp_path: Path) -> None:
+    name = "name: {{ .Values.fullnameOverride | default `a` }} "
+    old = (TEMPLATE % (".Values.fullnameOverride", "c: d")).replace("name: a", name)
+    old += f"---\napiVersion: v1\nkind: ServiceAccount\nmetadata: {{{name}, labels: {{e: f}}}}\n"
+    verdict = compare(tmp_path, old, old.replace("c: d", "c: e").replace("e: f", "e: g"))
+    config_map, account = (change.subject for change in verdict.changes)
+    assert config_map.startswith("ConfigMap/")
+    assert account == "ServiceAccount/a"
+
+
 def test_named_case_is_compared_alone(tmp_path: Path) -> None:
     templates = behind(".Values.tls.enabled", "c: d", "c: e")
     assert compare(tmp_path, *templates, selection=CaseSelection(["defaults"])).changes == []

@@ -154,7 +154,8 @@ def test_newline_in_chart_text_cannot_forge_a_report_line(tmp_path: Path) -> Non
 @pytest.mark.parametrize("limit", [200, 500, 2000])
 def test_markdown_with_long_tables_fits_the_limit(limit: int, tmp_path: Path) -> None:
     verdict = with_change(planted("only-comments").compare(tmp_path))
-    report = format_markdown(replace(verdict, changes=[*verdict.changes] * 100), limit)
+    changes = [replace(verdict.changes[0], field=f"key{index}") for index in range(100)]
+    report = format_markdown(replace(verdict, changes=changes), limit)
     assert limit - 200 < len(report) <= limit
     assert report.count("<details>") == report.count("</details>")
 

@@ -1,10 +1,15 @@
 """The bump between two versions, and the version that a change needs."""
 
+from pathlib import Path
+
 import pytest
 
+from chartproof.diff import compare_charts
 from chartproof.diff.change import Level, bump_between, needed_version
 from chartproof.diff.restarts import image_bump
 from chartproof.semver import Version
+from tests.chartproof.diff.planted import CHART_YAML, text_of
+from tests.support.inline import write_chart
 
 MAJOR, MINOR, PATCH, NONE = Level.MAJOR, Level.MINOR, Level.PATCH, Level.NONE
 
@@ -48,6 +53,45 @@ def test_bump_between_versions_is_the_highest_changed_part(
 )
 def test_needed_version_follows_the_level(old: str, level: Level, needed: str) -> None:
     assert str(needed_version(Version.parse(old), level)) == needed
+
+
+SERVICE = {"templates/a.yaml": "apiVersion: v1\nkind: Service\nmetadata: {name: web}"}
+NEW_VALUE = {**SERVICE, "values.yaml": "color: red"}
+LOST_SERVICE: dict[str, str] = {}
+
+
+@pytest.mark.parametrize(
+    ("files", "old", "new", "says"),
+    [
+        (NEW_VALUE, "1.2.3", "1.2.4", "enough: the changes need 1.2.4 or newer, and SemVer"),
+        (NEW_VALUE, "1.2.3", "1.3.0", "enough: the changes need 1.2.4 or newer\n"),
+        (NEW_VALUE, "1.2.3", "1.2.4-rc.1", "enough"),
+        (NEW_VALUE, "1.2.3", "1.2.3", "too low"),
+        (NEW_VALUE, "1.2.3", "1.2.3+build", "too low"),
+        (NEW_VALUE, "1.2.3", "1.2.2", "too low"),
+        (NEW_VALUE, "0.2.3", "0.2.4", "enough: the changes need 0.2.4 or newer\n"),
+        (NEW_VALUE, "1.2.3-rc.1", "1.2.3-rc.2", "enough"),
+        (NEW_VALUE, "1.2.3-rc.1", "1.2.3", "enough"),
+        (NEW_VALUE, "1.2.3-rc.1", "1.2.3-rc.1", "too low: the changes need a version above"),
+        (LOST_SERVICE, "1.2.3", "1.3.0", "too low"),
+        (LOST_SERVICE, "1.2.3", "2.0.0-rc.1", "enough"),
+        (LOST_SERVICE, "0.2.3", "0.2.4", "too low"),
+        (LOST_SERVICE, "0.2.3", "0.3.0", "enough"),
+        (LOST_SERVICE, "2.0.0-rc.1", "2.0.0-rc.2", "enough"),
+        (LOST_SERVICE, "0.3.0-rc.1", "0.3.0", "enough"),
+        (LOST_SERVICE, "1.3.0-rc.1", "1.3.0", "too low: the changes need 2.0.0"),
+    ],
+)
+def test_any_higher_version_is_enough_unless_it_hides_a_breaking_change(
+    files: dict[str, str], old: str, new: str, says: str, tmp_path: Path
+) -> None:
+    old_files = {"Chart.yaml": CHART_YAML.format(version=old), **SERVICE}
+    new_files = {"Chart.yaml": CHART_YAML.format(version=new), **files}
+    verdict = compare_charts(
+        write_chart(tmp_path / "old", old_files), write_chart(tmp_path / "new", new_files)
+    )
+    assert verdict.is_bump_enough is says.startswith("enough")
+    assert says in text_of(verdict)
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,7 @@
 """One effect of an upgrade, and the SemVer bump that it needs."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from enum import IntEnum
 from typing import Any
@@ -46,15 +46,15 @@ def bump_between(old: str, new: str) -> Level | None:
 
 
 def needed_version(old: Version, level: Level) -> Version:
-    """Return the lowest version after `old` for a level. Below 1.0.0, bumps shift down by one."""
-    major, minor, patch = old.numbers
+    """Return the release that SemVer asks for after `old`. Below 1.0.0, bumps shift down by one.
+
+    A pre-release has announced its bump already, so 2.0.0 may break what 2.0.0-rc.1 did.
+    """
     if level is Level.NONE:
         return Version(*old.numbers)
-    if level is Level.MAJOR and major > 0:
-        return Version(major + 1, 0, 0)
-    if level is Level.MAJOR or (level is Level.MINOR and major > 0):
-        return Version(major, minor + 1, 0)
-    return Version(major, minor, patch + 1)
+    if old.major == 0:
+        level = max(Level(level - 1), Level.PATCH)
+    return old.replace(build=None).next_version(str(level))
 
 
 @dataclass(frozen=True)
@@ -110,11 +110,12 @@ def _sort_key(change: Change) -> tuple[object, ...]:
 
 
 def _merge_key(change: Change) -> tuple[str, ...]:
-    # Checksums differ in every case, which would prevent merging.
-    differences = (
-        f"{field.name} {field.old!r} {field.new!r}"
-        for field in change.fields
-        if not is_digest(field.new)
-    )
     rule = f"routine {change.rule}" if change.is_routine else change.rule
-    return rule, change.subject, change.field, change.message, *differences
+    return rule, change.subject, change.field, change.message, *differences_of(change)
+
+
+def differences_of(change: Change) -> Iterator[str]:
+    """Yield a change's fields for comparison, without checksums, which differ in every case."""
+    for field in change.fields:
+        if not is_digest(field.new):
+            yield f"{field.name} {field.old!r} {field.new!r}"

@@ -26,7 +26,7 @@ from chartproof.paths import name_of
 _FAILURE = ""
 """In the place of a kind, it means that the new chart fails."""
 _MAX_SHRUNK = 5
-"""How many generated cases to reduce to their fewest values. Later ones are compared whole."""
+"""How many generated cases to reduce to their fewest values. Later ones only lose their names."""
 _MAX_NAME = 300
 
 
@@ -35,6 +35,7 @@ class ExtraCase(NamedTuple):
 
     case: Case
     is_realistic: bool
+    made_up_names: Sequence[str] = ()
 
 
 class _Difference(NamedTuple):
@@ -142,18 +143,20 @@ class ExtraCases:
                 case = replace(case, name=f"generated-{self._shrunk}")
             self._learn(case)
             self._known.add(min(new).place)
-            yield ExtraCase(case, all(change.kind is not Kind.GUESS for change in smallest))
+            is_realistic = all(change.kind is not Kind.GUESS for change in smallest)
+            yield ExtraCase(case, is_realistic, [name.value for name in _names(smallest)])
 
     def _fewest(self, search: Search, changes: Changes, place: tuple[str, ...]) -> Changes:
-        self._shrunk += 1
-        if self._shrunk > _MAX_SHRUNK:
-            return changes
-
         def differs(subset: Changes) -> bool:
             return any(
                 found.place == place for found in self._differences(search.case(subset)) or ()
             )
 
+        self._shrunk += 1
+        if self._shrunk > _MAX_SHRUNK:
+            names = _names(changes)
+            with_real_names = tuple(change for change in changes if change not in names)
+            return with_real_names if differs(with_real_names) else changes
         return fewest(changes, self._suspects(search, changes), differs)
 
     def _suspects(self, search: Search, changes: Changes) -> list[Change]:
@@ -200,6 +203,17 @@ class ExtraCases:
         return {*(before - after), *(after - before)}
 
 
+def _names(changes: Changes) -> list[Change]:
+    """Return the changes that may give an object a made-up name."""
+    return [
+        change
+        for change in changes
+        if change.kind >= Kind.RENAME
+        and isinstance(change.value, str)
+        and change.path[-1].lower().endswith(("name", "nameoverride"))
+    ]
+
+
 def _values(manifests: Sequence[Manifest], chart: Chart) -> Iterator[_Difference]:
     """Yield every field. Leave out the chart's version, which any object may have in a label."""
     for manifest in manifests:
@@ -213,7 +227,10 @@ def _leaves(body: Any, place: tuple[str, ...]) -> Iterator[_Difference]:
         for key, child in body.items():
             yield from _leaves(child, (*place, str(key)))
     elif body and isinstance(body, list):
+        # Generated values rename containers, which would make a known change look new.
+        is_named = place[-1] not in ("containers", "initContainers")
         for index, item in enumerate(body):
-            yield from _leaves(item, (*place, name_of(item) or str(index)))
+            name = name_of(item) if is_named else None
+            yield from _leaves(item, (*place, name or str(index)))
     elif not is_digest(body):  # What a checksum covers differs too.
         yield _Difference(place, repr(body))

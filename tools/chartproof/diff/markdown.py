@@ -11,6 +11,7 @@ from chartproof.diff.wording import (
     ROUTINE,
     conclusion,
     diff_lines,
+    entries,
     format_cases,
     format_charts,
     format_place,
@@ -56,12 +57,13 @@ def _parts(verdict: Verdict) -> Iterator[tuple[str, str]]:
         yield f"- {_escape(line)}\n", ""
     yield "\n", ""
 
-    specific = [change for change in verdict.changes if not change.is_routine]
+    changes = entries(verdict)
+    specific = [change for change in changes if not change.is_routine]
     for row in _table([change for change in specific if change.level > Level.PATCH], verdict):
         yield row, ""
     patches = [change for change in specific if change.level <= Level.PATCH]
     yield from _folded_table(f"{len(patches)} patch", patches, verdict)
-    routine = [change for change in verdict.changes if change.is_routine]
+    routine = [change for change in changes if change.is_routine]
     yield from _folded_table(ROUTINE, routine, verdict)
 
     for skipped in verdict.skipped:

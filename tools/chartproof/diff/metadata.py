@@ -6,6 +6,7 @@ from itertools import groupby
 from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import kube_version
+from chartproof.comparison import FieldChange
 from chartproof.diff.change import CHART_YAML, Change, Level, bump_between
 
 _OLDEST_MINOR, _NEWEST_MINOR = 16, 60
@@ -75,8 +76,8 @@ def _app_version_changes(old: Chart, new: Chart) -> Iterator[Change]:
     after = str(new.metadata.get("appVersion") or "")
     if before != after:
         level = max(bump_between(before, after) or Level.PATCH, Level.PATCH)
-        message = f"is {after or 'nothing'} instead of {before or 'nothing'}"
-        yield Change("application-changes", level, CHART_YAML, message, "appVersion")
+        field = FieldChange(("appVersion",), before, after)
+        yield Change("application-changes", level, CHART_YAML, "changes", field.name, (field,))
 
 
 def _subchart_changes(old: Chart, new: Chart) -> Iterator[Change]:

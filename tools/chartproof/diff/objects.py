@@ -7,6 +7,7 @@ from chartproof.diff.change import Change, Level
 from chartproof.diff.pairing import Pair, Resource
 from chartproof.diff.restarts import WORKLOAD_TEMPLATE
 from chartproof.diff.upgrade import Upgrade
+from chartproof.kubernetes.crds import CRD
 from chartproof.kubernetes.immutable import deletes_itself, is_immutable
 from chartproof.kubernetes.quantities import quantity
 from chartproof.paths import dig
@@ -101,6 +102,9 @@ def _changed_in_place(pair: Pair) -> Iterator[Change]:
         and change.name not in reported
         and not (template and change.path[: len(template)] == template)
     )
+
+    if pair.old.kind == CRD:  # `find_crd_changes` rates the schemas, which are too long to show.
+        changes = tuple(change for change in changes if change.path[:2] != ("spec", "versions"))
 
     if changes:
         message = "changes in place"

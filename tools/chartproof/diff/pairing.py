@@ -21,8 +21,11 @@ from chartproof.paths import fields
 
 RENAME_SIMILARITY = 0.75
 """The similarity, from 0 to 1, at which two objects count as a rename."""
-_VERSION_LABELS = {"helm.sh/chart", "app.kubernetes.io/version"}
-"""They follow the chart's version (helm.sh/docs/chart_best_practices/labels)."""
+_VERSION_LABELS = {"helm.sh/chart", "chart", "app.kubernetes.io/version"}
+"""They follow the chart's version (helm.sh/docs/chart_best_practices/labels).
+
+Older charts have `chart` in place of `helm.sh/chart`.
+"""
 
 
 class Key(NamedTuple):
@@ -86,7 +89,7 @@ class Pair:
     @cached_property
     def own_changes(self) -> tuple[FieldChange, ...]:
         """The changes, except to version labels."""
-        return tuple(change for change in self.changes if not _is_version_label(change))
+        return tuple(change for change in self.changes if not is_version_label(change))
 
 
 @dataclass(frozen=True)
@@ -103,7 +106,8 @@ class Pairing:
     recreated: tuple[Pair, ...] = ()
 
 
-def _is_version_label(change: FieldChange) -> bool:
+def is_version_label(change: FieldChange) -> bool:
+    """Return whether a field is a label that changes with every release."""
     return change.path[-2:-1] == ("labels",) and change.path[-1] in _VERSION_LABELS
 
 

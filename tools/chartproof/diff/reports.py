@@ -16,6 +16,7 @@ from chartproof.diff.verdict import Verdict
 from chartproof.diff.wording import (
     ROUTINE,
     conclusion,
+    entries,
     format_cases,
     format_charts,
     format_difference,
@@ -50,11 +51,12 @@ def print_verdict(verdict: Verdict, console: Console | None = None) -> None:
     listed = f": {', '.join(verdict.cases)}" if verdict.cases else ""
     print_line(f"{format_charts(verdict)}, {pluralize(len(verdict.cases), 'case')}{listed}")
 
-    for change in verdict.changes:
+    changes = entries(verdict)
+    for change in changes:
         if not change.is_routine:
             print_change(change)
 
-    if routine := [change for change in verdict.changes if change.is_routine]:
+    if routine := [change for change in changes if change.is_routine]:
         print_line(f"{ROUTINE}:")
         for change in routine:
             print_change(change)

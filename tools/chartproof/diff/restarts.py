@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from chartproof.comparison import FieldChange
-from chartproof.diff.change import Change, Level, bump_between
-from chartproof.diff.pairing import Pair, Resource
+from chartproof.diff.change import Change, Level, bump_between, is_digest
+from chartproof.diff.pairing import Pair, Resource, is_version_label
 from chartproof.diff.upgrade import Upgrade
 from chartproof.kubernetes.references import Reference, references
 from chartproof.paths import Item, dig, each
@@ -19,6 +19,7 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 }
 """The path of the pod or job template, by kind."""
 
+IMAGE_CHANGES = "image-changes"
 _VARIANT = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
@@ -48,10 +49,8 @@ def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
             and f"{reference.manifest.kind}/{reference.manifest.name}" == label
         ]
 
-        if changes := template_changes(pair):
-            rule, message = _describe_rollout(pair.new)
-            notes = tuple(_describe_configuration(read, changed))
-            yield Change(rule, Level.PATCH, label, message, fields=changes, notes=notes)
+        if template_changes(pair):
+            yield from _rollout_changes(pair, tuple(_describe_configuration(read, changed)))
         elif pair.new.kind in WORKLOAD_TEMPLATE and pair.new.kind != "CronJob":
             for reference in read:
                 if changed[reference.target] and _is_read_once(reference):
@@ -60,6 +59,36 @@ def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
                         " startup and are not restarted"
                     )
                     yield Change("configuration-goes-stale", Level.PATCH, label, message)
+
+
+def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
+    """Yield each new image, and then the changes to the pods that don't follow from it."""
+    label, changes = pair.new.label, template_changes(pair)
+    rule, rollout = _describe_rollout(pair.new)
+
+    images = [(change.old, change.new) for change in changes if _is_image(change)]
+    for old, new in images:
+        level, is_from_tags = image_bump(old, new)
+        bump = f", a {level} bump" if is_from_tags else ""
+        field = FieldChange((), old, new)
+        yield Change(
+            IMAGE_CHANGES, level, label, f"runs a new image{bump}", "", (field,), (rollout,)
+        )
+
+    if images:  # Version labels and checksums only replace pods, which the image does anyway.
+        changes = tuple(
+            change
+            for change in changes
+            if (change.old, change.new) not in images
+            and not (is_version_label(change) or is_digest(change.new))
+        )
+    if changes:
+        yield Change(rule, Level.PATCH, label, rollout, fields=changes, notes=notes)
+
+
+def _is_image(change: FieldChange) -> bool:
+    is_container_image = change.path[-1] == "image" and isinstance(change.path[-2], Item)
+    return is_container_image and isinstance(change.old, str) and isinstance(change.new, str)
 
 
 def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
@@ -134,19 +163,6 @@ def _is_read_once(reference: Reference) -> bool:
         for container, _ in each(body, *path[:at], containers)
         for _, mount in each(body, *container, "volumeMounts")
     )
-
-
-def find_image_changes(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield each changed container image, rated by its tag."""
-    for pair in (*upgrade.objects.same, *upgrade.objects.recreated):
-        for change in template_changes(pair):
-            old, new, path = change.old, change.new, change.path
-            is_image = path[-1] == "image" and isinstance(path[-2], Item)
-            if is_image and isinstance(old, str) and isinstance(new, str):
-                level, is_from_tags = image_bump(old, new)
-                bump = f": a {level} bump" if is_from_tags else ""
-                message = f"{path[-2]} runs {new} instead of {old}{bump}"
-                yield Change("image-changes", level, pair.old.label, message)
 
 
 def image_bump(old: str, new: str) -> tuple[Level, bool]:

@@ -7,10 +7,12 @@ from functools import partial
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
+from chartproof.comparison import FieldChange
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.cases import CaseSelection, is_readable, select_cases
 from chartproof.diff.change import Change, Level, merge_cases, needed_version
 from chartproof.diff.changed_lines import Lines
+from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
 from chartproof.diff.extra_cases import ExtraCase, ExtraCases
 from chartproof.diff.failures import find_reuse_values_failure, format_error, render_failure
@@ -18,8 +20,8 @@ from chartproof.diff.invalid import find_invalid_objects
 from chartproof.diff.loss import find_abandoned_claims, find_removed_objects, find_scale_downs
 from chartproof.diff.metadata import metadata_changes
 from chartproof.diff.objects import find_changed_hooks, find_changed_objects, find_immutable_changes
-from chartproof.diff.restarts import find_image_changes, find_restarts
-from chartproof.diff.schema import find_crd_changes, schema_changes
+from chartproof.diff.restarts import IMAGE_CHANGES, find_restarts
+from chartproof.diff.schema import schema_changes
 from chartproof.diff.secrets import collect_secrets, without_secrets
 from chartproof.diff.upgrade import Upgrade, simulate_install, simulate_upgrade
 from chartproof.diff.values import value_changes
@@ -35,7 +37,6 @@ OBJECT_CHECKS: Sequence[Check] = (
     find_abandoned_claims,
     find_scale_downs,
     find_broken_addresses,
-    find_image_changes,
     find_restarts,
     find_changed_objects,
 )
@@ -87,17 +88,30 @@ class Verdict:
 
     @property
     def needed(self) -> Version | None:
-        """The lowest acceptable new version, or None if the old one isn't SemVer."""
+        """The lowest acceptable release, or None if the old version isn't SemVer.
+
+        A patch is enough for a minor change, because many charts release new values that way.
+        """
+        return self._version_for(Level.PATCH if self.level is Level.MINOR else self.level)
+
+    @property
+    def suggested(self) -> Version | None:
+        """The release that SemVer asks for, or None if the old version isn't SemVer."""
+        return self._version_for(self.level)
+
+    def _version_for(self, level: Level) -> Version | None:
         version = Version.read(self.old.version)
-        return needed_version(version, self.level) if version else None
+        return needed_version(version, level) if version else None
 
     @property
     def is_bump_enough(self) -> bool:
-        """Whether the version bump is large enough."""
+        """Whether a changed chart has a higher version, which announces any breaking change."""
         if self.level is Level.NONE:
             return True
-        version, needed = Version.read(self.new.version), self.needed
-        return bool(version and needed and version.numbers >= needed.numbers)
+        old, new = Version.read(self.old.version), Version.read(self.new.version)
+        if not (old and new and self.needed):
+            return False
+        return new > old and new.numbers >= self.needed.numbers
 
     @property
     def is_refused(self) -> bool:
@@ -146,6 +160,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         extra_cases = ExtraCases(old, new, [*filter(is_readable, cases)])
         for extra in extra_cases.find():
             upgrade, changes = _compare_extra_case(old, new, extra)
+            known = {_gist(change) for _, earlier in by_case for change in earlier}
+            changes = [change for change in changes if not _is_echo(change, extra, known)]
             if changes:
                 by_case.append((extra.case.name, changes))
             if upgrade is not None:
@@ -157,12 +173,45 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
             without_effect = [run for run in extra_cases.changed_lines() if run not in unreached]
 
     compared = [name for name, _ in by_case]
+    images = [
+        change for _, changes in by_case for change in changes if change.rule == IMAGE_CHANGES
+    ]
+    chart_changes = [change for change in chart_changes if not _repeats_image(change, images)]
     merged = merge_cases([*by_case, ("", chart_changes)])
     secrets = collect_secrets(
         release for upgrade in upgrades for release in (upgrade.old, upgrade.new)
     )
     hidden = [without_secrets(change, secrets) for change in merged]
     return Verdict(old, new, hidden, compared, skipped, unreached, without_effect)
+
+
+def _is_echo(change: Change, extra: ExtraCase, known: set[object]) -> bool:
+    """Return whether a change only repeats a known one, on an object with a made-up name."""
+    is_made_up = any(name in change.subject for name in extra.made_up_names)
+    return is_made_up and _gist(change) in known
+
+
+def _gist(change: Change) -> object:
+    """Describe a change without the names of its object and containers."""
+    kind = change.subject.partition("/")[0]
+    keys = tuple(field.path[-1:] for field in change.fields)
+    return change.rule, change.level, kind, change.message, keys
+
+
+def _repeats_image(change: Change, images: Sequence[Change]) -> bool:
+    """Return whether a new default or appVersion only says again that an image changes."""
+    if change.rule not in ("default-changes", "application-changes"):
+        return False
+    (field,) = change.fields
+    return any(
+        change.level <= image.level and _is_part_of(field, image.fields[0]) for image in images
+    )
+
+
+def _is_part_of(value: FieldChange, image: FieldChange) -> bool:
+    if not (isinstance(value.old, str) and value.old):
+        return False
+    return bool(image.old.replace(value.old, str(value.new)) == image.new)
 
 
 def _may_render_differently(old: Chart, new: Chart) -> bool:

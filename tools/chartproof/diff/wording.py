@@ -3,19 +3,20 @@
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from chartproof.comparison import MISSING, FieldChange
-from chartproof.diff.change import Change, Level, is_digest
-from chartproof.diff.changed_lines import Lines
+from chartproof.diff.change import Change, Level, differences_of, is_digest
 from chartproof.diff.failures import REUSE_VALUES
 from chartproof.diff.schema_comparison import truncate
 from chartproof.diff.verdict import Verdict
+from chartproof.semver import Version
 from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
-_MAX_RUNS = 8
+_MAX_LISTED = 8
 
 
 def one_line(text: str) -> str:
@@ -30,15 +31,15 @@ def format_charts(verdict: Verdict) -> str:
     return f"{old.name} {old.version} -> {name}{new.version}"
 
 
-def _format_lines(runs: Sequence[Lines]) -> str:
-    listed = ", ".join(map(str, runs[:_MAX_RUNS]))
-    hidden = len(runs) - _MAX_RUNS
+def _format_some(items: Sequence[object]) -> str:
+    listed = ", ".join(map(str, items[:_MAX_LISTED]))
+    hidden = len(items) - _MAX_LISTED
     return f"{listed} and {hidden} more, which --output json lists" if hidden > 0 else listed
 
 
 def conclusion(verdict: Verdict) -> Iterator[str]:
     """Yield the level, any failing cases, and whether the version bump is large enough."""
-    counts = Counter(change.level for change in verdict.changes)
+    counts = Counter(change.level for change in entries(verdict))
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.level is Level.PATCH:
@@ -52,9 +53,9 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
 
     if verdict.unreached:
-        yield f"not compared, because no case reached them: {_format_lines(verdict.unreached)}"
+        yield f"not compared, because no case reached them: {_format_some(verdict.unreached)}"
     if verdict.without_effect:
-        yield f"other values may show a difference in: {_format_lines(verdict.without_effect)}"
+        yield f"other values may show a difference in: {_format_some(verdict.without_effect)}"
 
     if not verdict.cases:
         yield "no release was compared: the old chart rejects every case; pass --values"
@@ -64,15 +65,50 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     if any(change.rule == REUSE_VALUES for change in verdict.changes):
         yield "the upgrade fails with --reuse-values"
 
-    version = verdict.new.version
+    yield f"version {_judge_version(verdict)}"
+
+
+def _judge_version(verdict: Verdict) -> str:
+    old, new = verdict.old.version, verdict.new.version
+    needed, suggested = verdict.needed, verdict.suggested
     if verdict.level is Level.NONE:
         scope = " in the chart" if verdict.changes else ""
-        yield f"version {version}: nothing changes{scope}"
-    elif verdict.needed is None:
-        yield f"version {verdict.old.version}: not SemVer, so the bump cannot be checked"
-    else:
-        size = "high enough" if verdict.is_bump_enough else "too low"
-        yield f"version {version} is {size}: the changes need {verdict.needed} or newer"
+        return f"{new}: nothing changes{scope}"
+    if needed is None or suggested is None:
+        return f"{old}: not SemVer, so the bump cannot be checked"
+
+    is_announced = needed.numbers == _numbers(old)  # by a pre-release
+    need = f"a version above {old}" if is_announced else f"{needed} or newer"
+    size = "high enough" if verdict.is_bump_enough else "too low"
+    is_advised = suggested != needed and _numbers(new) < suggested.numbers
+    advice = f", and SemVer suggests {suggested}" if is_advised else ""
+    return f"{new} is {size}: the changes need {need}{advice}"
+
+
+def _numbers(text: str) -> tuple[int, ...]:
+    version = Version.read(text)
+    return version.numbers if version else ()
+
+
+def entries(verdict: Verdict) -> list[Change]:
+    """Return the changes for a reader: one entry for all objects that change in the same way."""
+    groups: dict[tuple[object, ...], list[Change]] = {}
+    for change in verdict.changes:
+        key = change.rule, change.level, change.field, change.message, *differences_of(change)
+        groups.setdefault(key, []).append(change)
+    return [*map(_as_one, groups.values())]
+
+
+def _as_one(changes: Sequence[Change]) -> Change:
+    first = changes[0]
+    notes = first.notes
+    if any(change.notes != notes for change in changes):
+        notes = tuple(f"{change.subject}: {note}" for change in changes for note in change.notes)
+
+    subjects = list(dict.fromkeys(change.subject for change in changes))
+    subject = ", ".join(subjects) if first.level is Level.MAJOR else _format_some(subjects)
+    cases = dict.fromkeys(case for change in changes for case in change.cases)
+    return replace(first, subject=subject, notes=notes, cases=tuple(cases))
 
 
 def format_place(change: Change) -> str:
@@ -95,6 +131,8 @@ def format_difference(field: FieldChange) -> str:
         added = sum(line.mark == NEW for line in lines)
         return f"{name}{pluralize(removed, 'line')} removed, {added} added"
 
+    if not field.path:  # An image's tag comes last, so truncating would hide the difference.
+        return f"{field.old} -> {field.new}"
     return f"{name}{_abbreviate(field.old)} -> {_abbreviate(field.new)}"
 
 
@@ -104,7 +142,8 @@ def _abbreviate(value: Any) -> str:
 
 def diff_lines(field: FieldChange) -> Iterator[str]:
     """Write a difference as lines of a diff, under its path."""
-    yield f"@ {field.name}"
+    if field.path:
+        yield f"@ {field.name}"
     if lines := _line_diff(field):
         yield from (str(line) for line in lines)
         return

@@ -24,4 +24,4 @@ says: |
   patch  Deployment/web: changes in place
          spec.replicas: 2 -> nothing
   verdict: minor (2 minor, 1 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

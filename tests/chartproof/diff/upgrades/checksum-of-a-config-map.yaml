@@ -67,4 +67,4 @@ says: |
          spec.template.metadata.annotations[checksum/settings]: "3cdff3b1..." -> "f5c8e1e8..."
          it reads ConfigMap/settings, which changes
   verdict: minor (1 minor, 3 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -21,10 +21,10 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  CronJob/report: report runs report:1.0.1 instead of report:1.0.0: a patch bump
+  patch  CronJob/report: runs a new image, a patch bump
+         report:1.0.0 -> report:1.0.1
+         its next run uses the new template
   patch  CronJob/report: changes in place
          spec.schedule: "@daily" -> "@hourly"
-  patch  CronJob/report: its next run uses the new template
-         spec.jobTemplate.spec.template.spec.containers[report].image: "report:1.0.0" -> "report:1.0.1"
-  verdict: patch (3 patch)
+  verdict: patch (2 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer

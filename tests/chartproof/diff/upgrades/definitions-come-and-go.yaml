@@ -21,4 +21,4 @@ says: |
   minor  CustomResourceDefinition/news.example.org: is new in crds/. Helm never upgrades crds/, so apply it yourself
   minor  CustomResourceDefinition/olds.example.org: is removed from crds/ but stays in the cluster
   verdict: minor (2 minor)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

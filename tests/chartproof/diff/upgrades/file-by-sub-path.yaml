@@ -64,4 +64,4 @@ says: |
   patch  ConfigMap/settings: changes in place
          data.color: "red" -> "blue"
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

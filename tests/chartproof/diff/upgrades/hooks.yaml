@@ -47,4 +47,4 @@ says: |
   patch  Job/moves: changes, and runs at post-install, post-upgrade
          metadata.annotations[helm.sh/hook]: "pre-upgrade" -> "post-install,post-upgrade"
   verdict: minor (4 minor, 3 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

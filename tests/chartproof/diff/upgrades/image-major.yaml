@@ -10,10 +10,8 @@ new:
 level: major
 says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
-  major  Deployment/web: web runs nginx:2.0.0 instead of nginx:1.27.0: a major bump
-  minor  values tag: has a new default
-         tag: "1.27.0" -> "2.0.0"
-  patch  Deployment/web: its 2 pods are replaced in a rolling update
-         spec.template.spec.containers[web].image: "nginx:1.27.0" -> "nginx:2.0.0"
-  verdict: major (1 major, 1 minor, 1 patch)
+  major  Deployment/web: runs a new image, a major bump
+         nginx:1.27.0 -> nginx:2.0.0
+         its 2 pods are replaced in a rolling update
+  verdict: major (1 major)
   version 1.1.0 is too low: the changes need 2.0.0 or newer

@@ -17,4 +17,4 @@ says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
   minor  HorizontalPodAutoscaler/web apiVersion: is autoscaling/v2 instead of autoscaling/v2beta2
   verdict: minor (1 minor)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -32,4 +32,4 @@ says: |
   patch  ConfigMap/settings-b1f51a51: is now ConfigMap/settings-16477688: its name includes a checksum or version
          data.color: "red" -> "blue"
   verdict: minor (2 minor, 1 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -25,4 +25,4 @@ says: |
          templates/all.yaml:7:11: host is needed
               7 |   host: {{ required "host is needed" .Values.host }}
   verdict: minor (1 minor, 1 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -13,4 +13,4 @@ says: |
   shop 1.0.0 -> 1.1.0, 1 case: defaults
   minor  values: the schema is removed, so any value is accepted
   verdict: minor (1 minor)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -41,4 +41,4 @@ says: |
   patch  Deployment/web: its 2 pods are replaced in a rolling update
          spec.template.metadata.labels.tier: nothing -> "front"
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

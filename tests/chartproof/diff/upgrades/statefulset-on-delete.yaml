@@ -60,11 +60,9 @@ new:
 level: minor
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  minor  StatefulSet/db: db runs postgres:17.3 instead of postgres:17.2: a minor bump
-  minor  StatefulSet/log: log runs postgres:17.3 instead of postgres:17.2: a minor bump
-  patch  StatefulSet/db: its pods keep running until someone deletes them (OnDelete)
-         spec.template.spec.containers[db].image: "postgres:17.2" -> "postgres:17.3"
-  patch  StatefulSet/log: its 3 pods are replaced one at a time, highest ordinal first
-         spec.template.spec.containers[log].image: "postgres:17.2" -> "postgres:17.3"
-  verdict: minor (2 minor, 2 patch)
-  version 1.0.1 is too low: the changes need 1.1.0 or newer
+  minor  StatefulSet/db, StatefulSet/log: runs a new image, a minor bump
+         postgres:17.2 -> postgres:17.3
+         StatefulSet/db: its pods keep running until someone deletes them (OnDelete)
+         StatefulSet/log: its 3 pods are replaced one at a time, highest ordinal first
+  verdict: minor (1 minor)
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer, and SemVer suggests 1.1.0

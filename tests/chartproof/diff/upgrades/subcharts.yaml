@@ -53,7 +53,8 @@ says: |
   major  Chart.yaml dependencies: paint is 2.0.0 instead of 1.4.0
   major  Chart.yaml dependencies: brush 1.0.0 is removed
   major  values paint.shade: enum is dark or light instead of any, which is stricter
-  minor  Chart.yaml appVersion: is 2.1.0 instead of 2.0.0
+  minor  Chart.yaml appVersion: changes
+         appVersion: "2.0.0" -> "2.1.0"
   minor  Chart.yaml dependencies: glue 1.0.0 is new
   minor  values: one is new
          glue: nothing -> {"shade": "dark"}

@@ -21,4 +21,4 @@ says: |
   verdict: minor (2 minor)
   not compared, because no case reached them: templates/stats.yaml:1
   the upgrade fails with --reuse-values
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

@@ -18,4 +18,4 @@ says: |
   patch  values unread: is removed, and was unused
          unread: 1 -> nothing
   verdict: minor (1 minor, 2 patch)
-  version 1.1.0 is high enough: the changes need 1.1.0 or newer
+  version 1.1.0 is high enough: the changes need 1.0.1 or newer

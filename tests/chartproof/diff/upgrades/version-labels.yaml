@@ -23,7 +23,7 @@ old:
     kind: Service
     metadata:
       name: web
-      labels: {helm.sh/chart: "shop-{{ .Chart.Version }}"}
+      labels: {helm.sh/chart: "shop-{{ .Chart.Version }}", chart: "shop-{{ .Chart.Version }}"}
     spec:
       selector: {app: web}
       ports:

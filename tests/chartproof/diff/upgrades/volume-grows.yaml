@@ -22,4 +22,4 @@ says: |
   minor  values size: has a new default
          size: "1Gi" -> "2048Mi"
   verdict: minor (2 minor)
-  version 1.0.1 is too low: the changes need 1.1.0 or newer
+  version 1.0.1 is high enough: the changes need 1.0.1 or newer, and SemVer suggests 1.1.0

@@ -84,19 +84,11 @@ new:
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  patch  values tag: has a new default
-         tag: "1.27.0" -> "1.27.1"
-  patch  DaemonSet/agent: agent runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
-  patch  Deployment/one: one runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
-  patch  ReplicaSet/set: set runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
-  patch  StatefulSet/db: db runs nginx:1.27.1 instead of nginx:1.27.0: a patch bump
-  patch  DaemonSet/agent: its pods keep running until someone deletes them (OnDelete)
-         spec.template.spec.containers[agent].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  patch  ReplicaSet/set: its pods keep running; only new pods use the new template
-         spec.template.spec.containers[set].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  patch  Deployment/one: its 2 pods are stopped before new ones start (Recreate)
-         spec.template.spec.containers[one].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  patch  StatefulSet/db: its 3 pods are replaced one at a time, highest ordinal first, except those below 2
-         spec.template.spec.containers[db].image: "nginx:1.27.0" -> "nginx:1.27.1"
-  verdict: patch (9 patch)
+  patch  DaemonSet/agent, Deployment/one, ReplicaSet/set, StatefulSet/db: runs a new image, a patch bump
+         nginx:1.27.0 -> nginx:1.27.1
+         DaemonSet/agent: its pods keep running until someone deletes them (OnDelete)
+         Deployment/one: its 2 pods are stopped before new ones start (Recreate)
+         ReplicaSet/set: its pods keep running; only new pods use the new template
+         StatefulSet/db: its 3 pods are replaced one at a time, highest ordinal first, except those below 2
+  verdict: patch (1 patch)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer
