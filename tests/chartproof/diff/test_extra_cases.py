@@ -56,6 +56,10 @@ def test_change_that_the_defaults_show_adds_no_case(tmp_path: Path) -> None:
     assert compare(tmp_path, old, old.replace("a: b", "a: c")).cases == ["defaults"]
 
 
+def test_deleted_object_adds_no_case_for_the_fields_that_it_had(tmp_path: Path) -> None:
+    assert compare(tmp_path, TEMPLATE % (".Values.tls.enabled", "c: d"), "").cases == ["defaults"]
+
+
 def test_change_that_only_a_suite_reaches_is_shown(tmp_path: Path) -> None:
     suite = "suite: a\ntests: [{it: is large, set: {size: 7}, asserts: []}]"
     verdict = compare(tmp_path, *behind(HARD_TO_REACH, "c: d", "c: e"), suite=suite)

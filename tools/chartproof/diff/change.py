@@ -96,7 +96,7 @@ def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]
             kind = change.subject.partition("/")[0]
 
             hidden = replace(change, fields=tuple(redacted(kind, field) for field in change.fields))
-            key = _merge_key(hidden)
+            key = merge_key(hidden)
             first = merged.setdefault(key, hidden)
             if case and case not in first.cases:
                 merged[key] = replace(first, cases=(*first.cases, case))
@@ -109,7 +109,8 @@ def _sort_key(change: Change) -> tuple[object, ...]:
     return not change.is_refused, -change.level, change.rule, location, change.message
 
 
-def _merge_key(change: Change) -> tuple[str, ...]:
+def merge_key(change: Change) -> tuple[str, ...]:
+    """Return what identifies a change across cases."""
     rule = f"routine {change.rule}" if change.is_routine else change.rule
     return rule, change.subject, change.field, change.message, *differences_of(change)
 

@@ -75,15 +75,16 @@ def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
             IMAGE_CHANGES, level, label, f"runs a new image{bump}", "", (field,), (rollout,)
         )
 
-    if images:  # Version labels and checksums only replace pods, which the image does anyway.
-        changes = tuple(
+    # Any other change replaces the pods anyway, so version labels matter only on their own.
+    shown = [change for change in changes if not is_version_label(change)] or [*changes]
+    if images:
+        shown = [
             change
-            for change in changes
-            if (change.old, change.new) not in images
-            and not (is_version_label(change) or is_digest(change.new))
-        )
-    if changes:
-        yield Change(rule, Level.PATCH, label, rollout, fields=changes, notes=notes)
+            for change in shown
+            if (change.old, change.new) not in images and not is_digest(change.new)
+        ]
+    if shown:
+        yield Change(rule, Level.PATCH, label, rollout, fields=tuple(shown), notes=notes)
 
 
 def _is_image(change: FieldChange) -> bool:

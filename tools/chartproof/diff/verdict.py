@@ -10,7 +10,7 @@ from chartproof.chart.config.cases import Case
 from chartproof.comparison import FieldChange
 from chartproof.diff.addresses import find_broken_addresses
 from chartproof.diff.cases import CaseSelection, is_readable, select_cases
-from chartproof.diff.change import Change, Level, merge_cases, needed_version
+from chartproof.diff.change import Change, Level, merge_cases, merge_key, needed_version
 from chartproof.diff.changed_lines import Lines
 from chartproof.diff.crds import find_crd_changes
 from chartproof.diff.credentials import find_replaced_secrets
@@ -160,9 +160,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         extra_cases = ExtraCases(old, new, [*filter(is_readable, cases)])
         for extra in extra_cases.find():
             upgrade, changes = _compare_extra_case(old, new, extra)
-            known = {_gist(change) for _, earlier in by_case for change in earlier}
-            changes = [change for change in changes if not _is_echo(change, extra, known)]
-            if changes:
+            known = [change for _, earlier in by_case for change in earlier]
+            if changes := _worth_showing(changes, extra, known):
                 by_case.append((extra.case.name, changes))
             if upgrade is not None:
                 upgrades.append(upgrade)
@@ -185,10 +184,16 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
     return Verdict(old, new, hidden, compared, skipped, unreached, without_effect)
 
 
-def _is_echo(change: Change, extra: ExtraCase, known: set[object]) -> bool:
-    """Return whether a change only repeats a known one, on an object with a made-up name."""
-    is_made_up = any(name in change.subject for name in extra.made_up_names)
-    return is_made_up and _gist(change) in known
+def _worth_showing(changes: list[Change], extra: ExtraCase, known: list[Change]) -> list[Change]:
+    """Drop known changes to objects with made-up names, and all changes if none is new."""
+    gists = set(map(_gist, known))
+
+    def is_echo(change: Change) -> bool:
+        is_made_up = any(name in change.subject for name in extra.made_up_names)
+        return is_made_up and _gist(change) in gists
+
+    kept = [change for change in changes if not is_echo(change)]
+    return kept if set(map(merge_key, kept)) - set(map(merge_key, known)) else []
 
 
 def _gist(change: Change) -> object:

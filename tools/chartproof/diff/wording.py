@@ -16,7 +16,7 @@ from chartproof.terminal import pluralize, sanitize
 from chartproof.text_diff import NEW, OLD, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
-_MAX_LISTED = 8
+_MAX_LISTED = 5
 
 
 def one_line(text: str) -> str:
@@ -118,7 +118,7 @@ def format_place(change: Change) -> str:
 
 def format_cases(change: Change, verdict: Verdict) -> str:
     """List a change's cases, or return "" if it affects all."""
-    return ", ".join(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
+    return _format_some(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
 
 
 def format_difference(field: FieldChange) -> str:
