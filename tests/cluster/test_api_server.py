@@ -1,31 +1,31 @@
-"""What a real API server refuses: for `lint --server`, its offline verdicts, and our chart."""
+"""What a real API server refuses: for lint's offline verdicts, and for our chart."""
 
 from __future__ import annotations
 
 import base64
 import os
 import random
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-import yaml
 
-from chartproof import Chart, shell
-from chartproof.chart.config.cases import Case
-from chartproof.chart.helm.options import RenderOptions
+from chartproof import shell
+from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.render import render
-from chartproof.lint.dry_run import dry_run
-from chartproof.lint.findings import Finding, Severity
-from chartproof.lint.options import LintOptions
+from chartproof.errors import ChartproofError
 from chartproof.lint.release_size import secret_size
-from chartproof.lint.run import lint
 from devcluster import CHART
+from devcluster.engines.node.api import Api
 from devcluster.engines.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.drills.runbooks import BROKER, OnCall
 from tests.cluster.support.operators import Operator
 from tests.cluster.support.releases import BROKERS, create_target, end, helm
+from tests.docs.commands import shell_lines
+from tests.docs.guide import read_page
+from tests.support.command_line import CHARTPROOF
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.waiting import wait_until
@@ -35,34 +35,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 NAMESPACE = "api-server"
 Kubectl = Callable[..., str]
 
-INSTALLABLE = """\
-apiVersion: v1
-kind: ServiceAccount
-metadata: {name: tester, namespace: {{ .Release.Namespace }}}
----
-apiVersion: v1
-kind: Service
-metadata: {name: fixed-port, namespace: api-server}
-spec: {type: NodePort, ports: [{port: 80, nodePort: 30917}]}
----
-apiVersion: v1
-kind: Pod
-metadata:
-  generateName: test-
-  annotations: {helm.sh/hook: test}
-spec:
-  serviceAccountName: tester
-  securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-  containers:
-    - name: test
-      image: test
-      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
----
-apiVersion: dry.example.com/v1
-kind: Widget
-metadata: {name: widget}
-spec: {size: 1}
-"""
+REFUSAL = re.compile(r"POST \S+: (400|403|413|422) ")
+"""The status codes that are about the object. Any other failure is no verdict."""
 ONLY_THE_SERVER_REFUSES = """\
 apiVersion: batch/v1
 kind: CronJob
@@ -94,46 +68,52 @@ def kubectl(cluster: NodeCluster) -> Iterator[Kubectl]:
         run("delete", "--wait=false", "namespace", NAMESPACE)
 
 
-def lint_on_server(kubectl: Kubectl, chart: Chart, namespace: str) -> list[Finding]:
-    case = Case("defaults", options=RenderOptions(namespace=namespace))
-    options = LintOptions(server=kubectl("config", "current-context"))
-    return [it for it in lint(chart, [case], options) if it.rule == "server-accepts-the-object"]
-
-
-def test_server_verdicts_equal_the_table(kubectl: Kubectl, tmp_path: Path) -> None:
-    release = render(write_table(tmp_path), options=RenderOptions(namespace=NAMESPACE))
-    findings = dry_run(kubectl("config", "current-context"), [(Case("defaults"), release)])
-    assert [it.message for it in findings if it.severity is not Severity.ERROR] == []
-    refused = {Path(it.template).stem: it.message for it in findings}
-    wrong = [row for row in ROWS if row.is_refused != (row.name in refused)]
-    assert [(row.name, row.change, refused.get(row.name)) for row in wrong] == []
-
-
-@pytest.mark.parametrize("namespace", [NAMESPACE, "not-created-yet"])
-def test_dry_run_reports_only_the_real_fault_and_changes_nothing(
-    kubectl: Kubectl, tmp_path: Path, namespace: str
-) -> None:
-    files = {
-        "crds/widgets.yaml": WIDGETS.read_text().replace("verdicts.", "dry."),
-        "templates/good.yaml": INSTALLABLE,
-        "templates/bad.yaml": ONLY_THE_SERVER_REFUSES,
-    }
-    chart = write_chart(tmp_path / "chart", files)
-    service = tmp_path / "service.yaml"
-    service.write_text(INSTALLABLE.split("---")[1].replace("port: 80", "port: 81"))
-    kubectl("apply", "--filename", service)
-
-    error, *others = lint_on_server(kubectl, chart, namespace)
-
-    assert (Path(error.template).name, error.line, error.field) == ("bad.yaml", 8, "spec.timeZone")
-    assert [(it.object, it.severity) for it in others] == [("Widget/widget", Severity.NOTE)]
-    assert (
-        yaml.safe_load(kubectl("get", "-f", service, "-o=yaml"))["spec"]["ports"][0]["port"] == 81
+def collection_of(api: Api, manifest: Manifest) -> str:
+    """Return the path at which the server creates objects of this kind."""
+    prefix = "/apis" if "/" in manifest.api_version else "/api"
+    group = f"{prefix}/{manifest.api_version}"
+    resource = next(
+        served
+        for served in api.get(group)["resources"]
+        if served["kind"] == manifest.kind and "/" not in served["name"]
     )
-    kinds = "namespaces,crds,serviceaccounts,pods"
-    names = kubectl("get", kinds, f"--namespace={NAMESPACE}", "--output=name")
-    names += kubectl("get", "serviceaccounts", "--namespace=default", "--output=name")
-    assert not [it for it in ("not-created-yet", "dry.", "/tester", "pod/") if it in names]
+    scope = f"/namespaces/{NAMESPACE}" if resource["namespaced"] else ""
+    return f"{group}{scope}/{resource['name']}"
+
+
+def refusal_of(api: Api, manifest: Manifest) -> str | None:
+    """Return why the server refuses an object in a dry run, or None if it accepts it."""
+    path = f"{collection_of(api, manifest)}?dryRun=All&fieldValidation=Strict"
+    try:
+        api.create(path, manifest.body)
+    except ChartproofError as error:
+        if not REFUSAL.match(str(error)):
+            raise
+        return str(error)
+    return None
+
+
+@pytest.mark.usefixtures("kubectl")
+def test_server_verdicts_equal_the_table(cluster: NodeCluster, tmp_path: Path) -> None:
+    manifests = render(write_table(tmp_path)).manifests
+    with Api(cluster.kubeconfig) as api:
+        refusals = {Path(it.source).stem: refusal_of(api, it) for it in manifests}
+
+    wrong = [row for row in ROWS if row.is_refused != bool(refusals[row.name])]
+    assert [(row.name, row.change, refusals[row.name]) for row in wrong] == []
+
+
+@pytest.mark.usefixtures("kubectl")
+def test_dry_run_of_the_lint_guide_finds_what_only_the_server_refuses(tmp_path: Path) -> None:
+    write_chart(tmp_path / "chart", {"templates/bad.yaml": ONLY_THE_SERVER_REFUSES})
+    lines = shell_lines(read_page("guides/chartproof/lint.md"))
+    (command,) = [line for line in lines if "--dry-run=server" in line]
+    path = f"{CHARTPROOF.parent}{os.pathsep}{os.environ['PATH']}"
+
+    done = shell.run(["sh", "-c", command], cwd=tmp_path, env={"PATH": path}, check=False)
+
+    assert done.returncode == 1
+    assert "spec.timeZone" in done.stderr
 
 
 def test_release_size_estimate_is_at_most_four_percent_below_helms(

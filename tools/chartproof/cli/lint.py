@@ -39,14 +39,6 @@ Crds = Annotated[
     list[Path] | None,
     typer.Option("--crds", metavar="DIR", help="Check custom resources against these CRDs too."),
 ]
-Server = Annotated[
-    str | None,
-    typer.Option(
-        "--server",
-        metavar="CONTEXT",
-        help="Send every case to this kubeconfig context as a server-side dry run.",
-    ),
-]
 Explain = Annotated[
     str | None,
     typer.Option(
@@ -76,7 +68,6 @@ def lint(
     *,
     request: Request,
     crds: Crds = None,
-    server: Server = None,
     output: Output = OutputFormat.TEXT,
     strict: Strict = False,
     show_all: All = False,
@@ -102,7 +93,7 @@ def lint(
     run = LintRun(
         selection,
         request,
-        LintOptions(not request.has_values, tuple(crds or ()), server),
+        LintOptions(generates_cases=not request.has_values, crds=tuple(crds or ())),
         updates_baseline=update_baseline,
         shows_notes=show_all,
     )

@@ -72,15 +72,6 @@ an indented first line and an invalid name: other rules report what really fails
 subcharts or CRDs needs no templates/.""",
     tuple(Severity),
 )
-SERVER_ACCEPTS_THE_OBJECT = Documented(
-    "server-accepts-the-object",
-    """With `--server`, a real API server accepts every object in a dry run.
-
-This covers all of its validation, its admission policies and its webhooks. An object that it
-couldn't check, for example for lack of permission, is a warning. A custom resource whose CRD comes
-with the chart is checked offline, and gets a note.""",
-    tuple(Severity),
-)
 WAIVER_IS_USED = Documented(
     UNUSED,
     """Every waiver in chartproof.yaml matches a finding.
@@ -100,7 +91,6 @@ EXPLAINED: Mapping[str, Documented] = {
         *RULES.values(),
         VALUE_IS_HONORED,
         HELM_LINT,
-        SERVER_ACCEPTS_THE_OBJECT,
         WAIVER_IS_USED,
     )
 }

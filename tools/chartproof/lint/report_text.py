@@ -62,7 +62,7 @@ class TextReport:
             self._print("Use --all to list the notes.")
         if self._unchecked_kinds:
             kinds = ", ".join(sorted(self._unchecked_kinds))
-            self._print(f"Not checked without a CRD (use --crds or --server): {kinds}")
+            self._print(f"Not checked without a CRD (use --crds): {kinds}")
         if self._reached:
             self._print_reach(Reached(*map(sum, zip(*self._reached, strict=True))))
 

@@ -110,15 +110,8 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
         generated, reached = check_generated(chart, regular, findings)
         findings += generated
 
-    releases = [(case, result) for case, result in regular if isinstance(result, Release)]
-    unchecked: set[str] = set()
-    if options.server is None:
-        for _, release in releases:
-            unchecked |= unchecked_kinds(release)
-    else:
-        from chartproof.lint.dry_run import dry_run  # httpx is slow to import
-
-        findings += dry_run(options.server, releases)
+    releases = [result for _, result in regular if isinstance(result, Release)]
+    unchecked = {kind for release in releases for kind in unchecked_kinds(release)}
 
     # A report goes to another process, and a manifest would take its whole chart along.
     findings = [replace(finding, manifest=None) for finding in findings]

@@ -14,7 +14,7 @@ RULE = RULES["custom-resource-fits-its-crd"]
 CRD = WIDGETS.read_text()
 WIDGET = "apiVersion: verdicts.example.com/v1\nkind: Widget\nmetadata: {name: a}\nspec:\n"
 SUBCHART = {"charts/sub/Chart.yaml": "{apiVersion: v2, name: sub, version: 1.0.0}"}
-UNCHECKED = "Not checked without a CRD (use --crds or --server): Widget.verdicts.example.com"
+UNCHECKED = "Not checked without a CRD (use --crds): Widget.verdicts.example.com"
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 The rule finds unknown fields, missing fields, wrong types, values out of range, and versions that
 the CRD doesn't serve. It takes CRDs from the templates and the crds/ folders of the chart and its
 subcharts, and from `--crds DIR`. The summary names the kinds that have none. Formats and CEL rules
-are left to `--server`.
+are left to `kubectl apply --dry-run=server`.
 """
 
 from collections.abc import Iterator

@@ -2,7 +2,8 @@
 
 Examples are `Recreate` with `rollingUpdate`, a Job without `restartPolicy`, an invalid cron
 schedule, and a `nodePort` in a ClusterIP Service. The rule also covers autoscalers, disruption
-budgets, Ingresses, NetworkPolicies, claims, Secrets and roles. `--server` finds the rest.
+budgets, Ingresses, NetworkPolicies, claims, Secrets and roles.
+`kubectl apply --dry-run=server` finds the rest.
 """
 
 from collections.abc import Iterator

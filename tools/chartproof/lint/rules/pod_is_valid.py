@@ -2,7 +2,7 @@
 
 A schema can't say that a probe has one handler, that a variable has `value` or `valueFrom`, or that
 an image isn't empty. This rule checks the common mistakes in containers, probes, volumes and
-scheduling. `--server` finds the rest.
+scheduling. `kubectl apply --dry-run=server` finds the rest.
 """
 
 from collections.abc import Iterator
