@@ -27,3 +27,10 @@ def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
 def chartproof(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
     """Run `chartproof` in this process."""
     return runner(monkeypatch, capsys)
+
+
+@pytest.fixture(scope="session")
+def other_key() -> Iterator[Key]:
+    """Provide a second key of the same owner."""
+    with new_key() as key:
+        yield key

@@ -3,6 +3,7 @@
 import gzip
 import json
 import shutil
+import time
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from itertools import count
@@ -197,6 +198,37 @@ def test_killed_publisher_leaves_the_folder_valid_and_a_rerun_completes(
 
     # The folder is made, then each of three files is opened and renamed.
     assert step == 1 + 2 * 3
+
+
+@pytest.mark.needs("gnupg")
+@pytest.mark.parametrize("found", ["without a signature", "with another key's signature"])
+def test_new_signature_for_a_published_version_is_refused_and_changes_nothing(
+    site: Path, tmp_path: Path, chartproof: Run, key: Key, other_key: Key, found: str
+) -> None:
+    put(site, packed(tmp_path, signer=other_key if "another" in found else None))
+    before = content(site)
+
+    done = chartproof("publish", packed(tmp_path, signer=key), "--to", site, "--apply")
+
+    assert (done.code, done.out) == (1, "")
+    assert f"shop 1.0.0 is already published {found}" in done.err
+    assert content(site) == before
+
+
+@pytest.mark.needs("gnupg")
+def test_signed_version_stays_on_a_rerun_with_the_same_key_or_with_none(
+    site: Path, tmp_path: Path, key: Key
+) -> None:
+    put(site, packed(tmp_path, signer=key))
+    before = content(site)
+    time.sleep(1)  # A signature has its time in seconds.
+    again = packed(tmp_path / "again", signer=key)
+    assert Path(f"{again}.prov").read_bytes() != before["shop-1.0.0.tgz.prov"]
+
+    put(site, again)
+    put(site, packed(tmp_path / "unsigned"))
+
+    assert content(site) == before
 
 
 @pytest.mark.needs("gnupg")

@@ -17,6 +17,7 @@ from tests.support.archives import packed
 from tests.support.certificates import Authority
 from tests.support.command_line import CHARTPROOF
 from tests.support.helm import Helm
+from tests.support.keys import Key
 from tests.support.relay_http import relay
 from tests.support.servers import NAME, PASSWORD, registry, with_password
 from tests.support.tokens import with_tokens
@@ -96,6 +97,32 @@ def test_other_content_under_a_published_version_is_refused_and_changes_nothing(
     assert "shop 1.0.0 is already published with different content" in refused.stderr
     assert sha256(first.read_bytes()) in refused.stderr
     assert stored(storage) == before
+
+
+@pytest.mark.needs("gnupg")
+@pytest.mark.parametrize("found", ["without a signature", "with another key's signature"])
+def test_new_signature_for_a_published_version_is_refused_and_changes_nothing(
+    host: str, storage: Path, tmp_path: Path, key: Key, other_key: Key, found: str
+) -> None:
+    publish(host, packed(tmp_path, signer=other_key if "another" in found else None), "--apply")
+    before = stored(storage)
+
+    refused = publish(host, packed(tmp_path, signer=key), "--apply")
+
+    assert (refused.returncode, refused.stdout) == (1, "")
+    assert f"shop 1.0.0 is already published {found}" in refused.stderr
+    assert stored(storage) == before
+
+
+@pytest.mark.needs("gnupg")
+def test_signed_version_stays_on_a_rerun_with_the_same_key(
+    host: str, tmp_path: Path, key: Key
+) -> None:
+    first = publish(host, packed(tmp_path, signer=key), "--apply")
+    again = publish(host, packed(tmp_path, signer=key), "--apply")
+
+    assert (first.returncode, again.returncode) == (0, 0), first.stderr + again.stderr
+    assert "stays as it is" in again.stdout
 
 
 def test_tag_of_an_image_is_not_overwritten(host: str, storage: Path, tmp_path: Path) -> None:

@@ -1,6 +1,8 @@
 """Reads and validates archives before publishing."""
 
+import base64
 import hashlib
+import re
 import shlex
 import tarfile
 import zlib
@@ -12,6 +14,10 @@ from typing import Any
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import unpack_files
 from chartproof.errors import ChartproofError, InputError
+
+_SIGNATURE = re.compile(rb"\n-----BEGIN PGP SIGNATURE-----\n(?:.+\n)*\n(?P<base64>[^=-]+)")
+_ISSUER = re.compile(rb"\x05[\x02\x82].{4}.*?\x09[\x10\x90](?P<key_id>.{8})", re.DOTALL)
+"""An OpenPGP signature's creation time, and then its key's id. See RFC 4880, 5.2.3.1."""
 
 
 @dataclass(frozen=True)
@@ -65,6 +71,22 @@ class Archive:
             f"  {self.path}  sha256:{self.digest}"
         )
 
+    def check_signature(self, where: Path | str, published: bytes | None) -> None:
+        """Raise ChartproofError if leaving a published version alone would drop our signature.
+
+        A rerun signs again and gets other bytes, so any signature by the same key is enough.
+        """
+        if self.provenance is None:
+            return
+        if published and _signer(published) == _signer(self.provenance):
+            return
+
+        found = "with another key's signature" if published else "without a signature"
+        raise ChartproofError(
+            f"{where}: {self} is already published {found}, and a published version never changes;"
+            f" bump the chart's version to publish {self.path}.prov, or delete that file"
+        )
+
     def __str__(self) -> str:
         return f"{self.name} {self.version}"
 
@@ -82,6 +104,16 @@ class Outcome:
 def sha256(content: bytes) -> str:
     """Return a digest in hexadecimal."""
     return hashlib.sha256(content).hexdigest()
+
+
+def _signer(provenance: bytes) -> bytes:
+    """Return the id of the key that signed a provenance file, or else the whole file."""
+    signature = _SIGNATURE.search(provenance)
+    try:
+        issuer = signature and _ISSUER.search(base64.b64decode(signature["base64"] + b"=="))
+    except ValueError:
+        return provenance
+    return issuer["key_id"] if issuer else provenance
 
 
 def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:

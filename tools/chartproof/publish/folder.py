@@ -92,6 +92,9 @@ def _look_up(archive: Archive, folder: Path, index: Index) -> Outcome:
     digest = str(entries[archive.version].get("digest", "unknown")).removeprefix("sha256:")
     if digest != archive.digest and not archive.has_same_files(existing):
         raise archive.conflict_error(folder / INDEX, digest)
+
+    provenance = folder / f"{archive.file}.prov"
+    archive.check_signature(folder, provenance.read_bytes() if provenance.exists() else None)
     return Outcome(archive, is_new=False)
 
 

@@ -59,6 +59,8 @@ class _Registry:
         published = self._pull(reference)
         if not archive.has_same_files(published):
             raise archive.conflict_error(tagged, sha256(published))
+        if archive.provenance is not None:
+            archive.check_signature(tagged, self._pull_provenance(reference))
         return Outcome(archive, is_new=False, reference=reference)
 
     def push(self, archive: Archive) -> Outcome:
@@ -69,6 +71,15 @@ class _Registry:
         if reference is None:
             raise ChartproofError(f"{self.address}: {archive} is missing after its push; try again")
         return Outcome(archive, is_new=True, reference=reference)
+
+    def _pull_provenance(self, reference: str) -> bytes | None:
+        """Return a chart's provenance file, or None. Helm addresses it by the suffix .prov."""
+        try:
+            return self._pull(f"{reference}.prov")
+        except helm_sdk.SdkError as error:
+            if "manifest does not contain" in str(error):
+                return None
+            raise
 
     def _pull(self, reference: str) -> bytes:
         with TemporaryDirectory() as folder:
@@ -81,5 +92,5 @@ class _Registry:
             )
             download(pull, ARCHIVE_MIB)
 
-            (file,) = Path(folder).glob("*.tgz")
+            (file,) = Path(folder).iterdir()
             return file.read_bytes()
