@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from pathlib import Path
+
+import pytest
 
 REPOSITORY = Path(__file__).parents[2]
 AUTHOR = ("-c", "user.name=Author", "-c", "user.email=author@example.com")
@@ -36,3 +39,11 @@ def clone_project(folder: Path) -> Path:
     git(folder, "commit", "--quiet", "--message", "Copy the project")
     git(folder, "reset", "--quiet", "--hard")
     return folder
+
+
+def pretend_another_owner(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Make git distrust every clone, as it does those of another user."""
+    monkeypatch.setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1")
+    # The settings of the tests, and maybe those of the system, trust every folder.
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.devnull)
+    monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")

@@ -43,7 +43,10 @@ def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
     found: set[Path] = set()
     for clone, names in by_clone.items():
         with suppress(ChartproofError):  # without git, nothing was decrypted
-            listed = Git(clone).read("check-attr", "-z", "filter", "--", *names).split(b"\0")
+            # With GIT_DIR, git also answers in a clone that another user owns.
+            env = {"GIT_DIR": str(clone / ".git")}
+            output = Git(clone).read("check-attr", "-z", "filter", "--", *names, env=env)
+            listed = output.split(b"\0")
             filters = zip(listed[::3], listed[2::3], strict=False)
             found |= {
                 Path(os.fsdecode(name)) for name, used in filters if _ENCRYPTING_FILTER.search(used)

@@ -136,15 +136,23 @@ class Git:
         return self.read(*args, env=env).decode("utf-8", "replace")
 
     def try_output(self, *args: str) -> str | None:
-        """Run git and return its stripped output, or None if it fails."""
-        result = self.run(*args)
-        if result.returncode:
-            return None
-        return result.stdout.decode("utf-8", "replace").strip()
+        """Run git and return its stripped output, or None if it finds nothing: exit code 1.
 
-    def find_commit(self, name: str) -> str | None:
-        """Return the commit that a tag, a branch or another reference names, or None."""
-        return self.try_output("rev-parse", "--verify", "--quiet", f"{name}^{{commit}}")
+        Raises InputError with git's message if git fails, as in a clone that another user owns.
+        """
+        result = self.run(*args)
+        if result.returncode == 0:
+            return result.stdout.decode("utf-8", "replace").strip()
+
+        message = result.stderr.decode("utf-8", "replace")
+        if result.returncode == 1 or not message:
+            return None
+        raise InputError(failure(["git", *args], result.returncode, message))
+
+    def find_object(self, name: str) -> str | None:
+        """Return the object that a revision names, or None. Raises InputError if git fails."""
+        options = ("--verify", "--quiet", "--end-of-options")
+        return self.try_output("rev-parse", *options, f"{name}^{{object}}")
 
     def submodules(self, env: Mapping[str, str] | None = None) -> dict[Path, str]:
         """Return the commit of each submodule in the index, by its folder."""
@@ -154,7 +162,7 @@ class Git:
 
     @property
     def top(self) -> Path | None:
-        """The root of the work tree, or None outside a repository."""
+        """The root of the work tree, or None outside a repository. Raises InputError."""
         clone = self.folder if "GIT_DIR" in os.environ else find_clone(self.folder)
         if clone is None:
             return None

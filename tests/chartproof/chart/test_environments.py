@@ -6,7 +6,7 @@ import pytest
 
 from chartproof.chart.config.file import cases_by_name
 from chartproof.errors import InputError
-from tests.support.clones import commit
+from tests.support.clones import commit, pretend_another_owner
 from tests.support.command_line import Run, runner
 from tests.support.inline import write_chart
 
@@ -96,6 +96,14 @@ def test_file_that_git_ignores_is_no_case_even_through_a_link() -> None:
 )
 def test_encrypted_file_is_no_case(files: dict[str, str]) -> None:
     write(files)
+    assert [*values_by_case()] == ["prod"]
+
+
+def test_unlocked_file_is_no_case_in_a_clone_of_another_user(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    write({"values-a.yaml": "a: unlocked", ".gitattributes": "values-a.yaml filter=git-crypt"})
+    pretend_another_owner(monkeypatch)
     assert [*values_by_case()] == ["prod"]
 
 

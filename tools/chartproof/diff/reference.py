@@ -148,8 +148,7 @@ def check_out(revision: str, target: Path, cwd: Path) -> Path:
     InputError.
     """
     top = Git(cwd).top
-    verify = ("rev-parse", "--verify", "--quiet", "--end-of-options", f"{revision}^{{object}}")
-    if top is None or Git(top).try_output(*verify) is None:
+    if top is None or Git(top).find_object(revision) is None:
         raise InputError(f"{revision}: no such revision in the repository at {cwd.absolute()}")
 
     tree = target / "tree"
@@ -168,7 +167,7 @@ def _write_tree(clone: Path, revision: str, tree: Path, index_file: Path) -> Non
     for folder, commit in git.submodules(index).items():
         inner = tree / folder.relative_to(clone)
         is_inside = inner.resolve().is_relative_to(tree.resolve())
-        if is_inside and find_clone(folder) == folder and Git(folder).find_commit(commit):
+        if is_inside and find_clone(folder) == folder and Git(folder).find_object(commit):
             _write_tree(folder, commit, inner, index_file)
 
 

@@ -96,7 +96,9 @@ def changed_since(
 
 def fork_point(clone: Path, revision: str) -> str:
     """Return the last commit that HEAD shares with `revision`. Raises InputError."""
-    commit = Git(clone).try_output("merge-base", "--end-of-options", revision, "HEAD")
+    git = Git(clone)
+    other = git.find_object(revision)
+    commit = git.try_output("merge-base", other, "HEAD") if other else None
     if commit is None:
         raise InputError(
             f"--changed-since {revision}: no such revision, or it shares no history with HEAD;"
