@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import shell
+from chartproof.cli.main import COMMANDS
 from tests.support.charts import CHARTS
 from tests.support.command_line import CHARTPROOF, Run, runner
 from tests.support.inline import write_chart
@@ -249,10 +250,30 @@ def test_help_loads_neither_the_engine_nor_a_kubernetes_client() -> None:
     assert done.stdout == "[]\n"
 
 
-def test_help_groups_the_commands_and_gives_flags_no_type(run: Run) -> None:
-    overview = run("-h").out
-    assert overview.index(" Check ") < overview.index(" lint ") < overview.index(" Publish ")
-    assert "bool" not in overview + run("lint", "-h").out
+@pytest.mark.parametrize("columns", [80, 120])
+@pytest.mark.parametrize("command", ["", *(command.__name__ for command in COMMANDS)])
+def test_help_is_plain_text_that_fits_the_terminal(
+    run: Run, monkeypatch: pytest.MonkeyPatch, command: str, columns: int
+) -> None:
+    monkeypatch.setenv("COLUMNS", str(columns))
+
+    text = run(*command.split(), "-h").out
+
+    assert text.isascii()
+    assert max(map(len, text.splitlines())) <= columns
+    types_or_cut_text = re.findall(r"<\w.*>|\[\[|\{[A-Z]|[a-z]\.\.\.$", text, re.M)
+    assert types_or_cut_text == []
+
+
+@pytest.mark.parametrize(
+    ("command", "arguments"),
+    [("lint", "[CHART]..."), ("render", "CHART"), ("publish", "ARCHIVE...")],
+)
+def test_help_names_and_describes_the_arguments(run: Run, command: str, arguments: str) -> None:
+    text = run(command, "--help").out
+
+    assert f" {command} [OPTIONS] {arguments}\n" in text
+    assert f"Arguments:\n  {arguments}  " in text
 
 
 def test_version_names_chartproof_and_its_helm(run: Run) -> None:

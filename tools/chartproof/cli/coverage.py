@@ -24,7 +24,15 @@ class Format(StrEnum):
     LCOV = "lcov"
 
 
-Output = Annotated[Format, typer.Option("--output", "-o", help="Report format.")]
+Output = Annotated[
+    Format,
+    typer.Option(
+        "--output",
+        "-o",
+        metavar="FORMAT",
+        help="Print text, json with every branch, or lcov: a tracefile for genhtml or Codecov.",
+    ),
+]
 FailUnder = Annotated[
     float,
     typer.Option(

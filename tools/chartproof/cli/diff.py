@@ -19,7 +19,6 @@ References = Annotated[
     typer.Argument(
         metavar="OLD NEW...",
         help="The installed chart, and the chart to upgrade to.",
-        show_default=False,
     ),
 ]
 Repo = Annotated[
@@ -30,9 +29,21 @@ Version = Annotated[
     str | None,
     typer.Option("--version", metavar="VERSION", help="Version of OLD, if its reference has none."),
 ]
-Username = Annotated[str | None, typer.Option("--username", help="Repository username.")]
-Password = Annotated[str | None, typer.Option("--password", help="Repository password.")]
-Output = Annotated[Report, typer.Option("--output", "-o", help="Report format.")]
+Username = Annotated[
+    str | None, typer.Option("--username", metavar="NAME", help="Repository username.")
+]
+Password = Annotated[
+    str | None, typer.Option("--password", metavar="PASSWORD", help="Repository password.")
+]
+Output = Annotated[
+    Report,
+    typer.Option(
+        "--output",
+        "-o",
+        metavar="FORMAT",
+        help="Print text, json, or markdown for a comment on a pull request.",
+    ),
+]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail if NEW's version bump is too small.")]
 
 

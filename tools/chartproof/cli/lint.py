@@ -49,7 +49,16 @@ Explain = Annotated[
         help="Explain a rule, with an example, and exit.",
     ),
 ]
-Output = Annotated[OutputFormat, typer.Option("--output", "-o", help="Report format.")]
+Output = Annotated[
+    OutputFormat,
+    typer.Option(
+        "--output",
+        "-o",
+        metavar="FORMAT",
+        help="Print text, json, sarif (SARIF 2.1.0, for code scanning), junit (XML, with a test"
+        " for each finding), or github (annotations in GitHub Actions).",
+    ),
+]
 All = Annotated[bool, typer.Option("--all", help="List the notes too.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
 
@@ -76,7 +85,11 @@ def lint(
     jobs: Jobs = None,
     explain: Explain = None,  # noqa: ARG001 - handled by its callback
 ) -> None:
-    """Lint charts with the given values, or with their defaults, every case and generated ones."""
+    """Find mistakes in charts and in the objects that they render.
+
+    Without --case or values, this checks the defaults, every case, and generated cases.
+    It exits with 1 if it finds an error.
+    """
     from chartproof.cli.lint_run import LintRun
     from chartproof.cli.selection import require_rereadable, select
     from chartproof.lint.findings import Severity

@@ -4,11 +4,10 @@ Commands only parse options and print. They import the rest lazily, to keep `--h
 """
 
 import sys
-from collections.abc import Callable, Mapping, Sequence
 from typing import Annotated, Any
 
 import typer
-from typer.core import TyperCommand, TyperGroup, TyperOption
+from typer.core import TyperArgument, TyperCommand, TyperOption
 
 from chartproof.cli.coverage import coverage
 from chartproof.cli.dependencies import dependencies
@@ -21,42 +20,40 @@ from chartproof.cli.test import test
 from chartproof.errors import ChartproofError, user_errors
 from chartproof.terminal import echo
 
-COMMANDS: Mapping[str, Sequence[Callable[..., None]]] = {
-    "Check": (lint, test, coverage, diff),
-    "Develop": (dependencies, render),
-    "Publish": (package, publish),
-}
-
-
-def _without_flag_types(parameters: list[Any]) -> list[Any]:
-    """Keep the help from printing `<bool>` after each flag."""
-    for parameter in parameters:
-        if isinstance(parameter, TyperOption) and parameter.is_flag:
-            parameter.metavar = " "
-    return parameters
+COMMANDS = (lint, test, coverage, diff, dependencies, render, package, publish)
 
 
 class _Command(TyperCommand):
-    def get_params(self, ctx: Any) -> list[Any]:
-        return _without_flag_types(super().get_params(ctx))
+    """Shows each argument by its metavar alone. Typer would add brackets and a Python type."""
 
+    def collect_usage_pieces(self, ctx: Any) -> list[str]:  # noqa: ARG002 - Typer passes it
+        return ["[OPTIONS]", *(metavar for metavar, _ in self._arguments())]
 
-class _Group(TyperGroup):
-    def get_params(self, ctx: Any) -> list[Any]:
-        return _without_flag_types(super().get_params(ctx))
+    def format_options(self, ctx: Any, formatter: Any) -> None:
+        with formatter.section("Arguments"):
+            formatter.write_dl(self._arguments())
+
+        options = [option for option in self.get_params(ctx) if isinstance(option, TyperOption)]
+        with formatter.section("Options"):
+            formatter.write_dl([option.get_help_record(ctx) for option in options])
+
+    def _arguments(self) -> list[tuple[str, str]]:
+        arguments = (it for it in self.params if isinstance(it, TyperArgument))
+        return [(str(argument.metavar), str(argument.help)) for argument in arguments]
 
 
 app = typer.Typer(
     name="chartproof",
-    cls=_Group,
     help="Lint, test, compare and publish Helm charts.",
     no_args_is_help=True,
     pretty_exceptions_enable=False,
-    context_settings={"help_option_names": ["--help", "-h"]},
+    rich_markup_mode=None,
+    context_settings={"help_option_names": ["--help", "-h"], "max_content_width": 100},
 )
-for group, commands in COMMANDS.items():
-    for command in commands:
-        app.command(cls=_Command, rich_help_panel=group)(command)
+for command in COMMANDS:
+    # Without short_help, the list of commands cuts a summary off instead of wrapping it.
+    summary = str(command.__doc__).partition("\n")[0]
+    app.command(cls=_Command, short_help=summary)(command)
 
 
 def _print_version(is_requested: bool) -> None:

@@ -13,14 +13,13 @@ def _split_files(options: list[Path] | None) -> list[Path]:
     return [Path("/dev/stdin" if name == "-" else name) for name in names]
 
 
-Chart = Annotated[Path, typer.Argument(help="The chart's folder or .tgz.", show_default=False)]
-ChartFolder = Annotated[Path, typer.Argument(help="The chart's folder.", show_default=False)]
+Chart = Annotated[Path, typer.Argument(metavar="CHART", help="The chart's folder or .tgz.")]
+ChartFolder = Annotated[Path, typer.Argument(metavar="CHART", help="The chart's folder.")]
 Charts = Annotated[
     list[Path] | None,
     typer.Argument(
         metavar="[CHART]...",
         help="Charts, or folders to search for charts; default: the current folder.",
-        show_default=False,
     ),
 ]
 ChangedSince = Annotated[

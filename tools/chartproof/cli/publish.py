@@ -9,10 +9,7 @@ from chartproof.cli.options import PlainHttp
 from chartproof.errors import InputError
 from chartproof.terminal import echo
 
-Archives = Annotated[
-    list[Path],
-    typer.Argument(metavar="ARCHIVE...", help="Chart archives.", show_default=False),
-]
+Archives = Annotated[list[Path], typer.Argument(metavar="ARCHIVE...", help="Chart archives.")]
 To = Annotated[str, typer.Option("--to", metavar="TARGET", help="A folder, or oci://HOST/PATH.")]
 Apply = Annotated[bool, typer.Option("--apply", help="Publish; the default is a dry run.")]
 Url = Annotated[
@@ -30,7 +27,8 @@ def publish(
 ) -> None:
     """Publish archives to a folder with index.yaml, or to an OCI registry.
 
-    A published version is never replaced. This is a dry run unless you pass --apply.
+    A signature in ARCHIVE.prov goes along. A published version never changes: other content or
+    another signer is an error. This is a dry run unless you pass --apply.
     """
     from chartproof.publish import folder, registry
     from chartproof.publish.archives import read_archives
