@@ -131,9 +131,10 @@ format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
 	$(BIN)/ruff format .
 
-docs: .venv/ready ## regenerate the values tables and the rule reference
+docs: .venv/ready ## regenerate the values tables, and the references of rules and commands
 	$(BIN)/python -m scripts.values_docs
 	$(BIN)/python -m scripts.rules_page
+	$(BIN)/python -m scripts.command_pages
 
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages
 	$(BIN)/python -m scripts.vendor $(ARGS)

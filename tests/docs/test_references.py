@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-import io
 import re
-import sys
-from collections.abc import Callable
-from contextlib import redirect_stdout
 from functools import cache
 from pathlib import Path
-from unittest import mock
 
 import pytest
 import yaml
 
 from chartproof import Chart, render
-from chartproof.cli.main import main as chartproof
-from rabbitmq_workers.cli.main import main as workers
+from scripts import command_pages
+from scripts.command_pages import PROGRAMS
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
 from tests.docs.guide import headings_by_anchor, read_page, section
@@ -32,10 +27,6 @@ PAGES = sorted(
     }
 )
 SOURCES = {".py", ".sh", ".tpl", ".txt", ".yaml", ".yml", ".json", ".gotmpl"}
-PROGRAMS: dict[str, Callable[[], object]] = {
-    "chartproof": chartproof,
-    "workers": workers,
-}
 # For example: workers dead redrive orders --cause ValueError
 CALL = re.compile(rf"(?:^|(?<!from) )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
 GNU_ONLY = re.compile(r"\b(sed -i |base64 -w|date -d|grep -P|stat -c)")
@@ -48,15 +39,19 @@ def page_name(path: Path) -> str:
 @cache
 def help_text(program: str, command: str) -> str:
     """Return a command's help, which is empty if there is no such command."""
-    arguments = [program, *command.split(), "--help"]
-    with (
-        mock.patch.object(sys, "argv", arguments),
-        mock.patch.dict("os.environ", COLUMNS="200"),
-        redirect_stdout(io.StringIO()) as output,
-        pytest.raises(SystemExit),
-    ):
-        PROGRAMS[program]()
-    return output.getvalue()
+    return command_pages.help_text(f"{program} {command}")
+
+
+@pytest.mark.parametrize("program", PROGRAMS)
+def test_command_page_matches_make_docs_apart_from_line_breaks(program: str) -> None:
+    # Each version of argparse wraps and aligns the same words in its own way.
+    committed = read_page(f"reference/{program}.md")
+    assert committed.split() == command_pages.page(program).split(), "run: make docs"
+
+
+@pytest.mark.parametrize("command", ["chartproof publish", "workers tick", "workers dead purge"])
+def test_command_page_reaches_the_last_subcommand(command: str) -> None:
+    assert f"\n## {command}\n" in command_pages.page(command.split()[0])
 
 
 @pytest.mark.parametrize("path", PAGES, ids=page_name)
