@@ -10,6 +10,7 @@ from chartproof import yamlio
 from chartproof.chart.config.cases import Case
 from chartproof.chart.generated.changes import Change, Kind, apply, format_options, is_generated
 from chartproof.chart.generated.samples import marker_of
+from chartproof.chart.generated.search import Search
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint, lint_with_waivers
 from tests.support.helm import HELMS, Helm
@@ -407,3 +408,27 @@ def test_misplaced_key_in_two_branches_is_an_error_without_a_line(tmp_path: Path
     branches = when(".Release.IsInstall", f"{key}\n{{{{ else }}}}\n{key}")
     (finding,) = generated(tmp_path, "thing: ''", pod("\n") + when(".Values.thing", branches))
     assert (finding.severity, finding.line) == (Severity.ERROR, None)
+
+
+def refusing(count: int) -> dict[str, str]:
+    """Return the files of a chart that refuses `count` switches, without saying which."""
+    switches = ", ".join(f"s{number}: false" for number in range(count))
+    check = '{{ if contains "true" (toJson (index . "Values" "old")) }}{{ fail "no" }}{{ end }}'
+    return {"values.yaml": f"old: {{{switches}}}\n", "templates/a.yaml": check}
+
+
+def test_search_gives_up_on_a_case_after_many_refusals(tmp_path: Path) -> None:
+    search = Search(write_chart(tmp_path, refusing(30)), DEFAULTS)
+
+    assert search.fit(search.choices.switches) == ()
+    assert len(search.failures) < 15
+
+
+def test_crash_behind_many_refusals_is_still_found(tmp_path: Path) -> None:
+    files = refusing(12)
+    files["values.yaml"] += "x: {w: {z: false}}\n"
+    files["templates/z.yaml"] = when(".Values.x.w.z", CRASH)
+
+    findings = of_generated(lint(write_chart(tmp_path, files), [DEFAULTS]))
+
+    assert [finding.cases for finding in findings] == [("--set x.w.z=true",)]

@@ -38,6 +38,8 @@ NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global"
 
 _MAX_SUSPECTS = 2
 """How many changes to try leaving out, before halving is faster."""
+_MAX_REFUSALS = 10
+"""After this many refused changes, halving a case once more ends it."""
 _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versionOverride$", re.I)
 """Values that hide the chart's own objects. Only the branches that need them get them."""
 
@@ -107,6 +109,7 @@ class Search:
     def fit(self, changes: Changes, *, adds_samples: bool = False) -> Changes:
         """Return as many of the changes as the chart accepts. It must accept the base."""
         tried = {*changes, *self._culprits}
+        refusals = 0
         while changes and isinstance(error := self.result(changes), ChartproofError):
             if adds_samples and (needed := self._required(error, tried)):
                 tried.add(needed)
@@ -117,7 +120,11 @@ class Search:
             if isinstance(failure := self.result(failing), ChartproofError):
                 self.failures.append(Failure(failing, culprit, failure))
             self._culprits.add(culprit)
-            changes = _without(changes, culprit)
+
+            if isinstance(failure, ValuesError) and not self._breaks_schema(failing):
+                refusals += 1
+            # Give up on the changes after those that fail: the chart would refuse many more.
+            changes = _without(failing if refusals > _MAX_REFUSALS else changes, culprit)
         return changes
 
     def result(self, changes: Changes) -> Release | ChartproofError:
@@ -255,7 +262,9 @@ class Search:
         values = apply(self.base.values, changes)
         try:
             # A random checksum would make each case parse and check its workloads again.
-            release = render_pinned(self._fast_chart, values, self.base.options, FIXED)
+            release = render_pinned(
+                self._fast_chart, values, self.base.options, FIXED, trusts_refusals=True
+            )
             release = release.sharing(self.documents)
             release.parse()
         except ChartproofError as error:

@@ -19,7 +19,7 @@ from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.helm_sdk import ValuesRefusedError
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import render
+from chartproof.chart.rendering.render import ValuesError, render
 from chartproof.chart.templates.lexer import STRING, actions
 from chartproof.errors import ChartproofError
 from chartproof.paths import leaves
@@ -88,11 +88,17 @@ _AGE = timedelta(days=400, hours=13, minutes=1, seconds=1)
 
 
 def render_pinned(
-    chart: Chart, values: Mapping[str, Any], options: RenderOptions, draw: Draw
+    chart: Chart,
+    values: Mapping[str, Any],
+    options: RenderOptions,
+    draw: Draw,
+    *,
+    trusts_refusals: bool = False,
 ) -> Release:
     """Render like `render`, with the results of `draw`. Raises the same errors.
 
     If the rewritten chart fails, render the original, so that an error is always the chart's own.
+    `trusts_refusals` saves that render after a `fail` or `required`, whose message nobody will see.
     """
     pinned = _pin(chart, draw, frozenset(_random_actions(values)))
     if pinned is chart:
@@ -102,6 +108,10 @@ def render_pinned(
         return replace(render(pinned, values, options), chart=chart)
     except ChartproofError as error:
         if isinstance(error.__cause__, ValuesRefusedError):  # The schema, before any template.
+            raise
+        # Our helpers use `fail` where the real function would crash.
+        is_refusal = isinstance(error, ValuesError) and "chartproof: " not in str(error)
+        if trusts_refusals and is_refusal:
             raise
         return render(chart, values, options)
 

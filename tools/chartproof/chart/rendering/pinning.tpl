@@ -70,7 +70,7 @@ and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now
   {{- $types := "" }}
   {{- range last . }}{{ $types = printf "%s%T;" $types . }}{{ end }}
   {{- if not (regexMatch `^string;((\[\]interface \{\}|<nil>);){0,2}int;(map[^;]*;)?(string;)?$` $types) }}
-    {{- fail "wrong argument types" }}
+    {{- fail "chartproof: wrong argument types" }}
   {{- end }}
   {{- $key := include "chartproof.genPrivateKey" (list (first .) (list "rsa")) }}
   {{- if hasSuffix "WithKey" (index . 1) }}{{ $key = last (last .) }}{{ end }}
@@ -83,7 +83,7 @@ and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now
   {{- $certificate := b64dec (first .) }}
   {{- $key := b64dec (last .) }}
   {{- if not (and (contains "CERTIFICATE-----" $certificate) (contains "KEY-----" $key)) }}
-    {{- fail "not PEM" }}
+    {{- fail "chartproof: not PEM" }}
   {{- end }}
   {{- dict "Cert" $certificate "Key" $key | toJson }}
 {{- end }}

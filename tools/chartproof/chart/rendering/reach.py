@@ -43,6 +43,7 @@ class Reach:
         self._narrowed: set[str] = set()
         self._marked: Chart | None = None
         self._marks = 0
+        self._is_random = False
 
     @property
     def missing(self) -> list[Branch]:
@@ -74,7 +75,9 @@ class Reach:
 
         # Marks can change the output of a template that inspects the root context. Trust them if
         # the output is unchanged, or is random anyway.
-        if unmarked == plain or plain != self._render(self._plain, case):
+        if unmarked != plain and not self._is_random:
+            self._is_random = plain != self._render(self._plain, case)
+        if unmarked == plain or self._is_random:
             self._record(numbers, case)
 
     def record_failures(self, case: Case) -> None:

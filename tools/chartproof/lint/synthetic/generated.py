@@ -35,10 +35,11 @@ _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-f
 """These render or compress a release again, so they only get those with a new template."""
 _SKIPPED_RULES = (
     "config-map-holds-no-secret",
+    "pod-reaches-its-security-level",
     "spread-counts-its-own-pods",
     "stateful-set-service-is-headless",
 )
-"""They would warn about our own samples and replicas, or about examples in values.yaml."""
+"""They would warn about our own made-up values, or about examples in values.yaml."""
 _RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",

@@ -30,8 +30,10 @@ from chartproof.lint.synthetic.made_up import (
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
 
-_SKIPPED_RULES = frozenset({"api-is-served", "release-fits-its-secret"})
-"""Suites pin old versions on purpose, and their values hardly change a release's size."""
+_SKIPPED_RULES = frozenset(
+    {"api-is-served", "pod-reaches-its-security-level", "release-fits-its-secret"}
+)
+"""Suites pin old versions and weaken pods on purpose, and hardly change a release's size."""
 _SHORTEST_PLACEHOLDER = 3
 """A shorter string is part of another by chance."""
 
