@@ -16,7 +16,7 @@ theme:
   logo: icon.svg
   favicon: icon.svg
   font: false # no requests to Google
-  features: [navigation.sections, navigation.footer, search.highlight]
+  features: [content.code.copy, navigation.sections, navigation.footer, search.highlight]
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: black }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: black }
@@ -32,7 +32,9 @@ plugins:
             filters: ["!^_"]
             merge_init_into_class: true
             members_order: source
+            separate_signature: true
             show_root_heading: true
+            show_signature_annotations: true
             show_source: false
 markdown_extensions:
   - toc:
