@@ -84,10 +84,10 @@ def test_empty_leftover_is_listed_by_doctor_but_not_by_wait(
     assert "note: queue jobs: no longer in the values, and empty" in lines
 
 
-def test_wait_counts_many_warnings_and_doctor_lists_them(
+def test_wait_abbreviates_many_warnings_and_doctor_lists_all(
     deployment: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """As after a reinstall with default values, on the volume of a larger release."""
+    """Many warnings appear after a reinstall with default values on a larger release's volume."""
     deployment.upgrade({"users": {f"app{number}": {"password": "pw"} for number in range(15)}})
     deploy(deployment, {})
     deployment.pod.start()
@@ -129,7 +129,7 @@ def test_wait_ignores_the_reconciler_of_another_revision(
 def test_wait_without_a_reconciler_fails_after_its_timeout(
     deployment: Deployment, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(wait, "PAUSE", 0.01)
+    monkeypatch.setattr(wait, "POLL_INTERVAL", 0.01)
     assert not wait_for_match(deployment.pod.settings, timeout=0.05)
     output = capsys.readouterr().out
     assert "does not answer" in output
@@ -249,7 +249,9 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
 def test_doctor_fails_for_missing_brokers_or_plugins_and_gives_next_steps(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, release: Values, expected: list[str]
 ) -> None:
-    wait_until(lambda: doctor(running, monkeypatch).brokers[0].alarms is not None)  # statistics
+    wait_until(
+        lambda: doctor(running, monkeypatch).brokers[0].alarms is not None
+    )  # Needs statistics.
     report = doctor(running, monkeypatch, **release)
     assert (report.healthy, codes(report)) == (False, expected)
     assert all(finding.next_step for finding in report.findings if finding.severity == "error")

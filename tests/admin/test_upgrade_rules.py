@@ -1,16 +1,16 @@
-"""Which upgrades and rollbacks are refused, with which way out."""
+"""Which upgrades and rollbacks the guard refuses, and what it advises."""
 
 from __future__ import annotations
 
 import pytest
 
 from admin.brokers.cluster import Node, Version
-from admin.guard.upgrade import Cluster, Flag, rollback_refusals, route, upgrade_refusals
+from admin.guard.upgrade import Cluster, Flag, rollback_refusals, upgrade_path, upgrade_refusals
 
 GOOD = (Flag("khepri_db", enabled=True, stable=True), Flag("rabbitmq_4.2.0", True, True))
 
 
-def said(
+def refusals_text(
     running: str,
     target: str,
     flags: tuple[Flag, ...] = GOOD,
@@ -60,7 +60,7 @@ def test_a_tag_without_a_version_is_refused(text: str) -> None:
     ],
 )
 def test_supported_upgrade_is_allowed(running: str, target: str) -> None:
-    assert said(running, target) == ""
+    assert refusals_text(running, target) == ""
 
 
 @pytest.mark.parametrize(
@@ -75,47 +75,51 @@ def test_supported_upgrade_is_allowed(running: str, target: str) -> None:
     ],
 )
 def test_unsupported_upgrade_is_refused_with_guidance(running: str, target: str, way: str) -> None:
-    reason = said(running, target)
+    reason = refusals_text(running, target)
     assert f"{running} can" in reason or f"the running {running}" in reason
     assert way in reason
 
 
 def test_upgrade_from_3_13_to_4_3_requires_4_2_first() -> None:
     off = (Flag("khepri_db", enabled=False, stable=False),)
-    assert "upgrade to 4.2, then to 4.3" in said("3.13.7", "4.3.6", flags=off)
-    assert said("3.13.7", "4.2.10", flags=off) == ""
-    assert route((3, 13), (4, 3)) == ((4, 2), (4, 3))
-    assert route((3, 11), (4, 3)) == ()
+    assert "upgrade to 4.2, then to 4.3" in refusals_text("3.13.7", "4.3.6", flags=off)
+    assert refusals_text("3.13.7", "4.2.10", flags=off) == ""
+    assert upgrade_path((3, 13), (4, 3)) == ((4, 2), (4, 3))
+    assert upgrade_path((3, 11), (4, 3)) == ()
 
 
 def test_upgrade_from_3_13_with_khepri_is_refused() -> None:
     flags = (Flag("khepri_db", enabled=True, stable=False),)
-    assert "Move to a new cluster" in said("3.13.7", "4.2.10", flags=flags)
+    assert "Move to a new cluster" in refusals_text("3.13.7", "4.2.10", flags=flags)
 
 
 def test_disabled_feature_flags_are_listed_with_enable_command() -> None:
     flags = (*GOOD, Flag("b", False, True), Flag("a", False, True), Flag("trial", False, False))
-    reason = said("4.2.10", "4.3.6", flags=flags)
+    reason = refusals_text("4.2.10", "4.3.6", flags=flags)
     assert "disabled feature flags: a, b." in reason
     assert "`rabbitmqctl enable_feature_flag all`" in reason
     assert "trial" not in reason
-    assert said("4.2.9", "4.2.10", flags=flags) == ""
+    assert refusals_text("4.2.9", "4.2.10", flags=flags) == ""
 
 
 def test_upgrade_to_4_3_requires_khepri_even_if_experimental() -> None:
     flags = (Flag("khepri_db", enabled=False, stable=False),)
-    assert "`rabbitmqctl enable_feature_flag khepri_db`" in said("4.2.10", "4.3.6", flags=flags)
-    assert said("4.1.8", "4.2.10", flags=flags) == ""
+    assert "`rabbitmqctl enable_feature_flag khepri_db`" in refusals_text(
+        "4.2.10", "4.3.6", flags=flags
+    )
+    assert refusals_text("4.1.8", "4.2.10", flags=flags) == ""
 
 
 def test_unhealthy_cluster_blocks_minor_upgrade() -> None:
-    assert "not running: rabbit@1" in said("4.2.10", "4.3.6", down=True)
-    assert "memory alarm on rabbit@0" in said("4.2.10", "4.3.6", alarms=("memory",))
-    assert said("4.3.5", "4.3.6", down=True) == ""
+    assert "not running: rabbit@1" in refusals_text("4.2.10", "4.3.6", down=True)
+    assert "memory alarm on rabbit@0" in refusals_text("4.2.10", "4.3.6", alarms=("memory",))
+    assert refusals_text("4.3.5", "4.3.6", down=True) == ""
 
 
 @pytest.mark.parametrize(("newest", "previous"), [("4.3.6", "4.2.10"), ("4.2.10", "4.3.6")])
-def test_stalled_minor_upgrade_admits_its_repair(newest: str, previous: str) -> None:
+def test_stalled_minor_upgrade_allows_an_upgrade_that_repairs_it(
+    newest: str, previous: str
+) -> None:
     stalled = Cluster([*cluster("4.2.10", newest).nodes, Node("down", running=False)], GOOD)
     assert list(upgrade_refusals(stalled, Version.parse("4.3.6"), Version.parse(previous))) == []
 
@@ -128,7 +132,7 @@ def test_mixed_version_cluster_is_checked_by_oldest_node() -> None:
 
 
 def test_all_refusal_reasons_are_reported_together() -> None:
-    reasons = said("4.1.8", "4.3.6", down=True, flags=(Flag("a", False, True),))
+    reasons = refusals_text("4.1.8", "4.3.6", down=True, flags=(Flag("a", False, True),))
     assert reasons.count("\n") == 2
 
 

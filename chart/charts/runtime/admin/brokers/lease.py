@@ -1,7 +1,7 @@
 """The lease of a running scale-down, kept in the broker's global parameters.
 
-While it is held, the reconciler adds no replica. A Job goes on after Helm has given up on it, so
-the hook of the next upgrade or rollback asks the holder to stop.
+While the lease is held, the reconciler adds no replica. A scale-down's Job keeps running after Helm
+has timed out, so the hook of the next upgrade or rollback asks the holder to stop.
 """
 
 from __future__ import annotations
@@ -18,16 +18,17 @@ from admin.common.management import Management, path
 LEASE = path("global-parameters", "rabbitmq-workers.scale-down")
 """The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
 STOP = path("global-parameters", "rabbitmq-workers.stop-scale-down")
-"""The id of a holder that is asked to stop. A request that arrives late can't hit the next one."""
+"""The id of the holder that is asked to stop, so that a late request can't stop a later Job."""
 LEASE_SECONDS = 180
-PAUSE = 1.0
+POLL_INTERVAL = 1.0
 
 
 def current_holder(api: Management) -> str | None:
     """Return the id of the scale-down that is under way, if any."""
     match _read_parameter(api, LEASE):
         case {"holder": str(holder), "until": int(until)} if until > time():
-            # Any policymaker can write this parameter, but not hold up the cluster forever.
+            # Any policymaker can write this parameter. Ignore an expiry far in the future, so that
+            # a forged lease can't block scaling forever.
             return holder if until < time() + 10 * LEASE_SECONDS else None
     return None
 
@@ -39,13 +40,14 @@ def stop_holder(api: Management) -> None:
 
     while holder := current_holder(api):
         if _read_parameter(api, STOP) != holder:
-            with suppress(ApiError):  # It may have left the cluster without a majority.
+            # The write fails while the holder has stopped a broker that the majority needs.
+            with suppress(ApiError):
                 api.request("PUT", STOP, {"value": holder})
-        sleep(PAUSE)
+        sleep(POLL_INTERVAL)
 
 
 class Lease:
-    """The holder's side. Methods raise AdminError."""
+    """The lease, as the scale-down that holds it uses it. Methods raise AdminError."""
 
     def __init__(self, api: Management) -> None:
         self._api = api
@@ -57,7 +59,7 @@ class Lease:
         if monotonic() < self._renew_at:
             return
 
-        # With one of two brokers stopped, nothing can be written until that one is forgotten.
+        # If one of two brokers is stopped, writes fail until it is removed from the cluster.
         if all(node.running for node in read_nodes(self._api)):
             lease = {"holder": self._id, "until": int(time()) + LEASE_SECONDS}
             self._api.request("PUT", LEASE, {"value": lease})

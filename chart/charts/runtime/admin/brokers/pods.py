@@ -45,7 +45,7 @@ def runs_rabbitmq(host: str) -> bool:
 
 
 def is_joining(host: str) -> bool:
-    """Return whether RabbitMQ runs on a host while join.sh still calls it empty."""
+    """Return whether RabbitMQ runs on a host that join.sh still announces as having no data."""
     return b"empty" in _erlang_nodes(host) and runs_rabbitmq(host)
 
 

@@ -35,7 +35,7 @@ class Placement:
 
 
 def read_placements(api: Management) -> list[Placement]:
-    """Fetch every queue that outlives its connection. Statistics would be seconds old."""
+    """Fetch every queue that isn't exclusive. Skip the statistics, which would be seconds old."""
     rows = api.get("queues?disable_stats=true")
     return [_parse_placement(row) for row in rows if not row.get("exclusive")]
 
@@ -54,7 +54,7 @@ def _parse_placement(row: Body) -> Placement:
 
 
 def _wanted_replicas(row: Body) -> int:
-    """Return as many as RabbitMQ would give a new queue.
+    """Return how many replicas RabbitMQ would give a new queue.
 
     By default a stream is on every broker: an AMQP client can read it only where it has a replica.
     """
@@ -127,7 +127,8 @@ class Replicas:
         if min(before) == max(before):
             return True
 
-        # Under traffic they never agree. It is enough that all reach the writer's earlier offset.
+        # Under traffic the offsets are never equal. It is enough that every replica has reached the
+        # highest offset of the first reading.
         after = self._stream_offsets(queue)
         return bool(after) and min(after) >= max(before)
 

@@ -1,4 +1,4 @@
-"""RabbitMQ's command-line tools. They run in a sidecar, and tools.sh is the other end."""
+"""Runs RabbitMQ's command-line tools, by sending requests to tools.sh in a sidecar."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ TIMEOUT = 90
 """Seconds for one command."""
 START_TIMEOUT = 10.0
 """Seconds for the sidecar to open its pipe."""
-PAUSE = 0.05
+POLL_INTERVAL = 0.05
 MAX_REASON_LENGTH = 500
 
 
@@ -33,7 +33,7 @@ def run_tool(folder: Path, node: str, tool: str, *arguments: str) -> str:
         while not (request / "status").exists():
             if monotonic() > deadline:
                 raise ToolError(f"{tool} {arguments[0]}: no answer from the container `tools`")
-            sleep(PAUSE)
+            sleep(POLL_INTERVAL)
 
         status = int((request / "status").read_text())
         output = (request / "output").read_text(errors="replace")
@@ -48,12 +48,12 @@ def _send(pipe: Path, line: str) -> None:
     deadline = monotonic() + START_TIMEOUT
     while True:
         try:
-            # Without a reader this fails, where a plain open would block forever.
+            # O_NONBLOCK makes this fail if the sidecar isn't reading. A plain open would hang.
             descriptor = os.open(pipe, os.O_WRONLY | os.O_NONBLOCK)
         except OSError:
             if monotonic() > deadline:
                 raise ToolError("the container `tools` is not running") from None
-            sleep(PAUSE)
+            sleep(POLL_INTERVAL)
             continue
 
         with os.fdopen(descriptor, "w") as stream:

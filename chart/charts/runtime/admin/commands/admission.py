@@ -28,7 +28,7 @@ def admit(settings: Settings) -> bool:
     except LoginError as error:
         findings = [login_finding(error, is_external=True)]
     except AdminError as error:
-        # This revision may be the one that brings the Secret, or opens the way to the broker.
+        # Let the revision through: it may be what adds the missing Secret or network access.
         show(f"not checked: conflicts on the broker: {error}")
         return True
 

@@ -27,7 +27,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 
 def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
-    # As process 1 we would ignore SIGTERM, and the next reconciler waits for our end.
+    # Process 1 ignores SIGTERM unless it has a handler, and the next pod waits for this one to end.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     loop = Loop(Reconciler(settings))

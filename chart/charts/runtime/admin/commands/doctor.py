@@ -16,7 +16,7 @@ from admin.common.settings import Release, Settings
 from admin.reconciler.health import Broker, broker_findings, read_brokers
 from admin.topology.overrides import override_findings
 
-PAUSE = 2.0
+POLL_INTERVAL = 2.0
 STATISTICS_SECONDS = 15.0
 """How long a new broker or queue may take to have statistics."""
 NO_STATISTICS = "no statistics; is the metrics collector off in rabbitmq.conf?"
@@ -44,7 +44,10 @@ class Report:
 
 
 def examine_until_healthy(settings: Settings, timeout: float) -> Report:
-    """Examine the release until it is healthy. Errors have `timeout` seconds to go away."""
+    """Examine the release until it is healthy.
+
+    Errors have `timeout` seconds to go away, and missing statistics have STATISTICS_SECONDS.
+    """
     start = last_error = monotonic()
     while True:
         report = examine(settings)
@@ -54,7 +57,7 @@ def examine_until_healthy(settings: Settings, timeout: float) -> Report:
         deadline = start + timeout if report.has_errors else last_error + STATISTICS_SECONDS
         if report.healthy or monotonic() >= deadline:
             return report
-        sleep(PAUSE)
+        sleep(POLL_INTERVAL)
 
 
 def examine(settings: Settings) -> Report:
@@ -94,7 +97,7 @@ def examine(settings: Settings) -> Report:
     if unknown:
         unchecked.append(f"the messages and policies of {unknown} of the queues: {NO_STATISTICS}")
 
-    # The reconciler and several brokers may report the same.
+    # The reconciler and several brokers may report the same finding.
     findings = list(dict.fromkeys(findings))
     healthy = not unchecked and not _has_errors(findings)
     return Report(healthy, brokers, queues, findings, unchecked)

@@ -1,4 +1,4 @@
-"""The doctor's view of the queues. The broker's figures are up to five seconds old."""
+"""The queues' health, for `doctor`. The broker's figures are up to five seconds old."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from admin.brokers.replicas import DEFAULT_REPLICAS
 from admin.common.definitions import Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
-from admin.common.management import Management, scoped
+from admin.common.management import Management, list_path
 from admin.common.settings import Release
 from admin.topology.marks import PREFIX
-from admin.topology.objects import delay_queue_names, delayed_queue
+from admin.topology.objects import delay_queue_names, delay_target
 
 COLUMNS = (
     "vhost,name,type,state,arguments,effective_policy_definition,consumers,members,online,"
@@ -58,19 +58,19 @@ class Queue:
     max_length: int | None = None
     """The limit of its policy, in messages."""
     exchanges: tuple[str, ...] = ()
-    """Those that route to it, unless it is there for dead letters."""
+    """The exchanges that route to the queue. Empty for a dead-letter queue."""
     is_temporary: bool = False
     """Whether it goes away with its clients, or when its broker restarts."""
 
 
 def read_queues(api: Management, release: Release) -> list[Queue]:
     """Fetch every queue of the broker or of the release's virtual host, owned or not."""
-    found = api.get(f"{scoped('queues', release)}?columns={COLUMNS}")
+    found = api.get(f"{list_path('queues', release)}?columns={COLUMNS}")
     rows = {(row["vhost"], row["name"]): row for row in found}
 
     bound: dict[Name, set[str]] = defaultdict(set)
     sources: dict[Name, set[str]] = defaultdict(set)
-    for binding in api.get(f"{scoped('bindings', release)}?columns={BINDING_COLUMNS}"):
+    for binding in api.get(f"{list_path('bindings', release)}?columns={BINDING_COLUMNS}"):
         vhost, source, queue = binding["vhost"], binding["source"], binding["destination"]
         if binding["destination_type"] == "queue" and source and not source.startswith(PREFIX):
             bound[vhost, source].add(queue)
@@ -93,7 +93,7 @@ def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
 
 
 def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Finding]:
-    """Name bound queues that nobody reads. Once one is full, its exchange refuses every message."""
+    """Warn about bound queues without consumers. Once full, they make publishing fail."""
     for queue in queues:
         is_abandoned = queue.exchanges and queue.ready and not queue.consumers
         is_reported = [queue.vhost, queue.name] in release.consumed_queues
@@ -111,7 +111,7 @@ def _parse_queue(
     vhost, name = row["vhost"], row["name"]
     delay_queues = [rows.get((vhost, delay), {}) for delay in delay_queue_names(name)]
     waiting = sum(delay_queue.get("messages", 0) for delay_queue in delay_queues)
-    target = delayed_queue(name)
+    target = delay_target(name)
 
     dead_letters = {
         dead: rows.get((vhost, dead), {}).get("messages", 0)
@@ -145,12 +145,12 @@ def _parse_queue(
 
 
 def _dead_letter_queues(row: Body, bound: Mapping[Name, set[str]]) -> set[str]:
-    # RabbitMQ ignores other arguments, so anyone can put anything there.
+    # Read only the x- arguments. RabbitMQ ignores the others, so they may hold anything.
     arguments = {name[2:]: value for name, value in row["arguments"].items() if name[:2] == "x-"}
     settings = (row.get("effective_policy_definition") or {}) | arguments
     # By convention, NAME.retry holds messages for a while and then returns them to NAME.
     is_retry_queue = row["name"] == f"{settings.get('dead-letter-routing-key')}.retry"
-    is_delay_queue = delayed_queue(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
+    is_delay_queue = delay_target(row["name"]) or row["name"].startswith(CELERY_DELAY_PREFIX)
     if "dead-letter-exchange" not in settings or is_delay_queue or is_retry_queue:
         return set()
 

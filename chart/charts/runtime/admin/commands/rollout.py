@@ -1,4 +1,4 @@
-"""The brokers' rollout, as DNS shows it: a hook has no access to the Kubernetes API."""
+"""Follows the brokers' rollout through DNS, because a hook has no access to the Kubernetes API."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The hook after an install, upgrade or rollback: `--wait` alone would only time out."""
+"""The hook after an install, upgrade or rollback.
+
+It waits until the broker matches the values, and says why if it doesn't. Helm's `--wait` alone
+would only time out.
+"""
 
 from __future__ import annotations
 
@@ -21,17 +25,17 @@ from admin.common.findings import (
 from admin.common.settings import Settings
 from admin.reconciler.status import Status, fetch_status
 
-PAUSE = 0.5
+POLL_INTERVAL = 0.5
 CONFIRMATIONS = 3
-"""How many passes in a row must see a refusal. One may have met a broker that was restarting."""
+"""How many passes in a row must report a refusal. A restarting broker can cause a false one."""
 MAX_WARNINGS = 3
-"""Helm 4 prints a hook's whole log as one line."""
+"""How many warnings to print. Few, because Helm 4 prints a hook's whole log as one line."""
 MATCH_GRACE = 30.0
-"""Seconds for the match after a rollout has used up the timeout, since a broker may be starting."""
+"""Seconds to wait for the reconciler even if the rollout has used up the timeout."""
 
 
 def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None:
-    """Wait and print like `wait_for_release`, but never fail: that leaves a rollback pending."""
+    """Like `wait_for_release`, but never fail: that would leave Helm in `pending-rollback`."""
     try:
         if wait_for_release(settings, rollout, timeout):
             return
@@ -42,10 +46,10 @@ def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None
 
 
 def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bool:
-    """Follow the brokers' rollout, and then wait for the match. Print both, and return success."""
+    """Wait for the rollout, and then until the broker matches the values. Return success."""
     deadline = monotonic() + timeout
     while (pending := rollout.pending_hosts()) and monotonic() < deadline:
-        sleep(PAUSE)
+        sleep(POLL_INTERVAL)
 
     findings = rollout.findings(pending, timeout)
     if any(finding.severity == "error" for finding in findings):
@@ -69,7 +73,7 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
         refusals = refusals + 1 if is_refused else 0
         if not status.drift or refusals >= CONFIRMATIONS or monotonic() > deadline:
             break
-        sleep(PAUSE)
+        sleep(POLL_INTERVAL)
 
     _show_briefly(status.findings, settings)
     show(_verdict(status, timeout))

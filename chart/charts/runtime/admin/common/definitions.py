@@ -22,13 +22,13 @@ SECTIONS = {
 }
 """The sections of a definitions file that the chart manages, and the kind of their objects."""
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
-"""The patterns of a permission without limits."""
+"""The patterns of a permission that allows everything."""
 APPLY_TO = {"quorum": "quorum_queues", "classic": "classic_queues", "stream": "streams"}
-"""What a policy for one type of queue applies to."""
+"""A policy's `apply-to` for each type of queue."""
 ACCESS_KINDS = ("user", "permission")
 IMPORT_ROLE = "broker.definitions"
 MATCH_SECONDS = 0.25
-"""Of CPU time. RabbitMQ limits a pattern's backtracking, but Python doesn't."""
+"""The CPU time allowed for one pattern match. RabbitMQ limits backtracking, but Python doesn't."""
 BINDING_FIELDS = ("source", "destination_type", "destination", "routing_key")
 
 
@@ -92,15 +92,16 @@ def applies(policy: Body, queue: Key, type_: str) -> bool:
 
 
 def escape(name: str) -> str:
-    """Return a pattern for a name. `re.escape` would also change dashes and spaces."""
+    """Escape a name for use in a pattern. `re.escape` would also escape dashes and spaces."""
     return re.sub(r"[\\.+*?()|\[\]{}^$]", r"\\\g<0>", name)
 
 
 @lru_cache(maxsize=10_000)
 def matches(pattern: str, name: str) -> bool:
-    """Match as RabbitMQ does. A pattern that Python can't read or finish may mean any name.
+    """Return whether a policy's or permission's pattern matches a name.
 
-    Call it in the main thread.
+    A pattern that Python can't parse, or that takes too long, counts as matching. Call this only in
+    the main thread, because the timeout uses a signal.
     """
     signal.signal(signal.SIGVTALRM, _raise_timeout)
     try:

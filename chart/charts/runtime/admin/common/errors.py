@@ -38,5 +38,5 @@ class ToolError(AdminError):
 
 
 def describe_error(error: Exception) -> str:
-    """Return the message of one of these errors, or the type of another: it may quote a secret."""
+    """Return an AdminError's message. Of other errors, which may quote a secret, only the type."""
     return str(error) if isinstance(error, AdminError) else f"unexpected {type(error).__name__}"

@@ -9,15 +9,15 @@ from typing import Literal
 REFUSED = "refused"
 """The broker refuses a change, or the values ask for one that can't work."""
 WAITING = "waiting"
-"""A change is not applied yet, but may be without anyone's help."""
+"""A change is not applied yet, but a later pass may apply it without anyone's help."""
 LEFTOVER = "leftover"
 """An object left the values, and deleting it could lose messages."""
 DIFFERS = "differs"
 """An object exists with settings that can't be changed."""
 EDITED = "edited"
-"""A limit was changed by hand, or its policy displaced, and it stays so."""
+"""Somebody has edited a queue's limit or outranked its policy, and the reconciler leaves that."""
 FOREIGN = "foreign"
-"""A queue is somebody else's, so it is used as it is."""
+"""A queue or binding belongs to somebody else, so the reconciler leaves it unchanged."""
 DELETED = "deleted"
 """An object left the values in this revision, and is gone."""
 PAUSED = "paused"
@@ -58,7 +58,7 @@ class Finding:
 
 
 def show(*lines: str) -> None:
-    """Print lines with their control characters escaped, since names come from anyone."""
+    """Print lines with control characters escaped, since any client can choose a queue's name."""
     for line in lines:
         escaped = (char if char.isprintable() else ascii(char)[1:-1] for char in line)
         print("".join(escaped), flush=True)

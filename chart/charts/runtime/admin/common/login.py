@@ -1,4 +1,4 @@
-"""Logging in to the release's own broker or to an external one, and why that fails."""
+"""Logs in to the release's own broker or to an external one, and explains a failure."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from admin.common.findings import WAITING, Finding
 from admin.common.management import Management, log_in
 from admin.common.settings import Release, Settings
 
-TAGS = {"policymaker", "administrator"}
+SUFFICIENT_TAGS = {"policymaker", "administrator"}
 
 
 def connect(settings: Settings, release: Release, host: str = "") -> Management:
@@ -21,9 +21,9 @@ def connect(settings: Settings, release: Release, host: str = "") -> Management:
         tags = api.tags()
         if tags is None:
             raise LoginError(f"{api} refuses {user}: a wrong password, or no policymaker tag")
-        if not TAGS.intersection(tags):
+        if not SUFFICIENT_TAGS.intersection(tags):
             raise LoginError(f"{user} lacks the tag policymaker, which the queues' policies need")
-        _enter_vhost(api, release.vhost)
+        _require_vhost_access(api, release.vhost)
     except LoginError:
         api.close()
         raise
@@ -42,7 +42,7 @@ def login_finding(error: LoginError, is_external: bool) -> Finding:
     return Finding("error", WAITING, "login", str(error), step)
 
 
-def _enter_vhost(api: Management, vhost: str) -> None:
+def _require_vhost_access(api: Management, vhost: str) -> None:
     if vhost not in (each["name"] for each in api.get("vhosts?columns=name")):
         message = f"{api.login.username} has no permissions in the virtual host {vhost}"
         raise LoginError(f"{message}, or that doesn't exist; it is the one in the workers' URL")

@@ -29,7 +29,7 @@ CONNECT_TIMEOUT = 3.0
 READ_TIMEOUT = 60.0
 """Seconds. An import of many definitions is slow."""
 MAX_IDLE_SECONDS = 2.0
-"""Seconds after which we don't trust a connection. The broker closes an idle one after 5."""
+"""Reconnect after this many idle seconds, because the broker closes an idle connection after 5."""
 MAX_REASON_LENGTH = 500
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
@@ -39,15 +39,16 @@ def path(*names: str) -> str:
     return "/".join(quote(name, safe="") for name in names)
 
 
-def scoped(collection: str, release: Release) -> str:
-    """Return the path of a list: on an external broker, only that of the release's virtual host."""
+def list_path(collection: str, release: Release) -> str:
+    """Return the API path of a collection, limited to our virtual host on an external broker."""
     return path(collection, release.vhost) if release.is_external else collection
 
 
 class Management:
-    """One connection, so that one broker answers a series of requests, even behind a Service.
+    """A client of the management API. Requests raise ApiError or UnreachableError.
 
-    Requests raise ApiError or UnreachableError. `host` replaces that of the Service.
+    It keeps one connection, so that the same broker answers a series of requests, even behind a
+    Service. Pass `host` to ask one particular broker.
     """
 
     def __init__(self, settings: Settings, login: Login, host: str = "") -> None:
@@ -152,14 +153,14 @@ class Management:
 
         ca = self._settings.folder / "ca.crt"
         context = ssl.create_default_context(cafile=ca if ca.exists() else None)
-        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        # Python 3.13 verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         return context
 
 
 def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Management:
     """Connect with the first login that works. Raises LoginError or UnreachableError."""
-    # Even without a login, the caller needs to know whether a broker is there.
+    # Without any login, still send a request: the caller needs to know whether a broker answers.
     for login in logins or [Login(settings.administrator, "")]:
         api = Management(settings, login, host)
         if api.accepts_login():
@@ -181,7 +182,7 @@ def _expiry(certificate: Any, trusted: Sequence[Any]) -> float:
 
 
 def _parse_url(text: str) -> SplitResult:
-    """Accept the URL of the UI or of the API. It may hold a password, so no error quotes it."""
+    """Parse the URL of the management UI or API. Errors never quote it: it may hold a password."""
     with suppress(ValueError):
         url = urlsplit(text)
         if url.scheme in DEFAULT_PORTS and url.hostname and url.port != 0:

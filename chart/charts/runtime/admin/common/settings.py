@@ -16,7 +16,7 @@ from admin.common.errors import InputError
 
 RECONCILER_USER = "chart-reconciler"
 PRIVATE_VHOST = "chart-reconciler"
-"""The virtual host for the reconciler's notes, on the release's own broker."""
+"""The virtual host in which the reconciler stores its state; see topology/notes.py."""
 ADMINISTRATOR = "administrator"
 """The administrator's role. A role is a user's key in the values, which outlives a rename."""
 
@@ -38,7 +38,7 @@ class Release:
     hosts: list[str]
     """The DNS name of each broker; empty for an external one."""
     owner: str = ""
-    """The name in the release's marks."""
+    """The name with which the release marks its objects; see topology/marks.py."""
     vhost: str = ""
     """On an external broker, the release's only virtual host."""
     queues: list[str] = field(default_factory=list)
@@ -78,7 +78,7 @@ class Settings:
 
     folder: Path
     management_url: str = ""
-    """Empty if the Secret with an external broker's login has it."""
+    """Empty if the URL comes from the Secret with an external broker's login."""
     server_name: str = ""
     """The name to verify in a broker's certificate."""
     administrator: str = ""
@@ -87,7 +87,7 @@ class Settings:
     checksum: str = ""
     """The SHA-256 of desired.json and release.json in the pod's revision."""
     tools_folder: Path = Path("/run/tools")
-    """The folder that it shares with the sidecar that has RabbitMQ's tools."""
+    """The folder that is shared with the sidecar that runs RabbitMQ's tools."""
 
     @classmethod
     def from_environment(cls, environment: Mapping[str, str]) -> Settings:
@@ -121,7 +121,8 @@ class Settings:
         if not release.is_external:
             return release
 
-        # The values say "/", so that the same ones work on either kind of broker.
+        # The values always say "/", so that they also work with the release's own broker. Replace
+        # that with the external broker's real virtual host.
         vhost = release.vhost or self._vhost_of_workers()
         consumed = [[vhost, name] for _, name in release.consumed_queues]
         return replace(release, vhost=vhost, consumed_queues=consumed)
@@ -154,7 +155,7 @@ class Settings:
     def recorded(self, key: str) -> str:
         """Return what the last revision wrote into the brokers' ConfigMap, or nothing.
 
-        That is an intention: if the revision failed, the brokers may never have followed it.
+        The brokers may not match it: if that revision failed, they may never have been updated.
         """
         return self.read(key).decode()
 
@@ -175,7 +176,10 @@ class Settings:
         return Login(RECONCILER_USER, password)
 
     def logins(self) -> list[Login]:
-        """Return the logins to try. The administrator's helps after the cookie has changed."""
+        """Return the logins to try: the reconciler's, then the administrator's.
+
+        The second is needed after the cookie, and with it the reconciler's password, has changed.
+        """
         username = self.read(f"users/{ADMINISTRATOR}/username").decode(errors="replace")
         password = self.read(f"users/{ADMINISTRATOR}/password").decode(errors="replace")
         candidates = [self.reconciler_login(), Login(username or self.administrator, password)]

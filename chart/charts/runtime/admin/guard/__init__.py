@@ -1,1 +1,1 @@
-"""The hook before a change. Its pod has only this package, `brokers` and `common`."""
+"""The hook before an upgrade or a rollback. It may import only `brokers` and `common`."""

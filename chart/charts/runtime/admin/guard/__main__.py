@@ -54,7 +54,11 @@ def _explain_generated_credentials(paths: Sequence[str]) -> None:
 
 
 def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool:
-    """Refuse only a proven downgrade or an unsafe scale-down: a failure leaves Helm pending."""
+    """Check a rollback, and scale down if it has fewer brokers.
+
+    Refuse only a proven downgrade or an unsafe scale-down, because a failed hook leaves the release
+    in `pending-rollback`.
+    """
     size, first_leaving_host = arguments.replicas, arguments.first_leaving_host
     try:
         settings = _find_brokers(settings)
@@ -76,9 +80,10 @@ def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool
 
 
 def _find_brokers(settings: Settings) -> Settings:
-    """Switch to the last revision's address if the brokers answer there, as before TLS is on.
+    """Return settings with the management URL at which the brokers answer.
 
-    After a failed upgrade they may never have got that address, so the new one is the fallback.
+    An upgrade can change the URL, for example by turning TLS on, so try the last revision's first.
+    If that revision failed, the brokers may never have used its URL, so fall back to the new one.
     """
     url = settings.recorded("management-url")
     if url in ("", settings.management_url):
@@ -128,6 +133,6 @@ def _add_target(command: argparse.ArgumentParser) -> None:
 
 
 if __name__ == "__main__":
-    # Helm deletes this Job before it runs the same one again. Release the lease then.
+    # Helm deletes this Job before it runs the hook again. Exit cleanly, to release the lease.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     sys.exit(main())

@@ -23,11 +23,12 @@ from admin.common.settings import Settings
 
 STEP_TIMEOUT = 120.0
 """Seconds for which a step that fails is tried again."""
-PAUSE = 1.0
-# forget_cluster_node updates the streams' coordinator after the node has stopped. With one of two
-# members stopped it has no quorum, and no command does this earlier.
+POLL_INTERVAL = 1.0
+# Take the node out of the stream coordinator before it stops. forget_cluster_node does that only
+# afterwards, when a coordinator of two members has lost its quorum. No command does it earlier.
 LEAVE_AND_STOP = "ok = rabbit_stream_coordinator:forget_node(node()), rabbit:stop()."
-# join.sh finds these files: it then clears the volume, and keeps this pod from joining again.
+# Write the files named "removed", and halt. When join.sh finds them, it clears the volume and keeps
+# this pod from joining again.
 MARK_AND_EXIT = """
     false = rabbit:is_running() orelse rabbit:is_booting(),
     Folders = [rabbit:data_dir(), os:getenv("HOME")],
@@ -76,7 +77,7 @@ def removes_brokers(settings: Settings, size: int, leaving_hosts: Sequence[str])
 
 
 def check_size_is_kept(settings: Settings) -> bool:
-    """Print whether values without broker.replicas, which mean one broker, remove none."""
+    """Refuse values without broker.replicas if several brokers run: unset means one broker."""
     size = settings.recorded_size()
     if size <= 1:
         show("scale-down: no broker leaves")
@@ -95,7 +96,7 @@ def _await_stable_members(settings: Settings, leaving_hosts: Sequence[str]) -> l
         while is_joining(host):
             if monotonic() > deadline:
                 raise UnreachableError(f"{host} is still joining")
-            sleep(PAUSE)
+            sleep(POLL_INTERVAL)
 
     with closing(log_in(settings, settings.logins())) as api:
         stop_holder(api)
@@ -115,12 +116,12 @@ def _explain_unchecked(error: AdminError) -> str:
 def _retire_former_members(
     settings: Settings, members: Sequence[str], leaving_hosts: Sequence[str]
 ) -> None:
-    """An interrupted run may have forgotten a broker without marking it."""
+    """Mark brokers that an interrupted run took out of the cluster, but didn't mark as removed."""
     prefix = members[0].partition("@")[0]
     for host in leaving_hosts:
         node = f"{prefix}@{host.removesuffix('.')}"
         if node not in members:
-            with suppress(ToolError):  # It was marked, or never ran.
+            with suppress(ToolError):  # The broker is already marked, or never ran.
                 run_tool(settings.tools_folder, node, "rabbitmqctl", "eval", MARK_AND_EXIT)
 
 
@@ -145,7 +146,7 @@ def refusals(
 
 
 class Shrink:
-    """One run. `api` leads to the first of the `staying` nodes."""
+    """One scale-down. `api` is connected to the first of the `staying` nodes."""
 
     def __init__(self, settings: Settings, api: Management, staying: Sequence[str]) -> None:
         self._api = api
@@ -180,10 +181,11 @@ class Shrink:
         return True
 
     def _restart_stopped(self, leaving: Sequence[Node]) -> None:
-        """An interrupted run may have stopped a broker without forgetting it."""
+        """Restart the brokers that an interrupted run stopped, but left in the cluster."""
         for node in leaving:
             if not node.running:
-                with suppress(ToolError):  # It is down for another reason, which is refused next.
+                # If the broker is down for another reason, `refusals` reports that next.
+                with suppress(ToolError):
                     self._rabbitmqctl(node.name, "start_app")
 
     def _copy_replicas(self, leaving: Sequence[str]) -> None:
@@ -213,7 +215,7 @@ class Shrink:
 
         self._rabbitmqctl(node, "eval", LEAVE_AND_STOP)
 
-        # Until now clients could declare queues there, which would be forgotten with the node.
+        # Until the node stopped, clients could declare queues on it. Removing it would lose them.
         new_queues = self._queues_on(node)
         if new_queues:
             self._rabbitmqctl(node, "start_app")
@@ -231,17 +233,20 @@ class Shrink:
         return [queue for queue in read_placements(self._api) if node in queue.nodes]
 
     def _await_catch_up(self, queue: Placement) -> None:
-        """Wait as long as it takes: the backlog may be large, and the Job has a deadline."""
+        """Wait for a queue's replicas without a timeout. The Job's deadline is the only limit."""
         has_logged = False
         while not self._retry(partial(self._replicas.have_caught_up, queue)):
             self._lease.stop_if_asked()
             if not has_logged:
                 show(f"waiting for the replicas of {queue.key} to catch up")
                 has_logged = True
-            sleep(PAUSE)
+            sleep(POLL_INTERVAL)
 
     def _retry(self, step: Callable[[], object]) -> object:
-        """Return the step's result. A change of members often meets an election."""
+        """Run a step until it succeeds, for up to STEP_TIMEOUT, and return its result.
+
+        A change of members often fails at first, because a leader election is under way.
+        """
         deadline = monotonic() + STEP_TIMEOUT
         while True:
             try:
@@ -250,7 +255,7 @@ class Shrink:
             except (ApiError, ToolError, UnreachableError):
                 if monotonic() > deadline:
                     raise
-            sleep(PAUSE)
+            sleep(POLL_INTERVAL)
 
 
 def _refuse(*reasons: str) -> bool:

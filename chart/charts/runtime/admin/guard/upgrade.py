@@ -16,20 +16,20 @@ from admin.common.findings import UPGRADE, show
 from admin.common.management import log_in
 from admin.common.settings import Settings
 
-OFF = "set broker.upgradeGuard.enabled to false"
+TURN_OFF = "set broker.upgradeGuard.enabled to false"
 REFUSAL = "upgrade guard: upgrade refused; the brokers are unchanged"
-SOURCES: Mapping[Series, tuple[Series, ...]] = {
+UPGRADE_SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 0): ((3, 13),),
     (4, 1): ((4, 0), (3, 13)),
     (4, 2): ((4, 1), (4, 0), (3, 13)),
     (4, 3): ((4, 2),),
 }
 """Maps each release series to those that can upgrade to it in place."""
-NO_WAY = "there is no known upgrade path"
-ENABLE = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
+NO_PATH = "there is no known upgrade path"
+ENABLE_FLAGS = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 KHEPRI = "khepri_db"
 """The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
-PAUSE = 2.0
+POLL_INTERVAL = 2.0
 
 
 @dataclass(frozen=True)
@@ -59,8 +59,8 @@ class Cluster:
 def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     """Print whether the running brokers can be upgraded to a version, and return that.
 
-    The upgrade may be the repair of brokers that can't be asked within `timeout` seconds, so then
-    only a newer release series is refused.
+    If the brokers don't answer within `timeout` seconds, this upgrade may be meant to repair them.
+    Then only a newer release series is refused.
     """
     recorded = settings.recorded("version")
     previous = Version.parse(recorded) if recorded else None
@@ -70,7 +70,7 @@ def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
         show(f"upgrade guard: no brokers yet, so {target} is safe to install ({error})")
         return True
     except (UnreachableError, ApiError, LoginError) as error:
-        return _check_silent_upgrade(previous, target, error)
+        return _check_by_recorded_version(previous, target, error)
 
     reasons = list(upgrade_refusals(cluster, target, previous))
     if reasons:
@@ -80,7 +80,9 @@ def check_upgrade(settings: Settings, target: Version, timeout: float) -> bool:
     return True
 
 
-def _check_silent_upgrade(previous: Version | None, target: Version, error: AdminError) -> bool:
+def _check_by_recorded_version(
+    previous: Version | None, target: Version, error: AdminError
+) -> bool:
     if previous is None or target.series <= previous.series:
         show(f"upgrade guard: nothing was checked ({error})")
         return True
@@ -88,7 +90,7 @@ def _check_silent_upgrade(previous: Version | None, target: Version, error: Admi
     show(
         REFUSAL,
         f"- the brokers can't be asked ({error}), and an upgrade from {previous} to {target} can't "
-        f"be undone. Repair them on {previous} first. If they never ran {previous}, {OFF}",
+        f"be undone. Repair them on {previous} first. If they never ran {previous}, {TURN_OFF}",
     )
     return False
 
@@ -96,7 +98,7 @@ def _check_silent_upgrade(previous: Version | None, target: Version, error: Admi
 def check_rollback(settings: Settings, target: Version | None) -> bool:
     """Print whether the brokers can go back to a version, and return that.
 
-    A rollback is often the repair, so it passes unless the harm is proven.
+    A rollback is often meant as a repair, so only a proven downgrade is refused.
     """
     if target is None:
         show("rollback guard: the version was not checked, because the image's tag has none")
@@ -127,7 +129,7 @@ def read_cluster(settings: Settings, timeout: float) -> Cluster:
         except (UnreachableError, ApiError) as error:
             if isinstance(error, NoHostError) or monotonic() >= deadline:
                 raise
-        sleep(PAUSE)
+        sleep(POLL_INTERVAL)
 
 
 def _read_cluster(settings: Settings) -> Cluster:
@@ -160,48 +162,48 @@ def upgrade_refusals(
         return
     is_downgrade = others[-1].series > target.series
     running = others[-1] if is_downgrade else others[0]
-    yield from _jump(running, target)
+    yield from _version_refusals(running, target)
     if not any(each and each.series == target.series for each in [previous, *cluster.versions]):
-        yield from _health(cluster.nodes)
-    yield from _flags(cluster.flags, running, target)
+        yield from _health_refusals(cluster.nodes)
+    yield from _flag_refusals(cluster.flags, running, target)
 
 
 def rollback_refusals(cluster: Cluster, target: Version) -> Iterator[str]:
-    """Yield each proof that a rollback would leave the brokers unable to start."""
+    """Yield a reason against a rollback if it is a downgrade, after which no broker would start."""
     newer = [each for each in cluster.versions if each.series > target.series]
     if newer:
         yield f"{target} is older than the running {newer[-1]}: RabbitMQ can't be downgraded"
 
 
-def route(running: Series, target: Series) -> tuple[Series, ...]:
+def upgrade_path(running: Series, target: Series) -> tuple[Series, ...]:
     """Return the fewest upgrades that lead from one series to another; empty if none do."""
     ways: list[tuple[Series, ...]] = [(target,)]
     for way in ways:
         if way[0] == running:
             return way[1:]
-        ways += [(source, *way) for source in SOURCES.get(way[0], ())]
+        ways += [(source, *way) for source in UPGRADE_SOURCES.get(way[0], ())]
     return ()
 
 
-def _jump(running: Version, target: Version) -> Iterator[str]:
+def _version_refusals(running: Version, target: Version) -> Iterator[str]:
     if target.series < running.series:
         yield (
             f"{target} is older than the running {running}: RabbitMQ can't be downgraded. "
             f"Set broker.image.tag to {running} or newer"
         )
-    elif target.series not in SOURCES:
+    elif target.series not in UPGRADE_SOURCES:
         if target.series != (running.series[0], running.series[1] + 1):
             yield (
                 f"this chart doesn't know if {running} can be upgraded to {target}: "
-                f"read https://www.rabbitmq.com/docs/upgrade, and if it allows the jump {OFF}"
+                f"read https://www.rabbitmq.com/docs/upgrade, and if it allows the jump {TURN_OFF}"
             )
-    elif running.series not in SOURCES[target.series]:
-        steps = [str(Version(step)) for step in route(running.series, target.series)]
-        way = f"upgrade to {', then to '.join(steps)}" if steps else NO_WAY
+    elif running.series not in UPGRADE_SOURCES[target.series]:
+        steps = [str(Version(step)) for step in upgrade_path(running.series, target.series)]
+        way = f"upgrade to {', then to '.join(steps)}" if steps else NO_PATH
         yield f"{running} cannot be upgraded to {target} in one step: {way}"
 
 
-def _health(nodes: list[Node]) -> Iterator[str]:
+def _health_refusals(nodes: list[Node]) -> Iterator[str]:
     if down := [node.name for node in nodes if not node.running]:
         yield (
             f"not running: {', '.join(down)}. A queue may lose its quorum when "
@@ -212,7 +214,7 @@ def _health(nodes: list[Node]) -> Iterator[str]:
             yield f"{alarm} alarm on {node.name}: free memory or disk first"
 
 
-def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterator[str]:
+def _flag_refusals(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterator[str]:
     khepri = next((flag for flag in flags if flag.name == KHEPRI), None)
     if running.series == (3, 13) and khepri and khepri.enabled:
         yield (
@@ -227,5 +229,5 @@ def _flags(flags: tuple[Flag, ...], running: Version, target: Version) -> Iterat
         also = f" and `rabbitmqctl enable_feature_flag {KHEPRI}`" if KHEPRI in off else ""
         yield (
             f"{running} has disabled feature flags: {', '.join(sorted(off))}. "
-            f"{target} may not start without them: {ENABLE}{also}"
+            f"{target} may not start without them: {ENABLE_FLAGS}{also}"
         )

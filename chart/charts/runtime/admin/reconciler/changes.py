@@ -7,7 +7,7 @@ import json
 from admin.common.definitions import SECTIONS, Body, Key, key_of
 from admin.common.errors import ApiError
 from admin.common.management import Management, path
-from admin.topology.imports import split_import, without_values
+from admin.topology.imports import redact_reason, split_import
 from admin.topology.marks import HOLDER, is_claim
 from admin.topology.notes import delete_note, write_note
 from admin.topology.plan import Change, changed_fields
@@ -27,12 +27,12 @@ def apply(api: Management, change: Change, first_node: str) -> None:
     """Make the change. Raises ApiError with the broker's reason, or UnreachableError.
 
     A classic queue can't move, so it is declared on `first_node`, which no scale-down removes.
-    That is empty for an external broker.
+    `first_node` is empty for an external broker.
     """
     if change.key.kind == "import":
         _import(api, change)
-    elif change.action == "release":
-        _release(api, change)
+    elif change.action == "disown":
+        _disown(api, change)
     elif change.action == "delete":
         _delete(api, change.key, change.old)
     elif change.key.kind == "policy":
@@ -52,12 +52,12 @@ def describe(change: Change) -> str:
     if change.key.kind == "import":
         verb = "forgot" if change.action == "delete" else "imported"
         return f"{verb} the {change.key}"
-    if change.action == "release":
+    if change.action == "disown":
         return f"handed the {change.key} over to broker.definitions"
     if is_claim(change.new) and change.new["routing_key"] == HOLDER:
         return f"claimed the {Key('queue', change.key.vhost, change.new['destination'])}"
     if change.action != "update":
-        return f"{change.action}d {change.key}"
+        return f"{change.verb}d {change.key}"
 
     fields = changed_fields(change.key.kind, change.new, change.old)
     details = (_describe_field(change, name) for name in fields)
@@ -65,7 +65,10 @@ def describe(change: Change) -> str:
 
 
 def needed_permissions(change: Change) -> str:
-    """Say what RabbitMQ's refusal doesn't: https://www.rabbitmq.com/docs/access-control."""
+    """Name the permissions that a change needs, since RabbitMQ's refusal doesn't.
+
+    See https://www.rabbitmq.com/docs/access-control.
+    """
     kind, _, name = change.key
     body = change.new or change.old
     if kind == "binding":
@@ -108,12 +111,14 @@ def _import(api: Management, change: Change) -> None:
     write_note(api, change.key.name, change.new["checksum"])
 
 
-def _release(api: Management, change: Change) -> None:
+def _disown(api: Management, change: Change) -> None:
+    """Replace one of the release's objects with its unmarked entry in broker.definitions."""
     kind = change.key.kind
     (section,) = (section for section in SECTIONS if SECTIONS[section] == kind)
     _post_definitions(api, {section: [change.new]}, "its users" if kind == "user" else "")
 
-    # The entry has replaced a user or permission. The others are now there twice.
+    # The import overwrites a user or a permission. A binding or a policy has the mark in its
+    # identity, so the marked one still exists beside the new one.
     if kind in ("binding", "policy"):
         _delete(api, change.key, change.old)
 
@@ -124,7 +129,7 @@ def _post_definitions(api: Management, document: Body, secret_part: str) -> None
     except ApiError as error:
         if not secret_part:
             raise
-        raise ApiError(error.status, f"{secret_part}: {without_values(str(error))}") from None
+        raise ApiError(error.status, f"{secret_part}: {redact_reason(str(error))}") from None
 
 
 def _delete(api: Management, key: Key, body: Body) -> None:

@@ -15,15 +15,15 @@ LISTED_SECONDS = 3600
 STEP = "If that is a mistake, such as a forgotten values file, roll back."
 
 
-class Deletions:
-    """The objects that left the values, and that somebody may miss."""
+class DeletionLog:
+    """Remembers deleted objects, so that a deletion by mistake gets noticed."""
 
     def __init__(self) -> None:
         self._deleted_at: dict[Key, float] = {}
 
     def record(self, change: Change, before: Actual) -> None:
-        """Take note of an applied change."""
-        if change.action == "delete" and _may_be_missed(change.key, before):
+        """Remember an applied change if it is a deletion that is worth reporting."""
+        if change.action == "delete" and _is_worth_reporting(change.key, before):
             self._deleted_at[change.key] = time()
 
     def findings(self) -> list[Finding]:
@@ -37,14 +37,15 @@ class Deletions:
         return findings
 
 
-def _may_be_missed(key: Key, actual: Actual) -> bool:
-    """Return False for tidying up, as after a queue was deleted or went to another release."""
+def _is_worth_reporting(key: Key, actual: Actual) -> bool:
+    """Return False for routine cleanup, as after a queue was deleted or changed its owner."""
     body = actual.objects[key]
     if key not in actual.owned or key.kind == "import" or marks.is_claim(body):
         return False
-    if key.kind == "binding" and _has_twin(key, actual):
+    if key.kind == "binding" and _has_duplicate(key, actual):
         return False
-    # The values never list these permissions. They go when each worker has a user of its own.
+    # The shared worker user's permissions are generated, not listed in the values. They are deleted
+    # when each worker gets its own user.
     if key.kind == "permission" and actual.owned[key] == SHARED_ROLE:
         return False
 
@@ -52,7 +53,7 @@ def _may_be_missed(key: Key, actual: Actual) -> bool:
     return queue is None or queue in actual.owned
 
 
-def _has_twin(binding: Key, actual: Actual) -> bool:
+def _has_duplicate(binding: Key, actual: Actual) -> bool:
     """Return whether somebody else's binding routes the same messages."""
     route = _route(actual.objects[binding])
     others = (body for key, body in of_kind(actual.objects, "binding") if key != binding)
@@ -60,6 +61,7 @@ def _has_twin(binding: Key, actual: Actual) -> bool:
 
 
 def _route(binding: Body) -> Key:
+    """Return a key that is equal for bindings that differ only in their owner."""
     return key_of("binding", marks.mark("binding", binding, "anybody"))
 
 

@@ -1,6 +1,7 @@
-"""The reconciler's part in scaling: it gives queues and streams the replicas that they lack.
+"""Gives queues and streams the replicas that they lack, as after a scale-up.
 
-RabbitMQ can do that for quorum queues only, and it would undo the work of shrink.py.
+RabbitMQ's own feature for this covers only quorum queues, and would add back the replicas that
+guard/shrink.py removes.
 """
 
 from __future__ import annotations
@@ -19,10 +20,11 @@ from admin.common.errors import ApiError, ToolError
 from admin.common.findings import WAITING, Finding, show
 from admin.common.management import Management
 
-COORDINATOR_PAUSE = 5.0
-"""Seconds between two checks of the streams' coordinator. Each takes a second of CPU."""
-# A broker serves streams only with a member of their coordinator. RabbitMQ adds one to a new broker
-# within a minute, but never to one that lost its volume: that counts as a member until forgotten.
+COORDINATOR_INTERVAL = 5.0
+"""Seconds between two checks of the stream coordinator. Each takes a second of CPU."""
+# A broker serves streams only if it runs a member of the stream coordinator. RabbitMQ starts one on
+# a new broker within a minute. But a broker that lost its volume still counts as a member, and gets
+# none until the coordinator forgets it. This script makes the coordinator forget such brokers.
 REPAIR_COORDINATOR = """
     HasIt = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [rabbit_stream_coordinator])) end,
     {With, Without} = lists:partition(HasIt, rabbit_nodes:list_running()),
@@ -47,7 +49,8 @@ class Growth:
             return []
 
         placements = read_placements(api)
-        # In this order: a shrink announces itself before it removes a replica.
+        # Read the lease after the placements. A scale-down takes the lease before it removes a
+        # replica, so a replica that it has just removed is never added back.
         if lease.current_holder(api):
             return []
 
@@ -73,13 +76,13 @@ class Growth:
         is_retry_due = self._coordinator_problem and monotonic() >= self._next_check
         if has_new_broker or is_retry_due:
             self._coordinator_problem = self._repair_coordinator(min(uptimes))
-            self._next_check = monotonic() + COORDINATOR_PAUSE
+            self._next_check = monotonic() + COORDINATOR_INTERVAL
 
         if self._coordinator_problem:
             yield Finding("error", WAITING, "streams", self._coordinator_problem)
 
     def _repair_coordinator(self, node: str) -> str:
-        """Return what is still wrong with it, if anything."""
+        """Run REPAIR_COORDINATOR on a node, and return the remaining problem, or ""."""
         try:
             output = run_tool(self._tools_folder, node, "rabbitmqctl", "eval", REPAIR_COORDINATOR)
         except ToolError as error:

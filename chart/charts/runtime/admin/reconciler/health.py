@@ -1,4 +1,7 @@
-"""The doctor's view of the brokers. Each is asked by name: a Service hides a split cluster."""
+"""The brokers' health, for `doctor`.
+
+Each broker is asked at its own address, because a Service would hide a split cluster.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ class Broker:
     members: list[str] = field(default_factory=list)
     members_down: list[str] = field(default_factory=list)
     alarms: list[str] | None = None
-    """None without statistics: just after a start, or if their collector is off."""
+    """None if the broker has no statistics: just after a start, or with its collector off."""
     certificate_days: int | None = None
     """Whole days until its certificate or its CA expires; None without TLS."""
     missing_plugins: list[str] = field(default_factory=list)
@@ -58,7 +61,7 @@ class Broker:
 
 
 def read_brokers(settings: Settings, release: Release) -> list[Broker]:
-    """Ask all brokers of the release at once, since a frozen one takes a minute."""
+    """Ask all brokers in parallel, since a frozen broker takes a minute to time out."""
     if release.is_external:
         return [_ask_external(settings, release)]
 
@@ -75,7 +78,7 @@ def _ask(settings: Settings, release: Release, number: int) -> Broker:
 
 
 def _ask_external(settings: Settings, release: Release) -> Broker:
-    """A policymaker can't see the nodes, but it can run the health check for their alarms."""
+    """Check an external broker. A policymaker can't list its nodes, but can check for alarms."""
     try:
         with closing(connect(settings, release)) as api:
             version = api.version()

@@ -19,17 +19,17 @@ from admin.common.login import login_finding
 from admin.reconciler.reconciler import Reconciler
 from admin.reconciler.status import PASS_TIMEOUT, Status
 
-MIN_PAUSE = 0.5
+MIN_INTERVAL = 0.5
 """Seconds between two passes, however often someone asks for one."""
-RETRY_PAUSE = 1.0
-DEFAULT_PAUSE = 5.0
-MAX_PAUSE = 30.0
+RETRY_INTERVAL = 1.0
+DEFAULT_INTERVAL = 5.0
+MAX_INTERVAL = 30.0
 IDLE_FACTOR = 10
-"""A pass over many objects is followed by a pause this many times as long, to spare the broker."""
+"""After a slow pass, wait this many times its duration, to limit the load on the broker."""
 
 
 class Loop:
-    """The passes of one reconciler. Other threads may read it and call `fresh_status`."""
+    """Runs the passes. Other threads may read the attributes, and call `fresh_status`."""
 
     def __init__(self, reconciler: Reconciler) -> None:
         self.reconciler = reconciler
@@ -48,9 +48,9 @@ class Loop:
     def run(self) -> None:
         """Reconcile until the process ends."""
         while True:
-            pause = self.run_once()
-            sleep(MIN_PAUSE)
-            self._wake.wait(pause - MIN_PAUSE)
+            interval = self.run_once()
+            sleep(MIN_INTERVAL)
+            self._wake.wait(interval - MIN_INTERVAL)
 
     def run_once(self) -> float:
         """Run one pass, and return the seconds until the next."""
@@ -71,19 +71,20 @@ class Loop:
         if not status.drift and not status.is_paused:
             self.matched_at = time()
 
-        # Workers wait for an empty broker to be filled, so look for it often.
+        # The brokers aren't ready. Retry soon, because workers wait for their users and queues.
         if any(finding.subject == "brokers" for finding in status.drift):
-            return RETRY_PAUSE
+            return RETRY_INTERVAL
         if self.reconciler.applied > applied_before:
-            return DEFAULT_PAUSE
-        # Many releases may share it, and none of them has a password to revoke there.
+            return DEFAULT_INTERVAL
+        # Poll an external broker rarely. Many releases may share it, and they manage no users
+        # there, so no password change is waiting to be applied.
         if self._is_external and not status.drift:
-            return MAX_PAUSE
-        pause = IDLE_FACTOR * (monotonic() - start)
-        return min(max(DEFAULT_PAUSE, pause), MAX_PAUSE)
+            return MAX_INTERVAL
+        interval = IDLE_FACTOR * (monotonic() - start)
+        return min(max(DEFAULT_INTERVAL, interval), MAX_INTERVAL)
 
     def fresh_status(self) -> Status:
-        """Return the result of a pass that begins after this call: a broker may have restarted."""
+        """Start a new pass and return its result. An older one could predate a broker's restart."""
         with self._pass_finished:
             wanted = self._started + 1
             self._wake.set()
@@ -102,14 +103,15 @@ class Loop:
             failure = login_finding(error, self._is_external)
         except AdminError as error:
             failure = self._explain_failure(error)
-        except Exception as error:  # An answer that we don't understand may not come again.
+        except Exception as error:  # Keep running: the next pass may get a valid answer.
             message = f"a pass failed: {type(error).__name__}: {error}"
             failure = Finding("error", WAITING, "reconciler", message, "Please report this.")
         else:
             self.is_ready = True
             return findings
 
-        # No rollback can repair somebody else's broker or its login, so `--wait` must not wait.
+        # Be ready even if an external broker fails. Otherwise `helm --wait` would fail every
+        # upgrade and rollback, although neither can repair that broker.
         if self._is_external:
             self.is_ready = True
 
@@ -128,7 +130,8 @@ class Loop:
     def _log(self, status: Status) -> None:
         known = set(map(_identity, self.status.findings))
         new = [finding for finding in status.findings if _identity(finding) not in known]
-        show_findings(finding for finding in new if finding.code != DELETED)  # Logged when done.
+        # Deletions were already logged when they were applied.
+        show_findings(finding for finding in new if finding.code != DELETED)
 
         if status.drift or status.is_paused:
             return
@@ -142,5 +145,5 @@ class Loop:
 
 
 def _identity(finding: Finding) -> tuple[str, str]:
-    """A leftover is not news each time that its message count changes."""
+    """Return what makes a finding new. For a leftover, a changed message count doesn't."""
     return finding.subject, finding.severity if finding.code == LEFTOVER else finding.message

@@ -17,7 +17,7 @@ MAX_LISTED_CHANGES = 10
 
 
 def pause(settings: Settings) -> bool:
-    """Stop the reconciler, and return whether it has stopped."""
+    """Pause the reconciler, and return whether that succeeded."""
     release = settings.release()
     _require_own_broker(release, replicas_instead=0)
     try:
@@ -28,7 +28,7 @@ def pause(settings: Settings) -> bool:
         show(f"error: the reconciler is not paused: {error}")
         return False
 
-    # A pass that is under way could still undo what the caller does next.
+    # Wait for a new pass: one that is still running could undo what the caller does next.
     with suppress(UnreachableError):
         status = fetch_status(settings.reconciler_url)
         if not status.is_paused:
@@ -61,7 +61,7 @@ def paused_finding(since: str, plan: Plan, release: Release) -> Finding:
     """Say that the reconciler is paused, and what it would do otherwise."""
     message = f"paused since {since}, so it applies no values"
 
-    changes = [f"{change.action} {change.key}" for change in plan.changes]
+    changes = [f"{change.verb} {change.key}" for change in plan.changes]
     if len(changes) > MAX_LISTED_CHANGES:
         changes[MAX_LISTED_CHANGES:] = [f"and {len(changes) - MAX_LISTED_CHANGES} more"]
     if changes:

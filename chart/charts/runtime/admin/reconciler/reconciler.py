@@ -1,4 +1,4 @@
-"""One pass: read both states, plan, and apply what can be applied."""
+"""One pass of the reconciler: read the desired and the actual state, plan, and apply the plan."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from admin.common.login import connect
 from admin.common.management import Management, log_in, path
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.reconciler import changes
-from admin.reconciler.deletions import Deletions
+from admin.reconciler.deletions import DeletionLog
 from admin.reconciler.growth import Growth
 from admin.reconciler.health import find_removed_members
 from admin.reconciler.pause import paused_finding
 from admin.reconciler.unmanaged import unmanaged_findings
 from admin.topology import imports, marks
 from admin.topology.actual import Actual, read_actual
-from admin.topology.dependencies import admits_clients, find_blocker
+from admin.topology.dependencies import find_blocker, lets_clients_in
 from admin.topology.desired import Desired, read_desired
 from admin.topology.plan import Change, Plan, make_plan
 
 HANDOVER_SECONDS = 60.0
-"""How long a renamed user outlives its successor's creation while clients still use it."""
+"""How long a renamed user's old login is kept while clients are still connected with it."""
 SETTLED_SECONDS = 15.0
 """A broker that has run this long is not in the middle of a rollout."""
 FIND_UNEXPORTABLE = (
@@ -46,11 +46,11 @@ class Reconciler:
         """How many changes it has made."""
         self.obsolete_since: dict[Key, float] = {}
         """When each renamed user was first due for deletion, in monotonic seconds."""
-        self.deletions = Deletions()
+        self.deletions = DeletionLog()
         self.queues: list[Body] = []
         """On an external broker, the release's queues with their counts, from the last pass."""
         self._last_login: Login | None = None
-        self._leaders_need_spreading = True
+        self._needs_rebalance = True
         self._growth = Growth(settings.tools_folder)
 
     def reconcile(self) -> list[Finding]:
@@ -91,20 +91,20 @@ class Reconciler:
 
         if len(release.hosts) > 1:
             scaling = self._scale(api, release, nodes)
-            self._spread_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
+            self._rebalance_leaders(api, release, nodes, this_pass.declared_queues or bool(scaling))
             findings += scaling
 
         return [*dict.fromkeys(findings), *unmanaged_findings(api, plan, actual, release)]
 
     def _scale(self, api: Management, release: Release, nodes: list[Node]) -> list[Finding]:
-        """Give new brokers their replicas, and return what keeps the cluster from its size."""
+        """Give new brokers their replicas, and return findings for what is still incomplete."""
         findings = self._growth.advance(api, nodes)
         if len(nodes) < len(release.hosts):
             findings.append(_waiting_to_join(nodes, release))
         return findings
 
     def _log_in(self) -> Management:
-        """Connect with our own login. Restore it first if it was deleted, or the cookie changed."""
+        """Log in as the reconciler's user. Restore it if it was deleted, or the cookie changed."""
         login = self.settings.reconciler_login()
         if login is None:
             raise InputError("the Erlang cookie is empty; set it in the broker's Secret")
@@ -121,18 +121,21 @@ class Reconciler:
         self._last_login = login
         return api
 
-    def _spread_leaders(
+    def _rebalance_leaders(
         self, api: Management, release: Release, nodes: list[Node], has_new_replicas: bool
     ) -> None:
-        """Rebalance: we declare all queues on one broker, and one that restarts leads none."""
+        """Spread the queue leaders over the brokers, once the cluster has settled.
+
+        They get uneven because one broker declares all queues, and a restarted broker leads none.
+        """
         is_complete = len(nodes) >= len(release.hosts)
         is_settled = is_complete and all(node.uptime >= SETTLED_SECONDS for node in nodes)
         if has_new_replicas or not is_settled:
-            self._leaders_need_spreading = True
-        elif self._leaders_need_spreading:
+            self._needs_rebalance = True
+        elif self._needs_rebalance:
             api.request("POST", "rebalance/queues", {})
             show("rebalancing queue leaders")
-            self._leaders_need_spreading = False
+            self._needs_rebalance = False
 
 
 class Pass:
@@ -160,9 +163,10 @@ class Pass:
         self.declared_queues = False
 
     def converge(self) -> tuple[Plan, Actual]:
-        """Apply plans until one has nothing new or a pause begins. Return it, with its state.
+        """Plan and apply until no untried change is left, or the reconciler is paused.
 
-        The last plan proves the result.
+        Returns the last plan and the state that it was made from. Any change still in that plan has
+        not taken effect.
         """
         while True:
             actual = read_actual(self._api, self._release)
@@ -185,7 +189,7 @@ class Pass:
         """Explain each change that the last plan still has. Changes may share a reason."""
         yield from self._conflicts.values()
         for change in plan.changes:
-            yield self._reasons.get(change.key) or _not_kept(change)
+            yield self._reasons.get(change.key) or _did_not_persist(change)
 
     def _try_change(self, change: Change, actual: Actual) -> None:
         self._tried.add((change.action, change.key))
@@ -211,8 +215,8 @@ class Pass:
         return None
 
     def _explain_refusal(self, change: Change, error: ApiError) -> Finding:
-        """Distinguish a refusal from a transient failure. Some invalid values get a bare 500."""
-        message = f"the broker refuses to {change.action} it: {error}"
+        """Tell a refusal from a transient failure. A 500 can be either: invalid values cause it."""
+        message = f"the broker refuses to {change.verb} it: {error}"
         if error.status > HTTPStatus.INTERNAL_SERVER_ERROR:
             return Finding("error", WAITING, str(change.key), message)
 
@@ -230,7 +234,7 @@ class Pass:
         return Finding("error", REFUSED, str(change.key), message, step)
 
     def _pending_rollout(self, error: ApiError) -> str:
-        """Return why the brokers are not yet the ones that the values were written for."""
+        """Return why the brokers may accept a change later, such as a pending upgrade, or ""."""
         target = Version.parse(self._release.version).series if self._release.version else (0, 0)
         for node in self._nodes:
             if not node.running:
@@ -247,11 +251,11 @@ class Pass:
 
     def _reason_to_wait(self, change: Change, actual: Actual) -> Finding | None:
         for key, conflict in self._conflicts.items():
-            if _is_held_back(change, key.vhost):
+            if _is_blocked_by_conflict(change, key.vhost):
                 return conflict
         if _declares_queues(change) and len(self._nodes) < len(self._release.hosts):
             return _waiting_to_join(self._nodes, self._release)
-        if self._topology_delay and admits_clients(change):
+        if self._topology_delay and lets_clients_in(change):
             return self._topology_delay
 
         blocker = find_blocker(change, self._unapplied, actual.objects)
@@ -299,16 +303,19 @@ class Pass:
 
 
 def _up_to_claims(untried: list[Change]) -> list[Change]:
-    """Stop after the new claims: only the next read shows whether another release was faster."""
+    """Return the changes up to the last new claim.
+
+    The rest must wait for the next read, which shows whether another release claimed first.
+    """
     claims = [number for number, change in enumerate(untried) if marks.is_claim(change.new)]
     return untried[: claims[-1] + 1] if claims else untried
 
 
-def _is_held_back(change: Change, vhost: str) -> bool:
-    """Return whether a conflict in this virtual host stops a change.
+def _is_blocked_by_conflict(change: Change, vhost: str) -> bool:
+    """Return whether a conflict in `vhost` blocks a change.
 
-    A tenant can cause one, so it stops no revocation. Nor does it keep a claim, or two releases
-    could wait for each other.
+    Any user of the virtual host can cause a conflict, so permissions are still revoked. Claims are
+    still dropped too, or two releases could wait for each other forever.
     """
     if change.key.vhost != vhost:
         return change.key.kind == "import"
@@ -350,10 +357,10 @@ def _unreadable_topology(actual: Actual, release: Release) -> Finding:
 
 
 def _postponed(change: Change, reason: str) -> Finding:
-    return Finding("error", WAITING, str(change.key), f"not {change.action}d yet: {reason}")
+    return Finding("error", WAITING, str(change.key), f"not {change.verb}d yet: {reason}")
 
 
-def _not_kept(change: Change) -> Finding:
-    message = f"it was {change.action}d, but the broker has something else again"
+def _did_not_persist(change: Change) -> Finding:
+    message = f"it was {change.verb}d, but the broker has something else again"
     step = "Look for another tool that manages it, or for characters that RabbitMQ drops."
     return Finding("error", REFUSED, str(change.key), message, step)

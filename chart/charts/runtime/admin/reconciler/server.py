@@ -22,7 +22,7 @@ QUEUE_METRICS = {
     "messages_unacked": ("messages_unacknowledged", "Those that a consumer holds."),
     "consumers": ("consumers", "The queue's consumers."),
 }
-"""The management API's field for each, and its help. The names are those of RabbitMQ's metrics."""
+"""By metric, the management API's field and the help text. RabbitMQ's metrics have these names."""
 LABEL_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n"})
 
 

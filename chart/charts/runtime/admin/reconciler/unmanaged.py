@@ -11,7 +11,7 @@ from admin.common.findings import DIFFERS, EDITED, LEFTOVER, Finding
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
-from admin.topology.objects import application_queue
+from admin.topology.objects import main_queue
 from admin.topology.plan import Difference, Edit, Plan
 
 QUEUE_TOTALS = "queues?disable_stats=true&enable_queue_totals=true&columns=vhost,name,messages"
@@ -35,18 +35,18 @@ def unmanaged_findings(
 
 
 def _count_messages(api: Management, actual: Actual, release: Release) -> Counts:
-    # The release's own broker was read from its export, which has no counts.
+    # `actual` has no message counts if it comes from an export, as on the release's own broker.
     objects = actual.objects if release.is_external else index({"queues": api.get(QUEUE_TOTALS)})
     return {key: queue.get("messages") for key, queue in of_kind(objects, "queue")}
 
 
 def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -> Iterator[Finding]:
     """Report a queue together with its dead-letter and delay queues."""
-    families: dict[Key, list[Key]] = {}
+    groups: dict[Key, list[Key]] = {}
     for queue in (key for key in leftovers if key.kind == "queue"):
-        families.setdefault(application_queue(queue), []).append(queue)
+        groups.setdefault(main_queue(queue), []).append(queue)
 
-    for queues in families.values():
+    for queues in groups.values():
         contents = {queue: counts.get(queue) for queue in queues}
         yield _leftover_finding(queues[0], contents, _delete_command(queues, release))
 

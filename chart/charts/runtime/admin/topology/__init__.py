@@ -1,1 +1,1 @@
-"""From the values and what the broker has to a plan of changes."""
+"""Compares the values with what the broker has, and plans the changes."""

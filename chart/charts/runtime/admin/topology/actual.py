@@ -20,7 +20,7 @@ QUEUE_COLUMNS = (
 )
 
 Owned = Mapping[Key, str]
-"""The role of each owned object; empty for topology."""
+"""The release's objects, each with its role. Only users, permissions and imports have a role."""
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Actual:
     owned: Owned = field(default_factory=dict)
     paused_since: str = ""
     topology_error: str = ""
-    """Why only users and permissions could be read, if so."""
+    """Why the broker's export failed, if it did. Then only users and permissions were read."""
 
     def covers(self, key: Key) -> bool:
         """Return whether objects of this kind could be read."""
@@ -39,7 +39,7 @@ class Actual:
 
 
 def read_actual(api: Management, release: Release) -> Actual:
-    """Fetch the whole broker if it is the release's, and else its virtual host."""
+    """Fetch all of the release's own broker, or one virtual host of an external broker."""
     notes = {} if release.is_external else read_notes(api)
     if release.is_external:
         document, topology_error = _read_vhost(api, release.vhost), ""
@@ -58,21 +58,25 @@ def read_actual(api: Management, release: Release) -> Actual:
 
 
 def is_private(key: Key) -> bool:
-    """Return whether this is the virtual host of the notes, or in it."""
+    """Return whether an object is, or is in, the reconciler's private virtual host (notes.py)."""
     return key.vhost == PRIVATE_VHOST or key == Key("vhost", "", PRIVATE_VHOST)
 
 
 def _read_broker(api: Management) -> tuple[Body, str]:
-    """Fetch everything in one request, which needs no statistics and no answer from any queue."""
+    """Return the broker's export, and the error if only users and permissions could be read.
+
+    The export is one request, which needs no statistics and no answer from any queue.
+    """
     try:
         return api.get("definitions"), ""
     except (ApiError, UnreachableError) as error:
-        # Any client can break the export, so read enough to revoke its login anyway.
+        # Any client can break the export, with an argument whose name isn't UTF-8. Read the users
+        # and permissions separately, so that the client's login can still be revoked.
         return {section: api.get(section) for section in ("users", "permissions")}, str(error)
 
 
 def _read_vhost(api: Management, vhost: str) -> Body:
-    """Fetch what a policymaker may read. The export is only for administrators."""
+    """Fetch a virtual host's objects list by list, because only administrators may export."""
     queues = _list(api, "queues", vhost, f"?columns={QUEUE_COLUMNS}")
     exchanges = _list(api, "exchanges", vhost, "?disable_stats=true")
     bindings = _list(api, "bindings", vhost)

@@ -1,8 +1,11 @@
-"""Which queues a release may change, on a broker where others have queues too.
+"""Decides which queues a release may change, on a broker where others have queues too.
 
-A release claims the queues that it consumes or describes, until they leave its values. Nobody is
-evicted: a successor adds its bindings at once, and takes over when the holder lets go. So a queue
-moves, and moves back, without missing a message.
+A release claims each queue that it consumes or configures (marks.py), and is then its holder until
+the queue leaves its values. A claim is never taken away. Another release can become the successor:
+it adds its bindings at once, and takes over when the holder drops the claim. So a queue can move
+between releases, and back, without missing a message.
+
+A queue is "foreign" if another release owns it, or if it was declared by hand or by a client.
 """
 
 from __future__ import annotations
@@ -14,32 +17,32 @@ from admin.common.findings import CLASSIC_QUEUE, EDITED, FOREIGN, REFUSED, Findi
 from admin.topology import marks
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
-from admin.topology.objects import Family, application_queue, delayed_queue
+from admin.topology.objects import QueueGroup, delay_target, main_queue
 from admin.topology.overrides import LOST_ROUTE, loses_dead_letters
 
 
 @dataclass
-class Share:
+class OwnedState:
     """The part of the desired state that is this release's to apply."""
 
     objects: dict[Key, Body]
     superseded: list[Key] = field(default_factory=list)
     """The policies that an earlier owner made for a queue that is now this release's."""
     consumed: list[Key] = field(default_factory=list)
-    """The queues of its consumers, owned or not."""
+    """The queues of the release's consumers, owned or not."""
     needed_by_others: set[Key] = field(default_factory=set)
-    """Its queues that are no leftovers, even if its own values lack them."""
+    """Owned queues that another release needs, and that therefore aren't reported as leftovers."""
     conflicts: dict[Key, Finding] = field(default_factory=dict)
-    """While there is one, nothing changes in its virtual host."""
+    """Why the values can't be applied. A conflict blocks the changes in its virtual host."""
     notices: list[Finding] = field(default_factory=list)
 
 
-def find_share(desired: Desired, actual: Actual) -> Share:
-    """Add the claims to the desired objects, and take out what concerns other releases' queues."""
-    return _Division(desired, actual).divide()
+def resolve_ownership(desired: Desired, actual: Actual) -> OwnedState:
+    """Return the desired objects with this release's claims, and without what others own."""
+    return _OwnershipResolver(desired, actual).resolve()
 
 
-class _Division:
+class _OwnershipResolver:
     def __init__(self, desired: Desired, actual: Actual) -> None:
         self._desired = desired
         self._actual = actual
@@ -47,175 +50,199 @@ class _Division:
         self._owners = marks.find_queue_owners(actual.objects)
         self._claimants = marks.find_claimants(actual.objects)
         self._successors = marks.find_claimants(actual.objects, marks.SUCCESSOR)
-        self._share = Share(dict(desired.objects))
-        self._ours: set[Key] = set()
+        self._state = OwnedState(dict(desired.objects))
+        self._own_queues: set[Key] = set()
         self._not_to_bind: set[Key] = set()
 
-    def divide(self) -> Share:
-        for family in self._desired.families:
-            self._divide_family(family)
+    def resolve(self) -> OwnedState:
+        for group in self._desired.queue_groups:
+            self._resolve_group(group)
 
-        self._divide_bindings()
+        self._drop_unwanted_bindings()
         self._supersede_policies()
         self._find_queues_that_others_need()
         self._report_foreign_bindings()
         self._check_exchanges()
         if self._owner != marks.BROKER_OWNER:
             self._check_priorities()
-        return self._share
+        return self._state
 
-    def _divide_family(self, family: Family) -> None:
-        if family.is_consumed:
-            self._share.consumed += family.queues
+    def _resolve_group(self, group: QueueGroup) -> None:
+        if group.is_consumed:
+            self._state.consumed += group.queues
 
-        if self._can_take(family.head, family):
-            self._take(family)
-        elif self._may_wait_for(family):
-            self._wait_for(family)
+        if self._can_take(group.main, group):
+            self._take(group)
+        elif self._may_become_successor(group):
+            self._become_successor(group)
         else:
-            self._use_as_it_is(family)
+            self._use_as_it_is(group)
 
-    def _can_take(self, queue: Key, family: Family) -> bool:
+    def _can_take(self, queue: Key, group: QueueGroup) -> bool:
         if not self._is_foreign(queue):
             return True
-        if self._is_held(queue):
+        if self._is_claimed(queue):
             return False
         if self._owners[queue]:
-            return family.claims
-        return bool(family.adopt)
+            return group.wants_claim
+        return bool(group.adopt)
 
-    def _may_wait_for(self, family: Family) -> bool:
-        """Who declared one of the queues needs no `adopt`: its old revisions don't have that."""
-        if not (family.claims and self._is_held(family.head)):
+    def _may_become_successor(self, group: QueueGroup) -> bool:
+        """Return whether this release may wait for a queue that another release has claimed.
+
+        That takes `adopt: true`, unless this release declared one of the group's queues. After such
+        a queue has moved away, a rollback brings back values that have no `adopt`.
+        """
+        if not (group.wants_claim and self._is_claimed(group.main)):
             return False
-        return family.adopt or self._owner in map(self._creator, family.queues)
+        return group.adopt or self._owner in map(self._creator, group.queues)
 
     def _is_foreign(self, queue: Key) -> bool:
         return queue in self._actual.objects and queue not in self._actual.owned
 
-    def _is_held(self, queue: Key) -> bool:
-        """Return whether its owner claims it. That covers the dead-letter and delay queues."""
-        claimants = self._claimants.get(queue) or self._claimants.get(application_queue(queue), [])
+    def _is_claimed(self, queue: Key) -> bool:
+        """Return whether a queue's owner claims it, or claims the main queue of its group."""
+        claimants = self._claimants.get(queue) or self._claimants.get(main_queue(queue), [])
         return self._owners[queue] in claimants[:1]
 
     def _creator(self, queue: Key) -> str:
         return marks.creator_of(self._actual.objects.get(queue, {}))
 
-    def _take(self, family: Family) -> None:
-        if family.claims:
-            self._share.objects.update([marks.claim(family.head, self._owner)])
+    def _take(self, group: QueueGroup) -> None:
+        if group.wants_claim:
+            self._state.objects.update([marks.claim(group.main, self._owner)])
 
-        for queue in family.queues:
-            comes_with_head = family.head in self._actual.owned and queue not in self._claimants
-            if comes_with_head or self._can_take(queue, family):
-                self._ours.add(queue)
+        for queue in group.queues:
+            comes_with_main = group.main in self._actual.owned and queue not in self._claimants
+            if comes_with_main or self._can_take(queue, group):
+                self._own_queues.add(queue)
             else:
-                self._leave_alone(queue)
-                self._refuse_foreign(queue, family)
+                self._skip_queue(queue)
+                self._refuse_foreign(queue, group)
 
-            if family.adopt:
-                self._supersede_hand_made_policy(queue)
+            if group.adopt:
+                self._supersede_manual_policy(queue)
 
-    def _wait_for(self, family: Family) -> None:
-        """Add only the bindings, and whatever queue the holder doesn't have."""
-        self._share.objects.update([marks.claim(family.head, self._owner, marks.SUCCESSOR)])
-        for queue in filter(self._is_foreign, family.queues):
-            self._leave_settings(queue)
+    def _become_successor(self, group: QueueGroup) -> None:
+        """Wait for the holder. Until then, add only our bindings and the group's missing queues."""
+        self._state.objects.update([marks.claim(group.main, self._owner, marks.SUCCESSOR)])
+        for queue in filter(self._is_foreign, group.queues):
+            self._skip_settings(queue)
 
-        message = f"{self._belongs(family.head)}, whose settings apply until it drops the queue"
-        exchange = marks.exchange_name(self._owners[family.head])
+        message = f"{self._ownership(group.main)}, whose settings apply until it drops the queue"
+        exchange = marks.exchange_name(self._owners[group.main])
         step = (
             "Remove the queue from that release's values. "
             f"If the release is gone, delete the exchange {exchange} in the management UI."
         )
-        self._share.notices.append(Finding("warning", FOREIGN, str(family.head), message, step))
+        self._state.notices.append(Finding("warning", FOREIGN, str(group.main), message, step))
 
-    def _use_as_it_is(self, family: Family) -> None:
-        head = family.head
-        # Unlike another release's queue, one that a client declared may drop rejected messages.
-        is_unprotected = not self._owners[head] and family.adopt is None
-        if family.claims and (self._is_held(head) or family.is_described):
-            self._refuse_foreign(head, family)
-        elif family.claims or family.is_described or is_unprotected:
-            self._share.notices.append(self._used_unchanged(head))
+    def _use_as_it_is(self, group: QueueGroup) -> None:
+        """Leave a foreign queue unchanged, and report a conflict or a warning where needed."""
+        main = group.main
+        # A client's queue may have no dead-letter route, so warn even if we only publish to it.
+        is_unprotected = not self._owners[main] and group.adopt is None
+        if group.wants_claim and (self._is_claimed(main) or group.is_configured):
+            self._refuse_foreign(main, group)
+        elif group.wants_claim or group.is_configured or is_unprotected:
+            self._state.notices.append(self._unchanged_warning(main))
 
         # Our consumers need somewhere to put retries and dead letters, even for a foreign queue.
-        for queue in family.queues:
-            if family.is_consumed and not self._is_foreign(queue):
-                self._ours.add(queue)
+        for queue in group.queues:
+            if group.is_consumed and not self._is_foreign(queue):
+                self._own_queues.add(queue)
             else:
-                self._leave_alone(queue)
+                self._skip_queue(queue)
 
-    def _leave_settings(self, queue: Key) -> None:
-        self._share.objects.pop(queue, None)
-        self._share.objects.pop(marks.queue_policy(queue, self._owner), None)
+    def _skip_settings(self, queue: Key) -> None:
+        """Neither declare a queue nor give it a policy."""
+        self._state.objects.pop(queue, None)
+        self._state.objects.pop(marks.queue_policy(queue, self._owner), None)
 
-    def _leave_alone(self, queue: Key) -> None:
-        self._leave_settings(queue)
+    def _skip_queue(self, queue: Key) -> None:
+        """Leave a queue alone: no declaration, policy, binding or dead-letter exchange."""
+        self._skip_settings(queue)
         self._not_to_bind.add(queue)
         if queue.name.endswith(".dead"):
-            self._share.objects.pop(queue._replace(kind="exchange"), None)
+            self._state.objects.pop(queue._replace(kind="exchange"), None)
 
-    def _divide_bindings(self) -> None:
-        """Add no binding to a queue that we leave alone, and no twin on a plugin's exchange."""
+    def _drop_unwanted_bindings(self) -> None:
+        """Don't bind a skipped queue, or duplicate a binding on a plugin's type of exchange."""
         objects = self._actual.objects
-        routes = {self._as_ours(binding) for _, binding in of_kind(objects, "binding")}
+        routes = {self._marked_key(binding) for _, binding in of_kind(objects, "binding")}
 
         for key, binding in of_kind(self._desired.objects, "binding"):
             source = objects.get(Key("exchange", key.vhost, binding["source"]), {})
-            # A consistent-hash exchange drops the queue with either of two equal bindings.
-            is_harmful_twin = key in routes and source.get("type", "").startswith("x-")
-            is_unwanted = is_harmful_twin or _destination(binding) in self._not_to_bind
+            # A consistent-hash exchange stops routing to a queue as soon as either of two equal
+            # bindings is deleted.
+            is_harmful_duplicate = key in routes and source.get("type", "").startswith("x-")
+            is_unwanted = is_harmful_duplicate or _destination(binding) in self._not_to_bind
             if is_unwanted and key not in objects:
-                del self._share.objects[key]
+                del self._state.objects[key]
 
-    def _as_ours(self, binding: Body) -> Key:
+    def _marked_key(self, binding: Body) -> Key:
+        """Return the key that a binding would have with this release's mark."""
         return key_of("binding", marks.mark("binding", binding, self._owner))
 
     def _supersede_policies(self) -> None:
         for key, queue, owner in marks.find_queue_policies(self._actual.objects):
-            if queue in self._ours and owner != self._owner:
-                self._share.superseded.append(key)
+            if queue in self._own_queues and owner != self._owner:
+                self._state.superseded.append(key)
 
-    def _supersede_hand_made_policy(self, queue: Key) -> None:
-        """Only as our own arrives: `adopt` may stay set, and later policies are somebody's will."""
+    def _supersede_manual_policy(self, queue: Key) -> None:
+        """Mark an adopted queue's manually created policy for deletion.
+
+        Do this only in the pass that creates our policy: `adopt: true` can stay in the values, and
+        a policy that an operator adds later must be kept.
+        """
         own = marks.queue_policy(queue, self._owner)
-        if own in self._actual.objects or own not in self._share.objects:
+        if own in self._actual.objects or own not in self._state.objects:
             return
 
-        hand_made = queue._replace(kind="policy")
-        if self._actual.objects.get(hand_made, {}).get("pattern") == f"^{escape(queue.name)}$":
-            self._share.superseded.append(hand_made)
+        manual = queue._replace(kind="policy")
+        if self._actual.objects.get(manual, {}).get("pattern") == f"^{escape(queue.name)}$":
+            self._state.superseded.append(manual)
 
     def _find_queues_that_others_need(self) -> None:
-        """A successor takes over in its next pass. Anybody's consumers may add delay queues."""
+        """Find the owned queues that aren't leftovers, even if our values don't list them.
+
+        These are queues that a successor is about to take over, and delay queues that another
+        release declared because it consumes one of our queues.
+        """
         for queue in self._owners.keys() & self._actual.owned.keys():
-            is_their_delay_queue = delayed_queue(queue.name) and self._creator(queue) != self._owner
-            is_in_use = is_their_delay_queue and application_queue(queue) in self._ours
+            is_their_delay_queue = delay_target(queue.name) and self._creator(queue) != self._owner
+            is_in_use = is_their_delay_queue and main_queue(queue) in self._own_queues
             if is_in_use or self._successors_of(queue):
-                self._share.needed_by_others.add(queue)
+                self._state.needed_by_others.add(queue)
 
     def _successors_of(self, queue: Key) -> list[str]:
-        return self._successors.get(queue) or self._successors.get(application_queue(queue), [])
+        return self._successors.get(queue) or self._successors.get(main_queue(queue), [])
 
     def _report_foreign_bindings(self) -> None:
-        """An earlier owner may be uninstalled, and then nobody removes its routes to our queue."""
+        """Warn about other releases' bindings to our queues, unless our values have them too.
+
+        The queue's earlier owner may have been uninstalled, which leaves its bindings behind.
+        """
         for key, binding in of_kind(self._actual.objects, "binding"):
             queue = _destination(binding)
-            if queue not in self._ours or key in self._actual.owned or marks.is_claim(binding):
+            if (
+                queue not in self._own_queues
+                or key in self._actual.owned
+                or marks.is_claim(binding)
+            ):
                 continue
 
             owner = (binding.get("arguments") or {}).get(marks.OWNER)
             if not isinstance(owner, str) or owner in self._successors_of(queue):
                 continue
 
-            if self._as_ours(binding) not in self._desired.objects:
+            if self._marked_key(binding) not in self._desired.objects:
                 message = f"it is not in the values, and belongs to {marks.describe_owner(owner)}"
                 step = "If that release is gone, delete the binding in the management UI."
-                self._share.notices.append(Finding("warning", FOREIGN, str(key), message, step))
+                self._state.notices.append(Finding("warning", FOREIGN, str(key), message, step))
 
     def _check_exchanges(self) -> None:
-        for key, exchange in of_kind(self._share.objects, "exchange"):
+        for key, exchange in of_kind(self._state.objects, "exchange"):
             found = self._actual.objects.get(key, exchange)["type"]
             if found != exchange["type"]:
                 message = f"its type is {found} and can't change; the values say {exchange['type']}"
@@ -223,19 +250,22 @@ class _Division:
                 self._refuse(key, message, step)
 
     def _check_priorities(self) -> None:
-        """A queue obeys only one policy, and managed brokers come with one for all queues."""
+        """Report foreign policies that outrank a queue's own, and lack its dead-letter route.
+
+        A queue obeys only one policy, and managed brokers come with one that matches all queues.
+        """
         rivals = [
             policy
             for key, policy in of_kind(self._actual.objects, "policy")
-            if key not in self._actual.owned and key not in self._share.superseded
+            if key not in self._actual.owned and key not in self._state.superseded
         ]
 
-        for queue in sorted(self._ours):
-            own = self._share.objects.get(marks.queue_policy(queue, self._owner))
+        for queue in sorted(self._own_queues):
+            own = self._state.objects.get(marks.queue_policy(queue, self._owner))
             if own is None:
                 continue
 
-            type_ = queue_type(self._share.objects[queue])
+            type_ = queue_type(self._state.objects[queue])
             for rival in rivals:
                 outranks = rival["priority"] >= own["priority"] and applies(rival, queue, type_)
                 if outranks and loses_dead_letters(own["definition"], rival["definition"]):
@@ -245,26 +275,27 @@ class _Division:
         message = f"the policy {rival['name']} displaces its own, with priority {rival['priority']}"
         step = f"{LOST_ROUTE} Set externalBroker.management.policyPriority higher than that."
         if queue in self._actual.owned:
-            # Somebody may be fighting a fire with it, so upgrades go on.
-            self._share.notices.append(Finding("error", EDITED, str(queue), message, step))
+            # An operator may have added that policy during an incident, so don't block upgrades.
+            self._state.notices.append(Finding("error", EDITED, str(queue), message, step))
         else:
             self._refuse(queue, message, step)
 
     def _refuse(self, key: Key, message: str, step: str) -> None:
-        self._share.conflicts[key] = Finding("error", REFUSED, str(key), message, step)
+        self._state.conflicts[key] = Finding("error", REFUSED, str(key), message, step)
 
-    def _refuse_foreign(self, queue: Key, family: Family) -> None:
-        adopt = f"queues.{family.head.name}.adopt"
-        if queue == family.head:
+    def _refuse_foreign(self, queue: Key, group: QueueGroup) -> None:
+        adopt = f"queues.{group.main.name}.adopt"
+        if queue == group.main:
             step = f"Rename it, or set {adopt}: true to take it over, or false to use it as it is."
-        elif self._is_held(queue):
-            step = f"Rename {family.head.name}, or remove this one from that release's values."
+        elif self._is_claimed(queue):
+            step = f"Rename {group.main.name}, or remove this one from that release's values."
         else:
-            step = f"Rename {family.head.name}, or set {adopt}: true to take this one over."
-        self._refuse(queue, self._belongs(queue), step)
+            step = f"Rename {group.main.name}, or set {adopt}: true to take this one over."
+        self._refuse(queue, self._ownership(queue), step)
 
-    def _used_unchanged(self, queue: Key) -> Finding:
-        message = f"{self._belongs(queue)}, so it gets no limit, binding or dead-letter route here"
+    def _unchanged_warning(self, queue: Key) -> Finding:
+        ownership = self._ownership(queue)
+        message = f"{ownership}, so it gets no limit, binding or dead-letter route here"
         step = f"To take it over, set queues.{queue.name}.adopt: true"
         if queue_type(self._actual.objects[queue]) != "classic":
             return Finding("warning", FOREIGN, str(queue), message, f"{step}.")
@@ -273,7 +304,8 @@ class _Division:
         step += ", and its type: classic. To get replicas too, replace it."
         return Finding("warning", FOREIGN, str(queue), message, step, CLASSIC_QUEUE)
 
-    def _belongs(self, queue: Key) -> str:
+    def _ownership(self, queue: Key) -> str:
+        """Say who owns a foreign queue, for a message."""
         owner = self._owners[queue]
         if not owner:
             return "it was declared by hand or by a client"

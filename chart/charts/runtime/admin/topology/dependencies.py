@@ -1,4 +1,4 @@
-"""Which changes must wait when another one was not applied. All others go ahead."""
+"""Decides which changes must wait because another change failed or was postponed."""
 
 from __future__ import annotations
 
@@ -7,19 +7,23 @@ from collections.abc import Iterator, Mapping
 from admin.common.definitions import ACCESS_KINDS, Body, Definitions, Key, matches
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
-from admin.topology.objects import application_queue
+from admin.topology.objects import main_queue
 from admin.topology.plan import Change
 
 
 def find_blocker(
     change: Change, unapplied: Mapping[Key, Change], actual: Definitions
 ) -> Change | None:
-    """Return a change that this one needs, or that was to replace what this one removes."""
+    """Return the unapplied change that `change` must wait for, if any.
+
+    That is one that creates an object which `change` refers to, or one that provides the
+    replacement for what `change` removes.
+    """
     for key in _references(change):
         if key in unapplied and unapplied[key].action == "create":
             return unapplied[key]
 
-    if change.action in ("create", "release"):
+    if change.action in ("create", "disown"):
         return None
 
     for other in unapplied.values():
@@ -28,8 +32,8 @@ def find_blocker(
     return None
 
 
-def admits_clients(change: Change) -> bool:
-    """Return whether a change lets new clients in, so that the topology has to be there first."""
+def lets_clients_in(change: Change) -> bool:
+    """Return whether a change lets new clients in. Such a change must wait for the topology."""
     kind, _, name = change.key
     if kind == "import":
         return change.key == imports.USERS
@@ -37,10 +41,10 @@ def admits_clients(change: Change) -> bool:
 
 
 def _references(change: Change) -> Iterator[Key]:
-    """Yield the objects that must be there before the new one."""
+    """Yield the objects that must exist before a change is applied."""
     kind, vhost, name = change.key
     body = change.new
-    if not body or change.action == "release":
+    if not body or change.action == "disown":
         return
 
     yield Key("vhost", "", vhost)
@@ -54,9 +58,10 @@ def _references(change: Change) -> Iterator[Key]:
             # Without its policy, a queue has no limit and drops what fails.
             yield marks.queue_policy(destination, body["arguments"][marks.OWNER])
     elif kind == "policy":
-        # A policy takes no permission, and would make the queue ours although its claim failed.
+        # A policy also marks its queue as ours, and needs no permission on that queue. So it must
+        # wait for the claim, which the broker may have refused.
         queue, owner = marks.split_queue_policy(change.key)
-        claim, _ = marks.claim(application_queue(queue), owner)
+        claim, _ = marks.claim(main_queue(queue), owner)
         yield claim
 
         definition = body["definition"]
@@ -70,7 +75,7 @@ def _references(change: Change) -> Iterator[Key]:
 
 
 def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
-    """Return whether `other` may be the successor of something that `change` takes away."""
+    """Return whether `other` may provide the replacement for something that `change` removes."""
     kinds = (other.key.kind, change.key.kind)
     is_same_vhost = other.key.vhost == change.key.vhost
 
@@ -85,7 +90,7 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
     if kinds == ("permission", "permission"):
         return other.key.name == change.key.name
 
-    # Any new login could be the successor: the key in `users` may have changed with the name.
+    # Any new user could replace the deleted one: its key in `users` may have changed too.
     return other.key.kind in ACCESS_KINDS and change.key.kind == "user" and other.action == "create"
 
 

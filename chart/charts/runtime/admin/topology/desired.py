@@ -12,7 +12,7 @@ from admin.common.errors import InputError
 from admin.common.findings import REFUSED, WAITING, Finding
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.topology import imports, marks
-from admin.topology.objects import Family, build_topology, find_families
+from admin.topology.objects import QueueGroup, build_topology, find_queue_groups
 from admin.topology.permissions import build_permissions
 
 MIN_COOKIE_LENGTH = 16
@@ -23,9 +23,9 @@ class Desired:
     """What the broker should have."""
 
     objects: dict[Key, Body] = field(default_factory=dict)
-    """With their marks. Users, their permissions and imports also have a `role`."""
+    """The objects, with their owner's mark. Users, permissions and imports also have a `role`."""
     owner: str = marks.BROKER_OWNER
-    families: list[Family] = field(default_factory=list)
+    queue_groups: list[QueueGroup] = field(default_factory=list)
     unknown_roles: set[str] = field(default_factory=set)
     """Roles whose Secret is missing or unusable. Their objects stay as they are."""
     findings: list[Finding] = field(default_factory=list)
@@ -34,7 +34,7 @@ class Desired:
 def read_desired(settings: Settings, release: Release, version: str = "") -> Desired:
     """Read the mounted files. Raises InputError if they belong to another revision.
 
-    `version` is that of an external broker, which the values don't know.
+    `version` is the RabbitMQ version of an external broker, which the values don't know.
     """
     text = settings.read("desired.json")
     if hashlib.sha256(text + settings.read("release.json")).hexdigest() != settings.checksum:
@@ -69,7 +69,7 @@ def _build_desired(values: Body, owner: str) -> Desired:
     topology = build_topology(values)
     topology["exchanges"] += [marks.owner_exchange(vhost, owner) for vhost in values["vhosts"]]
 
-    desired = Desired(owner=owner, families=list(find_families(values)))
+    desired = Desired(owner=owner, queue_groups=list(find_queue_groups(values)))
     for key, body in index(topology).items():
         marked = marks.mark(key.kind, body, owner)
         desired.objects[key_of(key.kind, marked)] = marked
@@ -86,7 +86,7 @@ def _add_user(desired: Desired, user: Body, settings: Settings) -> None:
     key = Key("user", "", login.username)
     existing = desired.objects.get(key, {})
     if existing.get("password") == login.password and existing["role"] == ADMINISTRATOR:
-        return  # A Secret with one login for everything.
+        return  # This role shares the administrator's login, which is already added.
 
     problem = _check_username(user, login, existing)
     if problem:
@@ -124,7 +124,7 @@ def _read_login(user: Body, settings: Settings) -> Login | Finding:
 
 
 def _check_username(user: Body, login: Login, existing: Body) -> str:
-    """Return why the name can't be used, if so. `existing` is an earlier user of that name."""
+    """Return why a username can't be used, or "". `existing` is an earlier user of that name."""
     if existing:
         return f"the username {login.username} is also that of the user {existing['role']}"
     if login.username == RECONCILER_USER:

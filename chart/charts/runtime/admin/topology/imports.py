@@ -1,4 +1,4 @@
-"""broker.definitions: a file that is imported when it changes, and never overrides the chart."""
+"""Imports the file in broker.definitions whenever it changes. The values win over the file."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ PARAMETER_PREFIX = "rabbitmq-workers."
 
 
 def parse_import(text: bytes) -> dict[Key, Body]:
-    """Split a definitions file in two imports. Raises ValueError with a readable reason.
+    """Split a definitions file into two imports, TOPOLOGY and USERS. Raises ValueError.
 
-    Each has its `checksum`, its `definitions` without the chart's marks, and in `exported` the keys
-    of those that had one, since the file is an export of a release.
+    Each import has the file's `checksum`, and its `definitions` without the chart's marks. If the
+    file was exported from a release, `exported` has the keys of the objects that had a mark.
     """
     try:
         document = json.loads(text)
@@ -42,7 +42,7 @@ def parse_import(text: bytes) -> dict[Key, Body]:
         raise ValueError("holds no valid definitions") from None
 
     access = {section: document.pop(section, []) for section in IMPORTED_LAST}
-    # The broker lets us define a shovel only where we have permissions.
+    # The reconciler can define a shovel only in a virtual host where it has permissions.
     for vhost in document.get("vhosts", []):
         own_permission = {"user": RECONCILER_USER, "vhost": vhost["name"], **EVERYTHING}
         access["permissions"].append(own_permission)
@@ -53,7 +53,10 @@ def parse_import(text: bytes) -> dict[Key, Body]:
 
 
 def _remove_marks(document: dict[str, Any]) -> set[Key]:
-    """Make an export's objects nobody's, drop the reconciler's own, and return what was marked."""
+    """Strip the chart's marks and the reconciler's own objects from an export, in place.
+
+    Returns the keys of the objects that had a mark.
+    """
     own_exchange = marks.exchange_name(marks.BROKER_OWNER)
     for policy in document.get("policies", []):
         if policy["name"].startswith(f"{marks.BROKER_OWNER}:"):
@@ -85,17 +88,19 @@ def without_owned(body: Body, owned: Container[Key]) -> Body:
     return {**body, "definitions": document}
 
 
-def find_heirs(body: Body, is_new: bool) -> dict[Key, Body]:
-    """Return the entries of an import that take over if an object leaves the values, by its key.
+def find_replacements(body: Body, is_new: bool) -> dict[Key, Body]:
+    """Return the entries of an import that can replace an object which leaves the values.
 
-    An export that was imported earlier is only a picture of the past, and keeps no user alive.
+    Each is under the key of the object that it replaces. An entry that was exported from the chart
+    counts only if the file `is_new`, which means not imported yet. Otherwise an old export would
+    keep a removed user alive.
     """
-    heirs = {}
+    replacements = {}
     for key, entry in index(body["definitions"]).items():
         subject = Key("user", "", key.name) if key.kind == "permission" else key
         if is_new or subject not in body["exported"]:
-            heirs[_marked_key(key.kind, entry)] = entry
-    return heirs
+            replacements[_marked_key(key.kind, entry)] = entry
+    return replacements
 
 
 def _marked_key(kind: str, entry: Body) -> Key:
@@ -105,7 +110,10 @@ def _marked_key(kind: str, entry: Body) -> Key:
 
 
 def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:
-    """Yield the requests of an import. One that may hold a secret comes with a name for it."""
+    """Yield an import's requests, each as a label and a body.
+
+    Only a body that may hold a secret has a label. Errors show the label, and redact the reason.
+    """
     if key != USERS:
         yield "", document
         return
@@ -116,8 +124,11 @@ def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:
         yield str(_parameter_key(parameter)), {"parameters": [parameter]}
 
 
-def without_values(reason: str) -> str:
-    """Cut the broker's reason at the first value: it quotes passwords in pieces, and re-encoded."""
+def redact_reason(reason: str) -> str:
+    """Cut the broker's error message at the first value that it quotes.
+
+    Searching for the password wouldn't do: the broker quotes it in pieces, and re-encoded.
+    """
     if "not a valid URI" in reason:
         return "not a valid URI; percent-encode characters such as @ and / in its password"
     return re.sub(r"[^\w ,.;'{-].*", "***", reason)

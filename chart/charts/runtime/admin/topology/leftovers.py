@@ -1,4 +1,8 @@
-"""What must stay for the sake of messages in queues that the values no longer describe."""
+"""Protects the messages in leftovers: queues that left the values, but stay on the broker.
+
+A leftover keeps its dead-letter route, and loses the limits that would drop its messages. A queue
+whose type differs from the values also needs a policy that fits its actual type.
+"""
 
 from __future__ import annotations
 
@@ -17,17 +21,17 @@ from admin.common.definitions import (
 from admin.topology.actual import Actual
 from admin.topology.marks import queue_policy
 
-LIMITS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
+LIMIT_KEYS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
 """Policy keys that drop or refuse messages. The others protect them."""
-PORTABLE = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
-"""Those that both classic and quorum queues have. A policy with a wrong key doesn't apply."""
+COMMON_KEYS = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
+"""Keys that both classic and quorum queues support. A queue ignores a policy with a wrong key."""
 PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
 STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
-"""Definitions that drop no message, since a policy can't be empty."""
+"""Harmless definitions for a policy that has nothing else to set, since a policy can't be empty."""
 
 
 def find_retained(desired: Definitions, actual: Actual, owner: str) -> dict[Key, Body]:
-    """Return the policies and bindings that keep such queues from dropping messages.
+    """Return the policies and bindings that keep leftovers from dropping messages.
 
     Without its policy, a quorum queue has a delivery limit of 20 and nowhere to dead-letter to.
     """
@@ -56,8 +60,10 @@ def _retained_policies(
             if key in policies:
                 yield from _policy_for_other_type(key, policies[key], desired)
             elif key in desired and type_ != "stream":
-                # A queue that was taken over loses its earlier policy, and needs its route.
-                yield from _policy_for_other_type(key, _portable(desired[key], type_), desired)
+                # An adopted queue loses its earlier policy, but still needs a dead-letter route.
+                yield from _policy_for_other_type(
+                    key, _with_common_keys(desired[key], type_), desired
+                )
         elif key not in desired:
             candidates = dict(shared)
             if key in policies:
@@ -72,7 +78,10 @@ def _retained_policies(
 def _policy_for_leftover(
     key: Key, queue: Key, type_: str, matching: Definitions, leaving: set[Key]
 ) -> Iterator[tuple[Key, Body]]:
-    """Give a leftover a policy of its own, with what protects it in the one that is leaving."""
+    """Give a leftover its own policy: the one that is about to be deleted, without its limits.
+
+    `matching` has the policies that match the queue, and `leaving` those that left the values.
+    """
     effective = max(matching, key=lambda name: matching[name]["priority"], default=key)
     source = effective if effective in leaving else key
     if source not in leaving:
@@ -99,21 +108,26 @@ def _policy_for_leftover(
 def _policy_for_other_type(
     key: Key, policy: Body, desired: Definitions
 ) -> Iterator[tuple[Key, Body]]:
-    """Take only the limits from a policy for another type of queue, which would not apply."""
+    """Yield the policy for a queue whose type differs from the type in the values.
+
+    The policy in the values wouldn't apply to it, so copy only that policy's limits into `policy`.
+    """
     wanted = desired.get(key, {}).get("definition", {})
-    limits = {name: value for name, value in wanted.items() if name in LIMITS}
+    limits = {name: value for name, value in wanted.items() if name in LIMIT_KEYS}
     definition = _without_limits(policy) | limits
     if definition:
         yield key, {**policy, "definition": definition}
 
 
-def _portable(policy: Body, type_: str) -> Body:
-    definition = {name: value for name, value in policy["definition"].items() if name in PORTABLE}
+def _with_common_keys(policy: Body, type_: str) -> Body:
+    definition = {
+        name: value for name, value in policy["definition"].items() if name in COMMON_KEYS
+    }
     return {**policy, "apply-to": APPLY_TO[type_], "definition": definition}
 
 
 def _without_limits(policy: Body) -> dict[str, object]:
-    return {name: value for name, value in policy["definition"].items() if name not in LIMITS}
+    return {name: value for name, value in policy["definition"].items() if name not in LIMIT_KEYS}
 
 
 def _retained_bindings(

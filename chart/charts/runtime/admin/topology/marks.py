@@ -1,4 +1,4 @@
-"""The marks by which a release knows its objects on a broker that others use too.
+"""Ownership marks, by which a release recognizes its objects on a broker that others use too.
 
     binding    the argument x-owner: OWNER
     policy     the name OWNER:NAME, to which policies.py adds its limits on the broker
@@ -17,20 +17,20 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from admin.common.definitions import APPLY_TO, Body, Definitions, Key, escape, key_of, of_kind
-from admin.topology.objects import delayed_queue
+from admin.topology.objects import delay_target
 
 BROKER_OWNER = "chart"
-"""The owner for the release that runs the broker. Any other is NAMESPACE.FULLNAME."""
+"""The owner name of the release that runs the broker. Other releases are NAMESPACE.FULLNAME."""
 OWNER_NAME = re.compile(rf"{BROKER_OWNER}|[a-z0-9-]+\.[a-z0-9.-]+")
 PREFIX = "owner:"
 OWNER = "x-owner"
 DECLARED_BY = "x-declared-by"
 HOLDER, SUCCESSOR = "claim", "next"
-"""The routing keys of claims. A successor's only tells the holder that the queue is wanted."""
+"""The routing keys of claims. A successor's claim only tells the holder that somebody waits."""
 
 
 def mark(kind: str, body: Body, owner: str) -> Body:
-    """Return an object with the owner's mark. Other kinds than the above have none."""
+    """Return an object with the owner's mark. Objects of other kinds are returned unchanged."""
     if kind == "binding":
         return {**body, "arguments": {**(body.get("arguments") or {}), OWNER: owner}}
     if kind == "queue":
@@ -74,13 +74,13 @@ def exchange_name(owner: str) -> str:
 
 
 def owner_exchange(vhost: str, owner: str) -> Body:
-    """Describe that exchange. An export omits internal ones."""
+    """Describe the exchange for an owner's claims. It isn't internal, or exports would omit it."""
     fixed = {"type": "direct", "durable": True, "auto_delete": False, "internal": False}
     return {"name": exchange_name(owner), "vhost": vhost, "arguments": {}, **fixed}
 
 
 def claim(queue: Key, owner: str, rank: str = HOLDER) -> tuple[Key, Body]:
-    """Describe an owner's claim to a queue."""
+    """Return the key and the body of the binding with which an owner claims a queue."""
     ends = {"source": exchange_name(owner), "destination": queue.name, "destination_type": "queue"}
     body = mark("binding", {"vhost": queue.vhost, "routing_key": rank, **ends}, owner)
     return key_of("binding", body), body
@@ -108,7 +108,7 @@ def find_queue_policies(objects: Definitions) -> Iterator[tuple[Key, Key, str]]:
     """Yield each policy that a release gave to one queue, with that queue and the owner."""
     for key, policy in of_kind(objects, "policy"):
         queue, owner = split_queue_policy(key)
-        # An entry of the platform's `policies` may be named like the queue.
+        # The name isn't enough: an entry in the value `policies` may be named like a queue.
         is_for_one_type = policy["apply-to"] in APPLY_TO.values()
         is_for_the_queue = policy["pattern"] == f"^{escape(queue.name)}$"
         if is_for_one_type and is_for_the_queue and OWNER_NAME.fullmatch(owner):
@@ -116,7 +116,10 @@ def find_queue_policies(objects: Definitions) -> Iterator[tuple[Key, Key, str]]:
 
 
 def find_claimants(objects: Definitions, rank: str = HOLDER) -> dict[Key, list[str]]:
-    """Return who claims each queue. If two raced, the first is the one that both agree on."""
+    """Return the owners that claim each queue.
+
+    If two releases raced, the first in the list wins. Both sort it alike, so they agree.
+    """
     claimants = defaultdict(list)
     for key, binding in of_kind(objects, "binding"):
         if is_claim(binding) and binding["routing_key"] == rank:
@@ -136,9 +139,10 @@ def creator_of(queue: Body) -> str:
 
 
 def find_queue_owners(objects: Definitions) -> dict[Key, str]:
-    """Return the owner of each queue, or "" for a hand-made one."""
+    """Return the owner of each queue, or "" if it was declared by hand or by a client."""
     creators = {key: creator_of(queue) for key, queue in of_kind(objects, "queue")}
-    # A policy outlives the claim, and a queue that somebody has deleted and declared again.
+    # The policy still names the owner after the claim is dropped, or after somebody has deleted the
+    # queue and declared it again.
     by_policy = {queue: owner for _, queue, owner in sorted(find_queue_policies(objects))}
     holders = {queue: names[0] for queue, names in find_claimants(objects).items()}
     marked = creators | by_policy | holders
@@ -146,13 +150,13 @@ def find_queue_owners(objects: Definitions) -> dict[Key, str]:
     owners = {}
     for queue in creators:
         # A delay queue has neither claim nor policy, so it goes with the queue that it serves.
-        served = queue._replace(name=delayed_queue(queue.name))
+        served = queue._replace(name=delay_target(queue.name))
         owners[queue] = holders.get(queue) or marked.get(served) or marked[queue]
     return owners
 
 
 def find_owned(objects: Definitions, owner: str) -> dict[Key, str]:
-    """Return an owner's objects, each with its role; that is empty for topology."""
+    """Return an owner's objects, each with its role. Only users and permissions have one."""
     queue_owners = find_queue_owners(objects)
     roles = {key.name: role_of(user, owner) for key, user in of_kind(objects, "user")}
     exchanges = of_kind(objects, "exchange")

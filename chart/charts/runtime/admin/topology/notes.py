@@ -1,7 +1,8 @@
-"""What the reconciler remembers on its own broker: the pause, and which file it has imported.
+"""Notes: the state that the reconciler stores in its broker, about a pause and the last import.
 
-Any policymaker can write RabbitMQ's global parameters. So a note is a binding of an exchange to
-itself, in a virtual host that no other user can enter. An external broker has no such place.
+Global parameters won't do, because any policymaker can write them. So a note is a binding of an
+exchange to itself, in a virtual host that no other user can enter. An external broker has no such
+virtual host, and therefore no notes.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ def read_notes(api: Management) -> dict[str, str]:
 
 
 def write_note(api: Management, name: str, value: str) -> None:
-    """Add a note. One that it replaces is missing for a moment, since a binding can't change."""
+    """Add or replace a note. A binding can't change, so a replaced note is briefly missing."""
     delete_note(api, name)
     _prepare_vhost(api)
     api.request("POST", BINDINGS, {"routing_key": name, "arguments": {"value": value}})

@@ -1,4 +1,4 @@
-"""From the values in desired.json to RabbitMQ's queues, exchanges, bindings and policies."""
+"""Turns the values in desired.json into RabbitMQ's queues, exchanges, bindings and policies."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 from admin.common.definitions import APPLY_TO, Body, Key, escape
 
 DELAY_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21600}
-"""How long a message waits in a delay queue, by the end of that queue's name."""
+"""How long a message waits in a delay queue, by the suffix of that queue's name."""
 AGE_UNITS = {"D": 86400, "h": 3600, "m": 60, "s": 1}
 DURABLE = {"durable": True, "auto_delete": False}
 NO_LIMIT = -1
@@ -23,27 +23,27 @@ Series = tuple[float, ...]
 
 
 @dataclass(frozen=True)
-class Family:
+class QueueGroup:
     """A queue in the values, with its dead-letter and delay queues. They share one owner."""
 
     queues: list[Key]
-    """The queue itself comes first."""
+    """The main queue comes first."""
     is_consumed: bool = False
-    is_described: bool = False
+    is_configured: bool = False
     """Whether its entry in `queues` has a setting or a binding."""
     adopt: bool | None = None
-    """True takes it over once no other release claims it, and False never claims it."""
+    """True takes the queue over once no other release claims it. False never claims it."""
 
     @property
-    def head(self) -> Key:
-        """The queue itself."""
+    def main(self) -> Key:
+        """The queue that the values name."""
         return self.queues[0]
 
     @property
-    def claims(self) -> bool:
-        """Whether the release wants it for itself."""
+    def wants_claim(self) -> bool:
+        """Whether the release wants to own the queue."""
         if self.adopt is None:
-            return self.is_consumed or self.is_described
+            return self.is_consumed or self.is_configured
         return self.adopt
 
 
@@ -80,8 +80,8 @@ def build_topology(values: Body) -> dict[str, list[Body]]:
     }
 
 
-def find_families(values: Body) -> Iterator[Family]:
-    """Group the queues of `build_topology`."""
+def find_queue_groups(values: Body) -> Iterator[QueueGroup]:
+    """Yield each queue in the values together with its dead-letter and delay queues."""
     consumed = consumed_queues(values)
     bindings = (binding for binding in values["bindings"] if binding["kind"] == "queue")
     bound = {(binding["vhost"], binding["destination"]) for binding in bindings}
@@ -93,11 +93,11 @@ def find_families(values: Body) -> Iterator[Family]:
 
         read = [name for name in names if (vhost, name) in consumed]
         is_consumed = bool(read) or "consumedByOwnImage" in queue
-        is_described = "described" in queue or any((vhost, name) in bound for name in names)
+        is_configured = "described" in queue or any((vhost, name) in bound for name in names)
         names += [delay_queue for name in read for delay_queue in delay_queue_names(name)]
 
         queues = [Key("queue", vhost, name) for name in names]
-        yield Family(queues, is_consumed, is_described, queue.get("adopt"))
+        yield QueueGroup(queues, is_consumed, is_configured, queue.get("adopt"))
 
 
 def consumed_queues(values: Body) -> set[tuple[str, str]]:
@@ -111,20 +111,20 @@ def delay_queue_names(queue: str) -> dict[str, int]:
     return {f"{queue}.delay.{suffix}": seconds for suffix, seconds in DELAY_SECONDS.items()}
 
 
-def delayed_queue(name: str) -> str:
+def delay_target(name: str) -> str:
     """Return the queue that a delay queue of this name belongs to, or "" for any other name."""
     queue, _, suffix = name.rpartition(".delay.")
     return queue if suffix in DELAY_SECONDS else ""
 
 
-def application_queue(queue: Key) -> Key:
+def main_queue(queue: Key) -> Key:
     """Return the queue that a dead-letter or delay queue is named after, or else the queue."""
-    name = delayed_queue(queue.name) or queue.name
+    name = delay_target(queue.name) or queue.name
     return queue._replace(name=name.removesuffix(".dead"))
 
 
 def _parse_series(version: str) -> Series:
-    """An image whose tag has no version counts as the newest."""
+    """Return the major and minor version. An image tag without a version counts as the newest."""
     match = re.match(r"v?(\d+)\.(\d+)", version)
     if match is None:
         return (math.inf,)
@@ -137,13 +137,18 @@ def _has_dead_letter_queue(queue: Body) -> bool:
 
 
 def _dead_letter_queue(name: str, vhost: str, series: Series) -> Body:
-    """Describe NAME.dead. Dead letters keep their delivery count, so any limit would drop them."""
+    """Describe the queue NAME.dead, which must have no delivery limit.
+
+    Dead letters keep their delivery count, so any limit would drop them.
+    """
     queue = {"name": name, "vhost": vhost, "type": "quorum", "deliveryLimit": NO_LIMIT}
     if series < (4, 0):
-        # Any policy of its own keeps the limits of a broader one away.
+        # RabbitMQ 3 has no delivery limit to turn off. Set a harmless key anyway: with its own
+        # policy, the queue escapes the limits of a broader policy.
         return {**queue, "overflow": "reject-publish"}
 
-    # The argument survives other policies. Its policy covers a queue that was declared without it.
+    # The argument holds even if another policy outranks ours. The policy has the same setting, for
+    # an existing queue that was declared without the argument.
     return {**queue, "arguments": {"x-delivery-limit": NO_LIMIT}}
 
 
@@ -161,7 +166,7 @@ def _delay_queues(queue: str, vhost: str) -> Iterator[Body]:
 
 
 def _queue_settings(queue: Body, series: Series, is_consumed: bool) -> Body:
-    """Return the definition of a queue's policy. Unlike its arguments, that can change."""
+    """Return the definition of a queue's policy, which can change later, unlike its arguments."""
     settings = _limits(queue) | _dead_lettering(queue)
 
     limit = _delivery_limit(queue, series, is_consumed)
@@ -176,7 +181,10 @@ def _queue_settings(queue: Body, series: Series, is_consumed: bool) -> Body:
 
 
 def _delayed_retry(arguments: Body) -> Body:
-    """Make a requeued message wait, so that a client doesn't spin on it. The arguments win."""
+    """Return policy keys that delay a requeued message, so that a client doesn't spin on it.
+
+    The queue's own x-delayed-retry arguments take precedence over the defaults.
+    """
     shortest = arguments.get("x-delayed-retry-min", MIN_RETRY_MILLISECONDS)
     longest = arguments.get("x-delayed-retry-max", max(shortest, MAX_RETRY_MILLISECONDS))
     return {
@@ -238,7 +246,7 @@ def _delivery_limit(queue: Body, series: Series, is_consumed: bool) -> int | Non
         return None
 
     if limit is None and is_consumed:
-        # Before 4.3, a message that a worker hands back counts too.
+        # Before 4.3, a message that a worker requeues also counts toward the limit.
         return 5 if series >= (4, 3) else 10
     return limit
 

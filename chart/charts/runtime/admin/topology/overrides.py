@@ -1,4 +1,4 @@
-"""Policies that override the values. A queue obeys one policy, and one operator policy on top."""
+"""Finds policies that override the values. A queue obeys one policy and one operator policy."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 from admin.common.definitions import Body, Key
 from admin.common.findings import Finding
-from admin.common.management import Management, scoped
+from admin.common.management import Management, list_path
 from admin.common.settings import Release
 from admin.topology.marks import queue_policy
 from admin.topology.policies import group_by_name, name_without_limits
 
 COLUMNS = "vhost,name,policy,operator_policy,effective_policy_definition"
-ROUTE = ("dead-letter-exchange", "dead-letter-routing-key")
+DEAD_LETTER_KEYS = ("dead-letter-exchange", "dead-letter-routing-key")
 LOST_ROUTE = "Failed messages miss their dead-letter queue."
 
 
@@ -21,7 +21,7 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
     found = group_by_name(api.get("policies"))
     policies = {(policy["vhost"], policy["name"]): policy for policy in found}
 
-    for row in api.get(f"{scoped('queues', release)}?columns={COLUMNS}"):
+    for row in api.get(f"{list_path('queues', release)}?columns={COLUMNS}"):
         queue = Key("queue", row["vhost"], row["name"])
         own = policies.get((queue.vhost, queue_policy(queue, release.owner).name))
         obeyed = policies.get((queue.vhost, name_without_limits(row.get("policy") or "")))
@@ -58,4 +58,6 @@ def _compare(queue: Key, cause: str, wanted: Body, found: Body) -> Iterator[Find
 
 def loses_dead_letters(wanted: Body, found: Body) -> bool:
     """Return whether a policy's definition lacks the dead-letter route that it should have."""
-    return ROUTE[0] in wanted and any(found.get(name) != wanted.get(name) for name in ROUTE)
+    return DEAD_LETTER_KEYS[0] in wanted and any(
+        found.get(name) != wanted.get(name) for name in DEAD_LETTER_KEYS
+    )

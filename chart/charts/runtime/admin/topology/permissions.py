@@ -6,8 +6,8 @@ A permission is a pattern of names, and matches queues and exchanges alike:
     write    publishes to an exchange; amq.default reaches every queue, also the delay queues
     either   allows a passive declare, with which a worker checks that a queue exists
 
-Removing a binding takes read on its source and write on its destination. So no name gets both,
-unless the values have an exchange that is named like a consumer's queue.
+Removing a binding takes read on its source and write on its destination. To prevent that, no
+name gets both, unless the values have an exchange that is named like a consumer's queue.
 
 A worker with `framework: none` usually declares its queues again, so it gets all rights to them.
 """

@@ -1,4 +1,4 @@
-"""The pure core: from the desired and the actual state to the changes that make them equal."""
+"""Computes the changes that turn the actual state into the desired one. It does no I/O."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from admin.common.findings import Finding
 from admin.common.settings import RECONCILER_USER
 from admin.topology import imports, marks
 from admin.topology.actual import Actual
-from admin.topology.claims import find_share
+from admin.topology.claims import resolve_ownership
 from admin.topology.desired import Desired
 from admin.topology.leftovers import find_retained
 from admin.topology.policies import policy_to_store, stored_names
@@ -33,7 +33,7 @@ ADD_ORDER = (
     "policy's binding",
     "policy",
     "binding",
-    "release",
+    "disown",
     "import topology",
     # Users follow the topology, so that no client publishes into half of it.
     "user",
@@ -41,7 +41,7 @@ ADD_ORDER = (
     "import users",
 )
 DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
-"""Queues and virtual hosts hold messages, and others may publish to an exchange."""
+"""Never deleted: queues and virtual hosts hold messages, and others may publish to an exchange."""
 HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
 SALT_BYTES = 4
 
@@ -50,15 +50,23 @@ SALT_BYTES = 4
 class Change:
     """One request to the broker."""
 
-    action: Literal["create", "update", "delete", "release"]
-    """To release an object is to hand it over to broker.definitions, whose entry is `new`."""
+    action: Literal["create", "update", "delete", "disown"]
+    """To disown an object is to hand it over to broker.definitions, whose entry is `new`."""
     key: Key
     new: Body = field(default_factory=dict, repr=False)
     old: Body = field(default_factory=dict, repr=False)
 
+    @property
+    def verb(self) -> str:
+        """The action as messages name it."""
+        return "release" if self.action == "disown" else self.action
+
 
 class Difference(NamedTuple):
-    """A setting that was fixed when a queue or exchange was declared. None means unset."""
+    """A queue's or exchange's setting that differs from the values, but can't be changed.
+
+    None means that the setting is unset.
+    """
 
     key: Key
     setting: str
@@ -76,24 +84,28 @@ class Edit(NamedTuple):
 
 @dataclass(frozen=True)
 class Plan:
-    """What to do, and what can only be reported."""
+    """The changes to apply, and the problems that the reconciler can only report."""
 
     changes: list[Change]
     """In order: add first, revoke last."""
     leftovers: list[Key]
+    """Queues and virtual hosts that left the values, but may hold messages."""
     differences: list[Difference]
     edits: list[Edit]
     conflicts: dict[Key, Finding]
-    """While there is one, nothing changes in its virtual host."""
+    """Why the values can't be applied. A conflict blocks the changes in its virtual host."""
     notices: list[Finding]
     queues: list[Key]
-    """Those that the release owns or consumes."""
+    """The queues that the release owns or consumes."""
 
 
 def make_plan(desired: Desired, actual: Actual) -> Plan:
-    """Compare the states. It deletes only what has the release's mark, or what that supersedes."""
-    share = find_share(desired, actual)
-    wanted = {**share.objects, **find_retained(share.objects, actual, desired.owner)}
+    """Compare the desired state with the actual one, and return the plan.
+
+    The plan deletes only objects with the release's mark, and policies that its own supersede.
+    """
+    owned = resolve_ownership(desired, actual)
+    wanted = {**owned.objects, **find_retained(owned.objects, actual, desired.owner)}
     wanted = {key: body for key, body in wanted.items() if actual.covers(key)}
     obsolete = [
         key
@@ -108,37 +120,37 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
         if targets[key]["definition"] != policy["definition"]:
             edits.append(Edit(key, targets[key], policy["definition"]))
 
-    heirs: dict[Key, Body] = {}
+    replacements: dict[Key, Body] = {}
     for key, body in of_kind(wanted, "import"):
         targets[key] = imports.without_owned(body, {*wanted, *actual.owned})
         is_new = actual.objects.get(key, {}).get("checksum") != body["checksum"]
-        heirs |= imports.find_heirs(body, is_new)
+        replacements |= imports.find_replacements(body, is_new)
 
-    releases = list(_releases(obsolete, heirs, actual))
-    obsolete = [key for key in obsolete if key not in heirs]
+    disownings = list(_disownings(obsolete, replacements, actual))
+    obsolete = [key for key in obsolete if key not in replacements]
     own_permissions = _reconciler_permissions({*wanted, *actual.owned}, desired.owner)
-    additions = [*_additions(targets | own_permissions, actual.objects), *releases]
-    deletions = list(_deletions([*obsolete, *share.superseded], actual))
+    additions = [*_additions(targets | own_permissions, actual.objects), *disownings]
+    deletions = list(_deletions([*obsolete, *owned.superseded], actual))
 
     policy_exchanges = set(_policy_exchanges(wanted))
     additions.sort(key=lambda change: _add_rank(change, policy_exchanges))
     changes = [*additions, *sorted(deletions, key=_delete_rank)]
 
     leftovers = {key for key in obsolete if key.kind in ("queue", "vhost")}
-    queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *share.consumed}
+    queues = {*(key for key in (*wanted, *actual.owned) if key.kind == "queue"), *owned.consumed}
     return Plan(
         changes=changes,
-        leftovers=sorted(leftovers - share.needed_by_others),
-        differences=list(_differences(share.objects, actual.objects, desired.owner)),
+        leftovers=sorted(leftovers - owned.needed_by_others),
+        differences=list(_differences(owned.objects, actual.objects, desired.owner)),
         edits=edits,
-        conflicts=share.conflicts,
-        notices=share.notices,
+        conflicts=owned.conflicts,
+        notices=owned.notices,
         queues=sorted(queues),
     )
 
 
 def changed_fields(kind: str, new: Body, old: Body) -> list[str]:
-    """Name the fields that an update would change. Rewriting a policy is slow, so it matters."""
+    """Return the fields that an update would change, so that needless, slow writes are skipped."""
     changed = [name for name in MUTABLE_FIELDS.get(kind, ()) if new[name] != old[name]]
     if kind == "policy" and stored_names(old) != [new["name"]]:
         changed.append("name")
@@ -161,7 +173,7 @@ def _has_password(user: Body, password: str) -> bool:
 
 
 def _reconciler_permissions(keys: Iterable[Key], owner: str) -> dict[Key, Body]:
-    """Let the reconciler declare and unbind, also in a virtual host that left the values."""
+    """Give the reconciler full permissions in each virtual host, even one that left the values."""
     if owner != marks.BROKER_OWNER:
         return {}
 
@@ -185,8 +197,8 @@ def _policy_exchanges(wanted: Definitions) -> Iterator[Key]:
 
 def _add_rank(change: Change, policy_exchanges: set[Key]) -> int:
     kind, vhost, name = change.key
-    if change.action == "release":
-        return ADD_ORDER.index("release")
+    if change.action == "disown":
+        return ADD_ORDER.index("disown")
     if marks.is_claim(change.new):
         return ADD_ORDER.index("claim")
     if kind == "binding" and Key("exchange", vhost, change.new["source"]) in policy_exchanges:
@@ -202,15 +214,17 @@ def _delete_rank(change: Change) -> int:
     return DELETE_ORDER.index(change.key.kind)
 
 
-def _releases(obsolete: list[Key], heirs: Definitions, actual: Actual) -> Iterator[Change]:
+def _disownings(obsolete: list[Key], replacements: Definitions, actual: Actual) -> Iterator[Change]:
     for key in obsolete:
-        if key not in heirs or key.kind not in DELETE_ORDER:
+        if key not in replacements or key.kind not in DELETE_ORDER:
             continue
 
-        # A permission has no mark to take off.
+        # A permission has no mark to remove, so it needs a change only if its patterns differ.
         found = actual.objects[key]
-        if key.kind != "permission" or changed_fields(key.kind, {**found, **heirs[key]}, found):
-            yield Change("release", key, heirs[key], found)
+        if key.kind != "permission" or changed_fields(
+            key.kind, {**found, **replacements[key]}, found
+        ):
+            yield Change("disown", key, replacements[key], found)
 
 
 def _deletions(obsolete: list[Key], actual: Actual) -> Iterator[Change]:
@@ -232,10 +246,11 @@ def _differences(desired: Definitions, actual: Definitions, owner: str) -> Itera
         wanted = _fixed_settings(key, body)
         found = _fixed_settings(key, actual[key])
         if key.kind == "exchange":
-            del wanted["type"], found["type"]  # That is a conflict.
+            del wanted["type"], found["type"]  # claims.py reports this as a conflict.
 
         for name in sorted(wanted.keys() | found.keys()):
-            # Dead-letter queues from before RabbitMQ 4 get their argument from the policy.
+            # A dead-letter queue that was declared on RabbitMQ 3 lacks x-delivery-limit. That is no
+            # difference, because its policy has the same setting.
             is_in_policy = name not in found and policy.get(name.removeprefix("x-")) == wanted[name]
             if wanted.get(name) != found.get(name) and not is_in_policy:
                 yield Difference(key, name, found.get(name), wanted.get(name))

@@ -1,7 +1,8 @@
-"""A policy's name on the broker carries the limits in the values: `chart:jobs|max-length=3`.
+"""Detects limits that were set by hand, by recording the values' limits in each policy's name.
 
-A limit that differs from the name was set by hand. Rewriting it could push out messages, so it
-stays until its own value changes. Everything else in a policy is always rewritten.
+The broker stores a policy under a name like `chart:jobs|max-length=3`. If a limit in its definition
+differs from the name, somebody has edited it. Undoing the edit could drop messages, so it stays
+until that limit changes in the values. All other keys are always rewritten.
 
 The rest of the program knows a policy by its name without the limits, `chart:jobs`.
 """
@@ -22,7 +23,7 @@ def name_with_limits(policy: Body) -> str:
     name: str = policy["name"]
     limits = ",".join(f"{limit}={value}" for limit, value in _limits_in(policy).items())
 
-    # A last | keeps the end of a queue's name from being read as limits.
+    # If the name itself has a |, append another, or the text after it would be read as limits.
     return f"{name}|{limits}" if limits or "|" in name else name
 
 
@@ -35,7 +36,7 @@ def name_without_limits(stored_name: str) -> str:
 def group_by_name(stored_policies: Iterable[Body]) -> list[Body]:
     """Return the broker's policies under their names without limits.
 
-    `stored` lists each as the broker has it: twice, if a rename was interrupted.
+    Each has the originals in `stored`: one, or two if a rename was interrupted.
     """
     groups: dict[tuple[str, str], list[Body]] = {}
     for policy in stored_policies:
