@@ -4,5 +4,5 @@ apiVersion: v2
 name: runtime
 description: The programs, alerts and dashboards of the rabbitmq-workers chart
 type: library
-# It is never published alone, so this version stays.
+# The subchart is never published alone, so its version never changes.
 version: 0.0.0

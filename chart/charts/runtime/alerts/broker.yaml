@@ -129,7 +129,8 @@
   severity: warning
   summary: Messages were dead-lettered
   description: '{{ $value }} failed messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
-# RabbitMQ doesn't export `messages_dlx`. It is what remains of a queue's messages, unless delayed retry holds some too.
+# RabbitMQ doesn't export `messages_dlx`, the messages that wait to be dead-lettered. So count those that are neither ready
+# nor unacknowledged, except on queues with delayed retry, whose waiting messages would count too.
 - alert: RabbitMQMessagesStuck
   to: queues
   expr: |

@@ -80,7 +80,7 @@
   severity: warning
   summary: Handlers are slow
   description: 'The 99th percentile time of {{ $labels.handler }} in {{ $labels.worker }} on {{ $labels.queue }} is {{ printf "%.1f" $value }} s.'
-# A Job that is always under way when Prometheus looks has still succeeded recently.
+# A frequent Job may be running at every scrape, so a success in the last 5 minutes also counts as on time.
 - alert: PeriodicRunMissed
   to: schedules
   expr: |
@@ -95,7 +95,7 @@
   severity: warning
   summary: A periodic run was not published
   description: 'The CronJob {{ $labels.cronjob }} is late, or its Job fails.'
-# A new pod skips before its first scrape, which increase() can't see.
+# increase() misses a run that a new pod skips before its first scrape, so the second clause looks for new series.
 - alert: PeriodicRunSkipped
   to: schedules
   expr: |

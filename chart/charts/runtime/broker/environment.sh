@@ -16,16 +16,16 @@ case ${POD_IPS%%,*} in
     [ -f $settings/streams_tls.config ] && streams="$streams -config $settings/streams_tls"
     ;;
 esac
-between="-proto_dist ${family}_tcp"
+distribution="-proto_dist ${family}_tcp"
 if [ -f $settings/inter_node_tls.config ]; then
-  between="-proto_dist ${family}_tls -ssl_dist_optfile $settings/inter_node_tls.config"
+  distribution="-proto_dist ${family}_tls -ssl_dist_optfile $settings/inter_node_tls.config"
 fi
-# Erlang would start a spinning scheduler per core of the node, and take CPU from the broker.
-frugal="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
-RABBITMQ_CTL_ERL_ARGS="$between $frugal $RABBITMQ_CTL_ERL_ARGS"
+# For each CLI tool, Erlang would start a spinning scheduler per core, and take CPU from the broker.
+one_scheduler="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+RABBITMQ_CTL_ERL_ARGS="$distribution $one_scheduler $RABBITMQ_CTL_ERL_ARGS"
 # By default, all brokers on a node would pin their schedulers to the same cores.
 RABBITMQ_SCHEDULER_BIND_TYPE=${RABBITMQ_SCHEDULER_BIND_TYPE:-u}
 # A delay queue offers a message again this long after its full queue refused it. The default is
 # three minutes, and rabbitmq.conf has no such setting.
 delays="-rabbit dead_letter_worker_publisher_confirm_timeout 5000"
-RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$between $streams $delays $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"
+RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$distribution $streams $delays $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"

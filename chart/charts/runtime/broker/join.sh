@@ -9,7 +9,7 @@ epmd_port=${ERL_EPMD_PORT:-4369}
 own_ordinal=${POD_NAME##*-}
 data=${RABBITMQ_MNESIA_DIR:-${RABBITMQ_MNESIA_BASE:-$HOME/mnesia}/$RABBITMQ_NODENAME}
 
-# The file follows broker.replicas without a restart.
+# Kubernetes updates this file when broker.replicas changes, without a restart.
 cluster_size() {
   cat "$settings/replicas"
 }
@@ -24,7 +24,7 @@ has_data() {
   ((${#vhosts[@]} > 0))
 }
 
-# The name stays registered until file descriptor 3 is closed.
+# Registers the name "empty" in epmd. It stays registered until file descriptor 3 is closed.
 announce_empty() {
   epmd -daemon
   until { exec 3<>"/dev/tcp/127.0.0.1/$epmd_port"; } 2>/dev/null; do
@@ -47,6 +47,7 @@ peer_state() { # node
   esac
 }
 
+# Runs rabbitmqctl against a peer.
 ask() { # node, command
   rabbitmqctl --timeout 10 --node "$@" 2>/dev/null
 }
@@ -57,22 +58,25 @@ members_of() { # node
     grep -o '"disk_nodes":[^]]*' | grep -o '[^"]*@[^"]*'
 }
 
-# Few brokers have data while a cluster grows, but also after most of its volumes were lost. Then it
-# can't take members back, and the empty ones would form a cluster of their own.
-can_be_taken_in() { # ordinals of the peers with data
+# Succeeds if the peers with data can add this broker to their cluster. They may be a minority
+# because the cluster is growing, which is fine, or because most volumes were lost. In that case
+# they can't take a member back, and the empty brokers would form a cluster of their own.
+peers_can_admit_us() { # ordinals of the peers with data
   local members count
   (($# > $(cluster_size) / 2)) && return 0
   members=$(members_of "$(node_name "$1")") || return 1
   grep -qxF "$RABBITMQ_NODENAME" <<<"$members" || return 0
   count=$(wc -l <<<"$members")
-  # The second member was killed while it joined. It has its metadata, and the first needs its vote.
+  # This broker was killed while it joined as the second member. It still has its metadata, and the
+  # first member needs its vote.
   ((count == 2)) && [[ -d $data/coordination ]] && return 0
   (($# > count / 2))
 }
 
-# A stream's next writer is the longest of the first majority of replicas that answers, and the
-# others are cut to its length. So the peers with data must choose it without an empty replica.
-# Sets `started` to the ordinals of those that have started.
+# Succeeds once every stream has a writer. RabbitMQ elects the longest replica among the first
+# majority that answers, and truncates the others to its length. So an empty replica must stay out
+# of that election.
+# Sets `started` to the ordinals of the peers that have finished booting.
 streams_have_writers() { # ordinals of the peers with data
   local ordinal check='lists:all(
     fun(Q) -> (catch rabbit_process:is_process_alive(amqqueue:get_pid(Q))) == true end,
@@ -82,7 +86,7 @@ streams_have_writers() { # ordinals of the peers with data
     ask "$(node_name "$ordinal")" await_startup >/dev/null && started+=("$ordinal")
   done
   ((${#started[@]} > $(cluster_size) / 2)) || return 1
-  # A stream with fewer replicas may need this one for a majority.
+  # Wait at most two minutes: a stream with fewer replicas may need this broker for a majority.
   : "${election_deadline:=$((SECONDS + 120))}"
   ((SECONDS > election_deadline)) || [[ $(ask "$(node_name "${started[0]}")" eval "$check") == true ]]
 }
@@ -94,7 +98,7 @@ leave_metadata_store() { # ordinal of a peer in a majority with data
   local leave="case ra:remove_member({rabbitmq_metadata, node()}, {rabbitmq_metadata, '$RABBITMQ_NODENAME'})
     of {ok, _, _} -> true; {error, Why} -> lists:member(Why, [not_member, noproc]); _ -> false end."
   [[ $(ask "$(node_name "$1")" eval "$leave") == true ]] || return 1
-  # What an interrupted attempt left would make it a member again.
+  # Delete the metadata of an interrupted join, which would make this broker a member again.
   rm -rf "$data/coordination"
 }
 
@@ -116,11 +120,11 @@ await_peers() {
     # could elect a leader that lacks that message. A majority with data has every message.
     elif ((${#silent[@]} > 0 && ${#running[@]} <= size / 2)); then
       waiting_for="${silent[*]}, which may have the cluster's data. See why with: kubectl get pods"
-    elif ((${#running[@]} > 0)) && ! can_be_taken_in "${running[@]}"; then
+    elif ((${#running[@]} > 0)) && ! peers_can_admit_us "${running[@]}"; then
       waiting_for="a majority to start. If most volumes are lost, see docs/operations/runbooks.md#lost-majority"
     elif ((${#running[@]} > size / 2)) && ! streams_have_writers "${running[@]}"; then
       waiting_for="its peers to start, and to choose a writer for each stream"
-    # After those checks, which can take seconds.
+    # The runbooks create this file to hold a broker back. Look for it after the slow checks above.
     elif [[ -e $HOME/hold ]]; then
       waiting_for="you to remove $HOME/hold"
     elif ((${#running[@]} > size / 2)) && ! leave_metadata_store "${started[0]}"; then
@@ -163,7 +167,8 @@ choose_seed_node() {
   stay_out_if_removed
   ((own_ordinal > 0 || $(cluster_size) > 1)) || return 0
   if has_data; then
-    # Unused, unless the metadata is gone: then it must not found a cluster either.
+    # RabbitMQ uses the seed only if its metadata is gone. Name a peer, so that this broker doesn't
+    # found a new cluster then.
     SEED_NODE=$(node_name $((own_ordinal == 0 ? 1 : 0)))
     return
   fi

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Lets RabbitMQ read its new configuration before any broker restarts with it.
 #
-# It never boots a node, whose static shovels would empty live queues. The first phase of the boot,
-# which it runs instead, is internal. So only errors that we recognize refuse an upgrade.
+# It never boots a node, whose static shovels would empty live queues. It runs only the first phase
+# of the boot, which is no public API. So only errors that we recognize refuse an upgrade.
 settings=$(dirname "$0")
 cd "$(mktemp -d)" || exit
 export HOME=$PWD
@@ -11,7 +11,7 @@ export RABBITMQ_CONFIG_FILES=$PWD/conf.d
 export RABBITMQ_ENABLED_PLUGINS_FILE=$PWD/enabled_plugins
 export RABBITMQ_MNESIA_BASE=$PWD
 export RABBITMQ_NODENAME=preflight@localhost
-# Erlang would size itself for the whole node.
+# By default, Erlang would size its schedulers and tables for the whole Kubernetes node.
 export ERL_MAX_PORTS=1024 RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="+S 1:1" RABBITMQ_CTL_ERL_ARGS="+S 1:1"
 
 # Variables and files exist only in the brokers' pods, so their settings get dummy values.
@@ -33,7 +33,8 @@ find_plugin_errors() {
     sed -n 's/^The following plugins were not found:/- broker.plugins: the image lacks/p'
 }
 
-# A term of the wrong shape crashes RabbitMQ without an error that we could recognize.
+# Prints RabbitMQ's output from parsing the settings. Checks the shape of advanced.config first,
+# because a wrong shape crashes RabbitMQ without an error that we could recognize.
 parse_settings() {
   RABBITMQ_NODE_ONLY=1 RABBITMQ_LOGS=- rabbitmq-server -noinput -eval '
     IsSection = fun({App, Settings}) when is_atom(App), is_list(Settings) -> true; (_) -> false end,
@@ -46,7 +47,8 @@ parse_settings() {
     halt().'
 }
 
-# Reads that output. An error about a dummy value or a missing file proves nothing.
+# Picks the errors from the output of parse_settings. Skips those about dummy values or missing
+# files, which prove nothing.
 find_setting_errors() {
   local variables
   variables=$(sed -nE 's/^[[:blank:]]*([^#[:blank:]=]+)[[:blank:]]*=.*\$\(.*/\1/p' "$settings"/*.conf | tr '\n' ' ')

@@ -51,8 +51,9 @@ initial_vhosts() {
   fi
 }
 
-# Prints the reconciler's login. admin/common/settings.py derives the same password from the cookie. As a
-# hash it passes any password rules: https://www.rabbitmq.com/docs/passwords#computing-password-hash
+# Prints the reconciler's user. admin/common/settings.py derives the same password from the cookie.
+# The password is given as a hash, so that no password rule can reject it:
+# https://www.rabbitmq.com/docs/passwords#computing-password-hash
 reconciler_definitions() {
   local password digest hash
   password=$({ printf chart-reconciler: && cat "$cookie"; } | sha256)
@@ -75,7 +76,7 @@ check_node_name "$HOME/mnesia"
 # Mounted files are group-readable, which Erlang rejects.
 rm -f "$HOME/.erlang.cookie"
 install -m 400 "$cookie" "$HOME/.erlang.cookie"
-# As process 1 we would ignore SIGTERM while we wait.
+# Process 1 ignores SIGTERM unless it has a handler, and choose_seed_node may wait for long.
 trap 'exit 0' TERM
 choose_seed_node
 reconciler_definitions >"$HOME/reconciler.json"

@@ -1,4 +1,4 @@
-"""Reports the syntax errors of the Python files in a folder. The code check runs it with -c."""
+"""Reports the syntax errors in a folder's Python files. A hook runs this with `python3 -c`."""
 
 import sys
 from pathlib import Path

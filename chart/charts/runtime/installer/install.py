@@ -30,7 +30,7 @@ NAME = "rabbitmq-workers"
 HERE = Path(__file__).parent
 TIMEOUT_SECONDS = 15
 REQUIREMENTS = "requirements.txt"
-# pip takes several options on a line, and any start of an option's name.
+# The patterns allow for pip accepting several options on a line, and abbreviated option names.
 REFUSED_LINES = {
     r"(-.*\s)?(-i|--i|--py)": "remove this index, and set workerDefaults.packageIndex.url",
     r"(-.*\s)?(--no-b|--o.*:none:)": "pods build nothing from an index: remove this option",
@@ -74,7 +74,7 @@ class Index:
         return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl().rstrip("/")
 
     def pip_variables(self) -> dict[str, str]:
-        """Return the variables that lead pip here. Unlike arguments, `ps` doesn't show them."""
+        """Return the variables that point pip at this index. Arguments would show up in `ps`."""
         has_login = bool(self.username or self.password)
         if not (self._given.netloc or has_login):
             return {}
@@ -138,9 +138,9 @@ class Environment:
         self.packages = Path(sysconfig.get_path("purelib", "venv", {"base": str(folder)}))
 
     def create(self) -> None:
-        """Create it, and remove what a failed attempt left."""
+        """Create the environment, and remove whatever a failed attempt left."""
         venv.create(self.folder, clear=True, symlinks=True)
-        # The chart doesn't know the image's Python version, which is part of the real path.
+        # Give the chart a fixed path. The real one has the image's Python version in it.
         (self.folder / "site-packages").symlink_to(self.packages)
 
     def install_workers(self) -> None:
@@ -161,14 +161,14 @@ class Environment:
         (self.packages / "image.pth").write_text("\n".join(site.getsitepackages()))
 
     def install_requirements(self, file: Path) -> None:
-        """Install the user's requirements. They may move our dependencies within our ranges."""
+        """Install the user's requirements, which may pick other versions of our dependencies."""
         check_requirements(file)
         paths = [str(self.packages), *site.getsitepackages()]
         ours = next(iter(metadata.distributions(name=NAME, path=paths)), None)
         if ours is None:
             raise InstallError(f"the image has no {NAME}: build it from the worker image")
-        # Anybody can publish these names. Only the installed version satisfies the first line,
-        # and no version satisfies the second.
+        # Keep pip from fetching `rabbitmq-workers` or `workers` from an index, where anybody could
+        # publish them. Only the installed version satisfies the first line, and none the second.
         constraints = self.folder / "constraints.txt"
         constraints.write_text(f"{NAME}==={ours.version}\nworkers<0,>0\n")
         self._pip(REQUIREMENTS, "-c", constraints, "-r", file, NAME)
@@ -191,7 +191,7 @@ class Environment:
 
 
 def check_requirements(file: Path, parents: tuple[Path, ...] = ()) -> None:
-    """Raise InstallError for a line that would undo our options, also behind -r or -c."""
+    """Raise InstallError for a line in REFUSED_LINES, also in files included with -r or -c."""
     for number, line in _logical_lines(file):
         place = f"{file.name}:{number}"
         for pattern, advice in REFUSED_LINES.items():
@@ -204,12 +204,12 @@ def check_requirements(file: Path, parents: tuple[Path, ...] = ()) -> None:
         other = file.parent / reference[1]
         if not other.is_file():
             raise InstallError(f"{place}: add the file that it names to workerDefaults.code.files")
-        if other.resolve() not in parents:  # pip reports a circle.
+        if other.resolve() not in parents:  # pip itself reports circular includes.
             check_requirements(other, (*parents, other.resolve()))
 
 
 def _logical_lines(file: Path) -> Iterator[tuple[int, str]]:
-    """Yield each line as pip reads it, after the number of its last part."""
+    """Yield each line's number and text as pip reads it: joined, expanded and without comments."""
     joined = ""
     for number, line in enumerate([*file.read_text("utf-8-sig", "replace").splitlines(), ""], 1):
         if line.lstrip().startswith("#"):

@@ -1,4 +1,4 @@
-"""Waits until the broker at HOST PORT accepts the login in MQ_URL. Pods run it with -c.
+"""Waits until the broker at HOST PORT accepts the login in MQ_URL. Run with `python3 -c`.
 
 Most programs exit if their first connection fails. An open port is not enough, because the
 reconciler creates the users only after all brokers have joined.
@@ -41,7 +41,7 @@ def log_in(connection: socket.socket, host: str, url: SplitResult) -> None:
     """Open and close an AMQP connection. Raises OSError if the broker refuses."""
     if url.scheme == "amqps":
         context = ssl.create_default_context(cafile=os.getenv("MQ_TLS_CA"))
-        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        # Python 3.13 verifies strictly, and then refuses a CA from a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if "MQ_TLS_CERT" in os.environ:
             context.load_cert_chain(os.environ["MQ_TLS_CERT"], os.environ["MQ_TLS_KEY"])
@@ -86,6 +86,6 @@ def string(content: bytes, length_bytes: int = 1) -> bytes:
 
 
 if __name__ == "__main__":
-    # As process 1 we would ignore SIGTERM.
+    # In a container, process 1 ignores SIGTERM unless it has a handler.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     wait_for_login(sys.argv[1], int(sys.argv[2]))
