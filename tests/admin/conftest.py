@@ -1,4 +1,4 @@
-"""One real broker for the reconciler's tests, which each begin with the default release."""
+"""Fixtures for the reconciler's tests, which share one real broker and reset it after each test."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.admin.services import Service, add_deployer
 
 @pytest.fixture(scope="session")
 def reconciled_broker(chart: Chart) -> Iterator[Deployment]:
-    """Provide the broker of a release. Use `deployment` instead."""
+    """Provide the session's release and broker. Tests use `deployment`, which also resets them."""
     deployment = Deployment(chart)
     yield deployment
     deployment.broker.close()
@@ -28,7 +28,7 @@ def deployment(reconciled_broker: Deployment) -> Iterator[Deployment]:
 
 @pytest.fixture
 def add_service(chart: Chart, deployment: Deployment) -> Iterator[Callable[..., Service]]:
-    """Provide a function that makes another release, for a virtual host of that broker."""
+    """Provide a function that creates a release which uses that broker as an external one."""
     services: list[Service] = []
 
     def add(name: str, vhost: str = "apps") -> Service:

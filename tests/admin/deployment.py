@@ -1,4 +1,4 @@
-"""A release whose values a test changes, and its broker as an operator sees it."""
+"""A release on a real broker. Tests upgrade it, and inspect or edit the broker as an operator."""
 
 from __future__ import annotations
 
@@ -29,10 +29,11 @@ EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 ALWAYS_THERE = {"/", OPERATOR, RECONCILER_USER, "admin", "worker", "owner:chart"}
 ALWAYS_THERE |= {"test", "test.dead", "test.helm-test", *delay_queue_names("test")}
 ALWAYS_THERE |= {"chart:test", "chart:test.dead"}
+"""The names of the objects that the broker has before each test."""
 
 
 class Deployment:
-    """The default release on a real broker."""
+    """An installed release with its own broker and reconciler. It starts with default values."""
 
     def __init__(self, chart: Chart) -> None:
         self._chart = chart
@@ -54,7 +55,7 @@ class Deployment:
         return findings
 
     def attempt(self, values: Values, secrets: Secrets | None = None) -> list[Finding]:
-        """Upgrade to these values, and return the findings of one pass."""
+        """Upgrade to these values, and return the findings of one pass, even if it fails."""
         return self.broker.upgrade(self.render(values), secrets)
 
     def add_operator(self) -> None:
@@ -75,20 +76,20 @@ class Deployment:
         return answer if status == 200 else None
 
     def send(self, method: str, *names: str, **body: object) -> Any:
-        """Change something as the operator."""
+        """Send a request to the management API as the operator, and expect success."""
         status, answer = self.broker.answer_to(OPERATOR, OPERATOR, path(*names), method, body)
         assert status in (200, 201, 204), answer
         return answer
 
     def stored_policy(self, name: str, vhost: str = "/") -> Values:
-        """Return the one policy with this name before its limits, or {} if there is none."""
+        """Return the policy with this name, ignoring the limits in its suffix, or else {}."""
         policies = self.get("policies", vhost) or []
         found = [each for each in policies if name_without_limits(each["name"]) == name]
         assert len(found) <= 1, found
         return found[0] if found else {}
 
     def policy(self, name: str, vhost: str = "/", prefix: str = "chart:") -> Values | None:
-        """Return the definition of one of the chart's policies, or of that with another prefix."""
+        """Return a policy's definition, or None. By default, look among the chart's policies."""
         return self.stored_policy(prefix + name, vhost).get("definition")
 
     def edit_policy(self, name: str, settings: Values) -> None:

@@ -1,4 +1,4 @@
-"""The pods that run `admin`, without Kubernetes: their files, variables and process."""
+"""Simulates the pods that run `admin`, with their files, variables and process."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def desired(release: Release) -> dict[str, Any]:
 
 
 def described(release: Release) -> dict[str, Any]:
-    """Return a release's release.json."""
+    """Return the parsed release.json from the reconciler's Secret."""
     found: dict[str, Any] = json.loads(_state(release)["release.json"])
     return found
 
@@ -100,7 +100,7 @@ class ReconcilerPod:
     """
 
     def __init__(self, management_port: int | None) -> None:
-        """Without a port, the broker is an external one, and the values lead to it."""
+        """Pass no port for an external broker, whose address comes from the values."""
         self._management_url = f"http://127.0.0.1:{management_port}" if management_port else ""
         self._temporary = tempfile.TemporaryDirectory(prefix="reconciler-")
         self._root = Path(self._temporary.name)
@@ -110,7 +110,7 @@ class ReconcilerPod:
         self._process: subprocess.Popen[bytes] | None = None
 
     def deploy(self, release: Release, others: Secrets | None = None) -> None:
-        """Become the pod of a revision. A running process is replaced, as by `Recreate`."""
+        """Switch to a revision's files and variables, and restart the process if it was running."""
         was_running = self._process is not None
         self.stop()
         self._spec = pod_spec(release)
@@ -144,7 +144,7 @@ class ReconcilerPod:
         wait_until(self._listens, every_s=0.02)
 
     def status(self) -> Status:
-        """Have the process run a pass."""
+        """Ask the running process for a new pass, and return its result."""
         return fetch_status(self.variables["RECONCILER_URL"])
 
     def run(self, *words: str) -> tuple[int, str]:
@@ -166,7 +166,7 @@ class ReconcilerPod:
         return self._process.pid
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
-        """End the process, if there is one. It has the pod's grace period."""
+        """Signal the process, if there is one, and wait for up to the pod's grace period."""
         if self._process is not None:
             process, self._process = self._process, None
             with closing(self._group):

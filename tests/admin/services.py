@@ -1,4 +1,4 @@
-"""Releases without a broker, which declare their queues on somebody else's."""
+"""Services: releases without a broker of their own, which declare queues on a shared broker."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def add_deployer(
 
 
 def consuming(*queues: str, **entries: Values) -> Values:
-    """Return the values of a service that consumes some queues, and has some entries."""
+    """Return values for a service that consumes `queues`, with `entries` as its `queues` value."""
     consumer = {"queues": list(queues)} if queues else {"enabled": False}
     return {"producer": {"enabled": False}, "consumer": consumer, "queues": entries}
 
@@ -69,7 +69,7 @@ class Service:
         return render(self._chart, merged, RenderOptions(release=self.name, namespace=self.name))
 
     def admit(self, release: Release) -> tuple[bool, str]:
-        """Run the hook that precedes a revision, and return its verdict and output."""
+        """Run the admission hook for a revision, and return whether it passed, and its output."""
         folder = self.pod.folder.with_name("guard")
         write_files(folder, mounted(release, self.secrets, "guard"))
         settings = Settings.from_environment(variables(pod_spec(release, "guard")))

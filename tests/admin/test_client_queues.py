@@ -133,7 +133,7 @@ def test_doctor_warns_of_a_durable_classic_queue_on_several_brokers_unless_the_v
     ("name", "place", "runbook"),
     [("jobs", "on your machine", DEAD_LETTERS), ("test", "in its consumer's pod", "")],
 )
-def test_doctor_lists_dead_letters_in_a_pod_only_if_that_has_the_command(
+def test_doctor_suggests_the_consumers_pod_for_dead_letters_only_if_it_has_workers(
     deployment: Deployment, name: str, place: str, runbook: str
 ) -> None:
     queue = Queue("/", name, "quorum", "running", 0, 0, 0, 5, 1, 0, 0, 1, 1, (f"{name}.dead",))

@@ -42,7 +42,7 @@ def doctor(deployment: Deployment, host: str = "127.0.0.1") -> Report:
 
 
 def await_overrides(deployment: Deployment, *expected: tuple[str, str]) -> list[Finding]:
-    """Wait until these queues, with these severities, are reported for a policy."""
+    """Wait until `doctor` reports an overriding policy for these queues, with these severities."""
     found: list[Finding] = []
 
     def is_reported() -> bool:
@@ -118,7 +118,7 @@ def test_with_nothing_answering_every_check_is_named_as_not_run(
 
 
 @needs_broker
-def test_without_the_secret_the_advice_is_the_secret_and_not_the_pod(
+def test_missing_secret_gets_advice_about_the_secret_instead_of_the_pod(
     deployment: Deployment,
 ) -> None:
     files = {"release.json": deployment.pod.settings.read("release.json").decode()}
@@ -166,7 +166,7 @@ def test_report_without_errors_but_with_a_check_that_did_not_run_never_says_heal
 
 
 @pytest.mark.parametrize(("size", "down", "before"), [(1, [1, 2], 3), (1, [1], 3), (3, [3, 4], 5)])
-def test_members_removed_without_the_hook_get_only_the_advice_to_go_back(
+def test_scale_down_without_the_hook_gets_only_the_advice_to_restore_replicas(
     size: int, down: list[int], before: int
 ) -> None:
     nodes = [f"rabbit@mq-broker-{number}.mq-broker-nodes" for number in range(down[-1] + 1)]

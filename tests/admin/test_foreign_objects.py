@@ -1,4 +1,4 @@
-"""An object that somebody else created never stops a pass."""
+"""The reconciler keeps working whatever objects other clients create."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ Guard = Callable[..., tuple[int, str]]
 def guard(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> Guard:
-    """Run a command against a broker that knows only the administrator's login."""
+    """Provide a function that runs the guard with only the administrator's login working."""
     (tmp_path / "users/administrator").mkdir(parents=True)
     (tmp_path / "users/administrator/password").write_text("guest")
     (tmp_path / "erlang-cookie").write_text("cookie")
@@ -44,20 +44,21 @@ def guard(
 
     def run(url: str, version: str, command: str = "upgrade") -> tuple[int, str]:
         monkeypatch.setenv("MANAGEMENT_URL", url)
-        more = ["--timeout=0"] if command == "upgrade" else size("nothing.invalid.")
+        more = ["--timeout=0"] if command == "upgrade" else scale_down_options("nothing.invalid.")
         code = main([command, f"--version={version}", *more])
         return code, "".join(capsys.readouterr())
 
     return run
 
 
-def size(first_leaving_host: str) -> list[str]:
+def scale_down_options(first_leaving_host: str) -> list[str]:
     return ["--replicas=1", f"--first-leaving-host={first_leaving_host}"]
 
 
-def older(
+def fake_api_answers(
     version: str, *flags: tuple[str, str, str], **nodes: bool
 ) -> dict[str, tuple[int, object]]:
+    """Return the answers of a fake management API for this version of RabbitMQ."""
     logins: dict[str, tuple[int, object]] = {"/api/whoami": (200, {"tags": ["administrator"]})}
     return answers_of(version, KHEPRI, *flags, **nodes) | logins
 
@@ -91,7 +92,7 @@ def test_wrong_password_stops_only_an_upgrade_to_a_newer_series(
 
 def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
     nodes = {"rabbit@0": True, "rabbit@1": False}
-    with serving(older("4.1.8", ("new", "disabled", "stable"), **nodes)) as url:
+    with serving(fake_api_answers("4.1.8", ("new", "disabled", "stable"), **nodes)) as url:
         code, output = guard(url, "4.3.6-management")
     assert code == 1
     assert "upgrade refused; the brokers are unchanged\n- " in output
@@ -99,14 +100,14 @@ def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
         assert reason in output
 
 
-def test_refused_rollback_names_the_way_out(guard: Guard) -> None:
-    with serving(older("4.3.6")) as url:
+def test_refused_rollback_says_how_to_recover(guard: Guard) -> None:
+    with serving(fake_api_answers("4.3.6")) as url:
         assert "runbooks.md#pending-rollback" in guard(url, "4.2.0", "rollback")[1]
 
 
 @pytest.mark.parametrize(("recorded_size", "expected"), [("1", 0), ("3", 1)])
 @pytest.mark.parametrize("fault", ["no Secret", "bad URL", "bad CA", "error", "strange answer"])
-def test_fault_in_the_guard_refuses_only_a_rollback_that_removes_brokers(
+def test_crash_of_the_guard_refuses_only_a_rollback_that_removes_brokers(
     guard: Guard, tmp_path: Path, fault: str, recorded_size: str, expected: int
 ) -> None:
     (tmp_path / "replicas").write_text(recorded_size)
@@ -140,16 +141,16 @@ def test_rollback_passes_while_the_broker_is_frozen(
 def test_refused_version_starts_no_scale_down(
     command: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    with serving(older("4.3.6")) as url:
+    with serving(fake_api_answers("4.3.6")) as url:
         monkeypatch.setenv("MANAGEMENT_URL", url)
-        assert main([command, "--version=4.2.0", *size("nothing.invalid.")]) == 1
+        assert main([command, "--version=4.2.0", *scale_down_options("nothing.invalid.")]) == 1
     assert "scale-down" not in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
     ("url", "reported"), [(SILENT, "does not answer"), ("http://h:port", "unexpected InvalidURL")]
 )
-def test_await_after_a_rollback_reports_a_failure_and_passes(
+def test_wait_after_a_rollback_reports_a_failure_and_passes(
     url: str, reported: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("RECONCILER_URL", url)
@@ -188,7 +189,7 @@ def test_upgrade_passes_when_the_service_does_not_exist(guard: Guard, tmp_path: 
 
 
 @pytest.mark.parametrize("recorded", ["4.3.6", "4.3.66", "4.4.0", ""])
-def test_silent_brokers_are_not_checked_before_a_repair(
+def test_unreachable_brokers_allow_an_upgrade_that_may_repair_them(
     guard: Guard, tmp_path: Path, recorded: str
 ) -> None:
     (tmp_path / "version").write_text(recorded)
@@ -197,7 +198,9 @@ def test_silent_brokers_are_not_checked_before_a_repair(
     assert guard(SILENT, "4.3.6", "rollback")[0] == 0
 
 
-def test_silent_brokers_stop_an_upgrade_to_a_newer_series(guard: Guard, tmp_path: Path) -> None:
+def test_unreachable_brokers_stop_an_upgrade_to_a_newer_series(
+    guard: Guard, tmp_path: Path
+) -> None:
     (tmp_path / "version").write_text("4.2.10")
     code, output = guard(SILENT, "4.3.6")
     assert code == 1
@@ -205,9 +208,9 @@ def test_silent_brokers_stop_an_upgrade_to_a_newer_series(guard: Guard, tmp_path
     assert "set broker.upgradeGuard.enabled to false" in output
 
 
-def test_brokers_that_answer_are_believed_over_the_record(guard: Guard, tmp_path: Path) -> None:
+def test_running_version_wins_over_the_recorded_version(guard: Guard, tmp_path: Path) -> None:
     (tmp_path / "version").write_text("4.4.0")
-    with serving(older("4.1.8")) as url:
+    with serving(fake_api_answers("4.1.8")) as url:
         assert "4.1.8 cannot be upgraded to 4.3.6" in guard(url, "4.3.6")[1]
 
 
@@ -215,7 +218,7 @@ def test_brokers_that_answer_are_believed_over_the_record(guard: Guard, tmp_path
 def test_brokers_are_found_at_the_recorded_or_the_new_address(
     guard: Guard, tmp_path: Path, answering: str
 ) -> None:
-    with serving(older("4.2.10")) as url:
+    with serving(fake_api_answers("4.2.10")) as url:
         urls = {"recorded": SILENT, "new": SILENT, answering: url}
         (tmp_path / "management-url").write_text(urls["recorded"])
         assert "4.2.10 can be upgraded to 4.3.6" in guard(urls["new"], "4.3.6")[1]
@@ -241,13 +244,13 @@ def test_unreachable_brokers_stop_a_scale_down(
 ) -> None:
     monkeypatch.setenv("MANAGEMENT_URL", SILENT)
     (tmp_path / "replicas").write_text("3")
-    assert main([command, *size("nothing.invalid.")]) == 1
+    assert main([command, *scale_down_options("nothing.invalid.")]) == 1
     assert "the brokers are unchanged\n- the brokers don't answer" in capsys.readouterr().out
 
 
 def test_rollback_that_keeps_the_size_passes_while_the_first_broker_is_down(guard: Guard) -> None:
     nodes = {"rabbit@mq-0.invalid": False, "rabbit@mq-1.invalid": True, "rabbit@mq-2.invalid": True}
-    with serving(older("4.3.6", **nodes)) as url:
+    with serving(fake_api_answers("4.3.6", **nodes)) as url:
         guard(url, "4.3.6")
         assert main(["rollback", "--replicas=3", "--first-leaving-host=mq-3.invalid."]) == 0
 
@@ -294,7 +297,7 @@ def test_certificate_is_verified_against_the_ca_and_server_name(
 ) -> None:
     authority = Authority(tmp_path / "own")
     be_strict_like_python_3_13(monkeypatch)
-    with serving(older("4.2.10"), authority.issue("rabbit.example.com")) as url:
+    with serving(fake_api_answers("4.2.10"), authority.issue("rabbit.example.com")) as url:
         assert "certificate verify failed" in guard(url, "4.3.6")[1]
         shutil.copy(authority.ca, tmp_path)
         assert "not valid for 'localhost'" in guard(url, "4.3.6")[1]

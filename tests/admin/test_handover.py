@@ -1,4 +1,4 @@
-"""Objects change hands: from another tool, which left no marks, and to broker.definitions."""
+"""The chart takes objects over from another tool, and hands objects over to broker.definitions."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def test_hand_made_queue_on_the_own_broker_needs_adopt(deployment: Deployment) -
     assert (deployment.policy("jobs") or {})["max-length"] == 1
 
 
-def test_adopted_queue_gets_no_twin_binding_from_a_consistent_hash_exchange(
+def test_adopted_queue_gets_no_duplicate_binding_from_a_consistent_hash_exchange(
     deployment: Deployment,
 ) -> None:
     deployment.broker.ctl("eval", "rabbit:start_apps([rabbitmq_consistent_hash_exchange]).")

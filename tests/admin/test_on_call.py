@@ -1,4 +1,4 @@
-"""What the person on call changes by hand stays, and Helm says what a revision deleted."""
+"""Manual changes during an incident are kept, and Helm reports what a revision deleted."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def test_limit_raised_by_hand_keeps_its_messages_through_a_restart_and_an_upgrad
     assert (limit(deployment), deployment.depth("jobs")) == (50, 10)
 
 
-def test_deleted_policy_returns_whole_and_a_new_limit_drops_no_confirmed_message(
+def test_deleted_policy_is_restored_and_a_new_limit_drops_no_confirmed_message(
     deployment: Deployment,
 ) -> None:
     deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
@@ -76,7 +76,7 @@ def test_deleted_policy_returns_whole_and_a_new_limit_drops_no_confirmed_message
     assert deployment.depth("jobs") >= 30
 
 
-def test_policy_replaced_by_hand_keeps_its_limit_and_gets_all_else_back(
+def test_policy_replaced_by_hand_keeps_its_limit_and_gets_its_other_keys_back(
     deployment: Deployment,
 ) -> None:
     deployment.upgrade({"queues": {"jobs": {"maxLength": 3}}})
@@ -295,10 +295,10 @@ def test_each_deletion_of_a_revision_is_listed_for_an_hour(
     assert listed.findings() == []
 
 
-def test_queue_that_moves_to_another_release_is_no_deletion(
+def test_queue_that_moves_to_another_release_is_not_reported_as_deleted(
     deployment: Deployment, add_service: Callable[..., Service]
 ) -> None:
-    """Step 4 of the guide to a shared broker, with a binding that both releases have."""
+    """One release drops a queue that another adopts. Both have the same binding to it."""
     billing = add_service("billing", "/")
     invoices = {"maxLength": 100_000, "bindings": {"amq.topic": ["order.placed"]}}
     deployment.upgrade({"queues": {"invoices": invoices}})

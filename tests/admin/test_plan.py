@@ -58,6 +58,7 @@ def plan(desired: list[Body], owned: list[Body]) -> Plan:
 
 
 def applied(result: Plan, before: Actual) -> Actual:
+    """Return the state that the broker would have after a plan's changes."""
     objects = dict(before.objects)
     for change in result.changes:
         objects[change.key] = change.new

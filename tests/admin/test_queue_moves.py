@@ -1,4 +1,7 @@
-"""A queue moves from one release to another, and back. `attempt` is a rollback: it runs no hook."""
+"""A queue moves from one release to another, and back.
+
+`attempt` stands for a rollback here, because it skips the admission hook.
+"""
 
 from __future__ import annotations
 

@@ -80,7 +80,7 @@ def test_removed_ttl_stops_deleting_messages(deployment: Deployment) -> None:
     assert deployment.depth("audit") == 20
 
 
-def test_removed_user_policy_and_binding_leave_but_no_exchange(
+def test_removed_user_policy_and_binding_are_deleted_but_the_exchange_stays(
     deployment: Deployment,
 ) -> None:
     before = deployment.get("definitions")
@@ -183,7 +183,7 @@ def test_leftover_keeps_its_route_through_a_shared_dead_letter_exchange(
     assert deployment.bindings("dlx") == {("test", "a"), ("test", "b")}
 
 
-def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deployment) -> None:
+def test_leftover_keeps_the_protective_keys_of_a_removed_policy(deployment: Deployment) -> None:
     protection = {"delivery-limit": -1, "overflow": "reject-publish"}
     safe = {"pattern": "^jo", "priority": 3, "definition": protection | {"max-length": 9}}
     deployment.upgrade({"queues": {"jobs": {"deliveryLimit": 5}}, "policies": {"safe": safe}})
@@ -203,7 +203,9 @@ def test_leftover_keeps_what_protected_it_in_a_removed_policy(deployment: Deploy
     ],
 )
 @pytest.mark.slow
-def test_leftover_does_not_fall_to_a_broader_policy(deployment: Deployment, queue: Values) -> None:
+def test_leftover_gets_no_limits_from_a_broader_policy(
+    deployment: Deployment, queue: Values
+) -> None:
     broad = {"policies": {"all": {"pattern": "^au", "definition": {"max-length-bytes": 1}}}}
     deployment.upgrade(broad | {"queues": {"audit": queue}})
     deployment.upgrade(broad)
@@ -349,7 +351,7 @@ def test_renamed_user_is_deleted_only_after_its_clients_left(deployment: Deploym
     assert deployment.get("users", "worker") is None
 
 
-def test_renamed_user_with_stubborn_clients_is_deleted_after_the_handover(
+def test_renamed_user_whose_clients_stay_is_deleted_after_the_handover(
     deployment: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(reconciler, "HANDOVER_SECONDS", 0)
@@ -360,7 +362,7 @@ def test_renamed_user_with_stubborn_clients_is_deleted_after_the_handover(
         connection.process_data_events(30)
 
 
-def test_second_rename_in_a_secret_has_a_handover_too(
+def test_second_rename_in_a_secret_also_waits_for_clients(
     deployment: Deployment, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def rename(username: str, now: float) -> None:

@@ -1,4 +1,4 @@
-"""How the hook after a change follows the brokers' rollout. tests/cluster has the real DNS."""
+"""How `wait` follows the brokers' rollout, with fake DNS. tests/cluster uses the real DNS."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ Follow = Callable[..., tuple[bool, str]]
 
 @pytest.fixture
 def follow(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Follow:
-    """Run the hook while some brokers are updated and ready, and some run. Values always match."""
+    """Provide a function that runs `wait`, given the ordinals of updated and of running brokers.
+
+    The broker always matches the values here.
+    """
 
     def run(updated: set[int], running: set[int]) -> tuple[bool, str]:
         dns = {host: {f"10.0.0.{n}", f"fd00::{n}"} for n, host in enumerate(HOSTS)}
@@ -42,7 +45,9 @@ def test_slow_rollout_passes_with_a_warning_once_one_broker_is_ready(follow: Fol
     assert "warning: brokers: still rolling after 0 s: waiting for mq-0, mq-1\n" in output
 
 
-def test_rollout_without_a_ready_broker_fails_and_spares_those_that_run(follow: Follow) -> None:
+def test_rollout_without_a_ready_broker_fails_but_suggests_deleting_no_running_pod(
+    follow: Follow,
+) -> None:
     passed, output = follow(updated=set(), running={0, 1})
     assert not passed
     assert "`kubectl --namespace shop describe pod mq-2`" in output

@@ -97,7 +97,7 @@ class Upgrades(RuleBasedStateMachine):
         self.messages: Counter[str] = Counter()
         self.has_restarted = False
         self.edited: dict[tuple[str, str], int | None] = {}
-        """What was set by hand, by queue and limit."""
+        """The limits that were set by hand, by queue name and policy key."""
 
     @initialize(limits=LIMITS)
     def install(self, limits: Values) -> None:
@@ -163,7 +163,7 @@ class Upgrades(RuleBasedStateMachine):
 
     @rule(seconds=st.floats(0, 0.1), is_refused=st.booleans())
     def abandon_upgrade(self, seconds: float, is_refused: bool) -> None:
-        """Add a user, a policy and limits, and go back after a refusal or in mid-pass."""
+        """Start an upgrade, and roll it back after a refusal or in the middle of a pass."""
         values = deepcopy(self.values)
         for queue in values["queues"].values():
             queue["maxLengthBytes"] = "1Gi"
@@ -324,7 +324,7 @@ class Upgrades(RuleBasedStateMachine):
             it: self.deployment.broker.ask("/api/whoami", login=f"{username}:{it}")
             for it in PASSWORDS
         }
-        # A user without a tag is turned away too, but for another reason.
+        # A user without a tag is refused even with the right password, but with another message.
         return [
             it
             for it, (status, text) in answers.items()

@@ -1,4 +1,4 @@
-"""Services on a broker that is not theirs, with the login of a policymaker."""
+"""Releases that use a shared broker, where they have only a policymaker's login."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def invoice(body: bytes) -> None:
     raise ValueError("the ledger is closed")
 """
 CATCH_ALL = {"pattern": ".*", "priority": 1, "definition": {"max-length": 8_000_000}}
-"""As on Amazon MQ."""
+"""A policy that matches every queue, like the default on Amazon MQ."""
 
 
 @pytest.fixture
@@ -128,7 +128,8 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
     with OldBroker() as broker:
         add_deployer(broker, "guest:guest", VHOST)
         assert broker.ask(f"/api/policies/{VHOST}/default", "PUT", CATCH_ALL)[0] == 201
-        # RabbitMQ 3 needs no setting on a dead-letter queue, but such a policy would drop its head.
+        # On RabbitMQ 3 a dead-letter queue needs no setting. It still needs its own policy, or one
+        # like this would drop its oldest messages.
         short = {"pattern": "dead$", "priority": 2, "definition": {"max-length": 5}}
         assert broker.ask(f"/api/policies/{VHOST}/short", "PUT", short)[0] == 201
         service = Service(chart, broker, VHOST, "billing")
@@ -177,7 +178,7 @@ def test_unchanged_service_sends_no_change(shop: Service) -> None:
     assert shop.pod.reconciler.applied == 0
 
 
-def test_changing_one_service_leaves_the_same_binding_of_another_and_of_nobody(
+def test_changing_one_service_keeps_equal_bindings_of_another_service_or_a_client(
     deployment: Deployment, shop: Service, billing: Service, channel: BlockingChannel
 ) -> None:
     shop.upgrade(consuming("orders", orders=bound("a")))
@@ -222,7 +223,7 @@ def test_conflict_in_the_release_with_the_broker_delays_no_revocation(
 
 
 @pytest.mark.parametrize("is_publisher_first", [True, False])
-def test_queue_goes_to_its_consumer_whoever_is_installed_first(
+def test_queue_goes_to_its_consumer_in_any_order_of_installation(
     deployment: Deployment, shop: Service, billing: Service, is_publisher_first: bool
 ) -> None:
     installs = [(shop, consuming(invoices={})), (billing, consuming("invoices"))]
@@ -398,7 +399,7 @@ def test_missing_permission_is_named_and_binds_no_queue_without_its_policy(
         ),
     ],
 )
-def test_unfit_login_is_refused_with_what_it_lacks(
+def test_insufficient_login_is_refused_with_what_it_lacks(
     deployment: Deployment, shop: Service, tags: list[str], secret: dict[str, str], reason: str
 ) -> None:
     add_deployer(deployment.broker, f"{OPERATOR}:{OPERATOR}", VHOST, tags)
@@ -505,7 +506,7 @@ def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
     }
 
 
-def test_policymaker_cannot_steer_the_release_with_the_broker(
+def test_policymaker_cannot_control_the_release_that_runs_the_broker(
     deployment: Deployment, add_service: AddService
 ) -> None:
     def forge(where: str, body: Any, method: str = "PUT") -> int:
@@ -513,7 +514,7 @@ def test_policymaker_cannot_steer_the_release_with_the_broker(
 
     add_service("shop", "/")
     deployment.upgrade({"users": {"app": {"password": "leaked"}}})
-    assert pause(deployment.pod.settings)  # That creates the virtual host of the notes.
+    assert pause(deployment.pod.settings)  # This creates the private virtual host.
     assert resume(deployment.pod.settings)
 
     note = {"routing_key": "paused", "arguments": {"value": "now"}}

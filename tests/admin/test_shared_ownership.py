@@ -1,4 +1,4 @@
-"""Queues change owners, and tenants of one virtual host reach nothing beyond it."""
+"""Queues change owners, and the users of one virtual host can't affect another."""
 
 from __future__ import annotations
 

@@ -51,7 +51,7 @@ class Queue:
 
     owner: str
     first_release: str
-    """The one that declared it, or else its dead-letter queue."""
+    """The release that declared the queue. For a manually declared queue, the first to adopt it."""
     is_claimed: bool = False
     limit: int | None = None
     messages: int = 0
@@ -77,8 +77,8 @@ class Model:
         return refused
 
     def reconcile(self, release: str, entries: Values) -> set[str]:
-        """Follow one pass of a release, and return its conflicts."""
-        self.release_claims(release, entries)
+        """Update the model for one pass of a release, and return its conflicts."""
+        self.drop_claims(release, entries)
         if conflicts := self.conflicts(release, entries):
             return conflicts
 
@@ -99,8 +99,8 @@ class Model:
         }
         return set()
 
-    def release_claims(self, release: str, entries: Values) -> None:
-        """Let go of the queues that the entries don't describe."""
+    def drop_claims(self, release: str, entries: Values) -> None:
+        """Drop a release's claims to the queues that its entries don't configure."""
         for name, queue in self.queues.items():
             if queue.owner == release and not entries.get(name):
                 queue.is_claimed = False
@@ -155,7 +155,7 @@ class Releases(RuleBasedStateMachine):
         self.set_queue(new, name, before[old][name] | {"adopt": True})
         self.remove_queue(old, name)
 
-        # Not a rule of its own, which Hypothesis would leave out of most sequences.
+        # Revert here, because Hypothesis would leave a separate rule out of most sequences.
         for release in data.draw(st.sampled_from([(old, new), (new, old), ()])):
             Releases.counts["reverts"] += 1
             self._reconcile_all()
@@ -174,7 +174,7 @@ class Releases(RuleBasedStateMachine):
         if deletes_exchange:
             with self.deployment.broker.connection(OPERATOR, OPERATOR) as connection:
                 connection.channel().exchange_delete(f"owner:{self._mark(release)}")
-            self.model.release_claims(release, {})
+            self.model.drop_claims(release, {})
 
     @rule(name=QUEUES, key=st.sampled_from(["a", "theirs"]))
     def create_objects_by_hand(self, name: str, key: str) -> None:
@@ -218,7 +218,7 @@ class Releases(RuleBasedStateMachine):
             self._deploy(release, entries)
 
     def _deploy(self, release: str, entries: Values) -> None:
-        """Start a revision without admission, as a rollback does."""
+        """Deploy a revision without the admission hook, as a rollback does."""
         if release == PLATFORM:
             findings = self.deployment.attempt({"queues": entries})
         else:
