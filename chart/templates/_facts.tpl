@@ -1,8 +1,10 @@
 {{/*
-Computes what the templates share, and stores it in the root context as `.facts`. Every manifest template starts by
-including this, and only the first one does the work, which halves the time of a render. No other file sets a fact.
+Computes the data that several templates need, the "facts", and stores it in the root context as
+`.facts`. Every manifest template starts by including this helper. Only the first include does the
+work, which halves the time of a render. No other file sets a fact.
 
-Each step takes the root context, and may read the facts of the steps before it. Its comment lists the facts that it sets.
+Each step takes the root context, and may read the facts of earlier steps. A step's comment lists
+the facts that it sets.
 */}}
 {{- define "rabbitmq-workers.facts" -}}
 {{- if not (hasKey . "facts") -}}
@@ -35,19 +37,26 @@ Each step takes the root context, and may read the facts of the steps before it.
 {{- end -}}
 {{- end -}}
 
-{{/* queuesWithNulls: `queues` as given. A null there removes a limit or an argument of `queueDefaults`. */}}
+{{/*
+Prepares .Values: removes nulls, and evaluates templates in the names of existing objects.
+- queuesWithNulls: `queues` before its nulls are removed. A null in a queue's entry cancels a limit
+  or an argument that the queue would inherit from `queueDefaults`.
+*/}}
 {{- define "rabbitmq-workers.facts.values" -}}
 {{- $_ := set . "facts" (dict "queuesWithNulls" (deepCopy .Values.queues)) -}}
-{{- /* A worker keeps its nulls until they have unset what it inherits. */ -}}
+{{- /*
+Workers keep their nulls for now: worker.mergeValues uses them to cancel inherited values.
+*/ -}}
 {{- include "rabbitmq-workers.dropNulls" (omit .Values "producer" "consumer" "workers") -}}
 {{- range $name, $worker := .Values.workers }}{{ if not $worker }}{{ $_ := unset $.Values.workers $name }}{{ end }}{{ end -}}
 {{- include "rabbitmq-workers.evaluateNames" . -}}
 {{- end -}}
 
 {{/*
-fullname, broker: the prefix of every name; the name of the broker's objects.
-releaseLabels: the labels that select every pod in the release, as YAML.
-labels, labelsText: the other labels of every object, as a map and as YAML.
+- fullname: the prefix of every object's name.
+- broker: the name of the broker's objects.
+- releaseLabels: the labels that select every pod in the release, as YAML.
+- labels, labelsText: the other labels of every object, as a map and as YAML.
 */}}
 {{- define "rabbitmq-workers.facts.names" -}}
 {{- $_ := set .facts "fullname" (include "rabbitmq-workers.fullname" .) -}}
@@ -64,9 +73,12 @@ labels, labelsText: the other labels of every object, as a map and as YAML.
 {{- end -}}
 
 {{/*
-isShared, hasReconciler: whether the release declares its queues on an external broker; on any broker.
-owner: its name in the marks on a broker's objects, see admin/topology/marks.py.
-testQueue: tests.queue, or its default.
+- isShared: whether the broker is external, and the release has a management login to declare its
+  queues there.
+- hasReconciler: whether the release declares queues at all, on its own broker or a shared one.
+- owner: the name with which the reconciler marks the broker's objects as this release's, see
+  admin/topology/marks.py.
+- testQueue: the queue that `helm test` uses.
 */}}
 {{- define "rabbitmq-workers.facts.ownership" -}}
 {{- $isShared := and (not .Values.broker.enabled) (ne .Values.externalBroker.management.existingSecret "") -}}
@@ -78,8 +90,9 @@ testQueue: tests.queue, or its default.
 {{- end -}}
 
 {{/*
-terminating: whether the brokers' StatefulSet is being deleted.
-liveStatefulSet: that StatefulSet otherwise, if Helm can reach the cluster.
+- terminating: whether the brokers' StatefulSet is being deleted.
+- liveStatefulSet: the brokers' StatefulSet as it is in the cluster. It is empty if there is none,
+  if it is being deleted, or if Helm can't reach the cluster.
 */}}
 {{- define "rabbitmq-workers.facts.liveStatefulSet" -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .facts.broker -}}
@@ -88,15 +101,17 @@ liveStatefulSet: that StatefulSet otherwise, if Helm can reach the cluster.
 {{- end -}}
 
 {{/*
-replicas, hasReplicas: the number of brokers; whether the values set it. A forgotten file must not remove brokers.
-keptReplicas: a sentence for the user, if that number is the live one.
+- replicas: the number of brokers. If broker.replicas is unset, the release keeps its current
+  number, so that an upgrade that forgets a values file removes no brokers.
+- hasReplicas: whether broker.replicas is set.
+- keptReplicas: a warning for the user, if the release keeps several brokers in that way.
 */}}
 {{- define "rabbitmq-workers.facts.replicas" -}}
 {{- $broker := .Values.broker -}}
 {{- $_ := set .facts "replicas" (int $broker.replicas) -}}
 {{- $_ := set .facts "hasReplicas" (hasKey $broker "replicas") -}}
 {{- if not .facts.hasReplicas -}}
-{{- /* The ConfigMap still has the size after somebody has stopped the brokers, or deleted their StatefulSet. */ -}}
+{{- /* The ConfigMap remembers the number even if the StatefulSet was scaled to 0 or deleted. */ -}}
 {{- $recorded := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker | dig "data" "replicas" 0 -}}
 {{- $_ := set .facts "replicas" (max 1 (dig "spec" "replicas" 0 .facts.liveStatefulSet) $recorded | int) -}}
 {{- if and $broker.enabled (gt .facts.replicas 1) -}}
@@ -112,9 +127,11 @@ keptReplicas: a sentence for the user, if that number is the live one.
 {{- end -}}
 
 {{/*
-ports: the client ports, see broker/_broker.tpl.
-uiPort: the first management port. That is the plaintext one if any, since an Ingress needs more setup for TLS.
-listener, management: where clients find AMQP and the management API.
+- ports: the broker's ports for clients, see broker/_broker.tpl.
+- uiPort: the management port for the Ingress and the HTTPRoute. It is the plaintext port if that is
+  open, because an Ingress needs more setup to reach a TLS port.
+- listener: the scheme and port for AMQP.
+- management: the scheme, port name, port number and path of the management API.
 */}}
 {{- define "rabbitmq-workers.facts.ports" -}}
 {{- $broker := .Values.broker -}}
@@ -129,7 +146,10 @@ listener, management: where clients find AMQP and the management API.
 {{- end -}}
 {{- end -}}
 
-{{/* clientService: the Service of broker.service. The release needs every port, so a choice of ports gets its own. */}}
+{{/*
+clientService: the name and ports of the Service that broker.service configures. The release's own
+pods need every port, so if broker.service.ports selects some, this is a second Service.
+*/}}
 {{- define "rabbitmq-workers.facts.clientService" -}}
 {{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}
 {{- if .Values.broker.service.ports -}}
@@ -140,9 +160,10 @@ listener, management: where clients find AMQP and the management API.
 {{- end -}}
 
 {{/*
-tls: the Secrets with the `server` and `client` certificates, their `keys`, and the `serverName` to verify, if any.
-ca: {Cert, Key}, if the chart generates the certificates.
-clientTls: the workers' side, see workers/_login.tpl.
+- tls: the names of the Secrets with the `server` and `client` certificates, the `keys` in those
+  Secrets, and the `serverName` that clients verify, if any.
+- ca: the CA's {Cert, Key}, if the chart generates the certificates.
+- clientTls: the workers' TLS variables and files, see workers/_login.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.tls" -}}
 {{- $broker := .Values.broker -}}
@@ -162,9 +183,10 @@ clientTls: the workers' side, see workers/_login.tpl.
 {{- end -}}
 
 {{/*
-workers: the enabled workers, see workers/_workers.tpl.
-codeFiles: workerDefaults.code.files.
-queueVhosts: the virtual host of each of their queues. If two workers disagree, the checks report it.
+- workers: the enabled workers, see workers/_workers.tpl.
+- codeFiles: workerDefaults.code.files.
+- queueVhosts: the virtual host of each queue that a worker uses. If two workers disagree about a
+  queue, checks.workerQueues reports it.
 */}}
 {{- define "rabbitmq-workers.facts.workers" -}}
 {{- $all := list
@@ -186,19 +208,24 @@ queueVhosts: the virtual host of each of their queues. If two workers disagree, 
 {{- end -}}
 
 {{/*
-frameworkWorkers: those that run `workers`, and not their image's own program.
-consumers: the consumers among those, by queue name.
-installer: a `component` that installs packages at start-up, or empty. To install `workers`, also `hasArchive`
-  and a `checksum`.
-scaler: whether KEDA logs in with the chart's monitoring user, or the login of externalBroker.management.
+- frameworkWorkers: the workers that run our `workers` command. The others have `framework: none`,
+  and run their image's own program.
+- consumers: the framework workers that consume each queue, by queue name.
+- scrapedWorkers: the workers that have a port named metrics.
+- installer: empty unless a worker installs packages at start-up. `component` names one such worker.
+  If a worker must install `workers` itself, `hasArchive` and `checksum` are set too.
+- scaler: whether the chart gives KEDA a login: the chart's monitoring user, or on a shared broker
+  the login of externalBroker.management.
 */}}
 {{- define "rabbitmq-workers.facts.workerGroups" -}}
-{{- $_ := merge .facts (dict "frameworkWorkers" list "consumers" dict "installer" dict "scaler" false) -}}
+{{- $_ := merge .facts (dict
+      "frameworkWorkers" list "consumers" dict "scrapedWorkers" list "installer" dict "scaler" false) -}}
 {{- range $worker := .facts.workers -}}
 {{- if .hasFramework }}{{ $_ := set $.facts "frameworkWorkers" (append $.facts.frameworkWorkers .) }}{{ end -}}
 {{- if and .hasFramework (eq .role "consumer") -}}
 {{- range .queues }}{{ $_ := set $.facts.consumers . (append (get $.facts.consumers . | default list) $worker) }}{{ end -}}
 {{- end -}}
+{{- if .metricsPort }}{{ $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) }}{{ end -}}
 {{- if .installs }}{{ $_ := set $.facts.installer "component" .component }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $.facts.installer "hasArchive" true }}{{ end -}}
 {{- if and (eq .values.autoscaling.type "keda") (not .values.autoscaling.keda.authentication) -}}
@@ -211,30 +238,29 @@ scaler: whether KEDA logs in with the chart's monitoring user, or the login of e
 {{- end -}}
 {{- end -}}
 
-{{/*
-ownImageQueues: the queues whose consumers all have framework none.
-scrapedWorkers: the workers that have a port named metrics.
-*/}}
+{{/* ownImageQueues: the queues whose consumers all have `framework: none`. */}}
 {{- define "rabbitmq-workers.facts.ownImages" -}}
 {{- $ownImageQueues := list -}}
-{{- $scrapedWorkers := list -}}
 {{- range .facts.workers -}}
 {{- range eq .role "consumer" | ternary .queues list -}}
 {{- if not (hasKey $.facts.consumers .) }}{{ $ownImageQueues = append $ownImageQueues . }}{{ end -}}
 {{- end -}}
-{{- if .metricsPort }}{{ $scrapedWorkers = append $scrapedWorkers . }}{{ end -}}
 {{- end -}}
 {{- $_ := set .facts "ownImageQueues" (uniq $ownImageQueues) -}}
-{{- $_ := set .facts "scrapedWorkers" $scrapedWorkers -}}
 {{- end -}}
 
 {{/*
-resources: the requests and limits of the `broker` and the `reconciler`.
-memory: the brokers' thresholds, see broker/_broker.tpl.
+- resources: the requests and limits of the `broker` and the `reconciler`.
+- memory: the brokers' memory and disk thresholds, see broker/_broker.tpl.
+
+This step also applies fitResources to each worker's values.
 */}}
 {{- define "rabbitmq-workers.facts.resources" -}}
 {{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
-{{- /* Kubernetes would default this request to the limit too, but admission policies look for it in the StatefulSet. */ -}}
+{{- /*
+The broker's memory request defaults to its limit. Kubernetes would do the same in the pod, but
+admission policies look for the request in the StatefulSet.
+*/ -}}
 {{- $request := dig "limits" "memory" "1Gi" .facts.resources.broker -}}
 {{- $_ := merge .facts.resources.broker (dict "requests" (dict "memory" $request)) -}}
 {{- range $path, $resources := .facts.resources -}}
@@ -247,8 +273,11 @@ memory: the brokers' thresholds, see broker/_broker.tpl.
 {{- end -}}
 
 {{/*
-auth: the brokers' `secret` and its `keys`. Pods read a generated Secret like an existing one.
-users: see broker/_users.tpl; none on an external broker.
+- auth: the name of the `secret` with the brokers' credentials, and its `keys`. It has the same form
+  whether the chart generates the Secret or the user provides it.
+- users: the broker's users, see broker/_users.tpl. It is empty for an external broker.
+
+This step also sets each worker's `connection`.
 */}}
 {{- define "rabbitmq-workers.facts.logins" -}}
 {{- $broker := .Values.broker -}}
@@ -267,8 +296,8 @@ users: see broker/_users.tpl; none on an external broker.
 {{- end -}}
 
 {{/*
-queues, bindings, delayedRetryQueues: what the release declares, see broker/_queues.tpl.
-state: the two files that the reconciler reads, and their checksum.
+- queues, bindings, delayedRetryQueues: what the release declares, see broker/_queues.tpl.
+- state: the reconciler's two input files, `desired` and `release`, and their `checksum`.
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
 {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
@@ -280,8 +309,10 @@ state: the two files that the reconciler reads, and their checksum.
 {{- end -}}
 
 {{/*
-admin: the pod values of the reconciler, the hooks and the doctor. They follow the broker's, so that values written
-for a cluster's rules, such as OpenShift's user ids or tainted nodes, cover them too.
+- admin: the pod settings of the reconciler, the hooks and the doctor. Most are copied from the
+  broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
+  tolerations, cover these pods too.
+- preHook: the same settings, for hooks that run before an install or upgrade.
 */}}
 {{- define "rabbitmq-workers.facts.adminPods" -}}
 {{- $broker := .Values.broker -}}
@@ -301,7 +332,7 @@ for a cluster's rules, such as OpenShift's user ids or tainted nodes, cover them
       "dnsConfig" $broker.dnsConfig
       "serviceAccount" (dict "create" false "name" $account "automount" false)
       "terminationGracePeriodSeconds" 5) -}}
-{{- /* preHook: the same for the hooks before an upgrade, when that ServiceAccount may not exist yet. */ -}}
+{{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
 {{- $noAccount := dict "create" false "name" "" "automount" false -}}
 {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
 {{- end -}}
@@ -313,8 +344,11 @@ for a cluster's rules, such as OpenShift's user ids or tainted nodes, cover them
 {{- end -}}
 
 {{/*
-revision: a label with the hash of the brokers' pod template, since hooks can't read the one that Kubernetes adds.
-The StatefulSet, still without this label, has every input of the pods and nothing else.
+revision: a label with a hash of the brokers' pod template, by which hooks tell updated brokers from
+old ones. Hooks can't read the revision label that Kubernetes adds.
+
+The hash comes from rendering the StatefulSet before this fact exists, so it covers everything in
+the pod template except this label.
 */}}
 {{- define "rabbitmq-workers.facts.revision" -}}
 {{- $statefulSet := include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml -}}

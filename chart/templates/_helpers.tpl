@@ -1,6 +1,10 @@
 {{/*
-Most helpers take a SCOPE, which identifies a component:
-  dict "root" $ "component" "broker" "values" .Values.broker
+A helper's comment ends with "Usage:" and the argument that it takes. Square brackets mark optional
+keys. `root` is the root context, `$`. Most helpers take a SCOPE, which identifies a component:
+
+dict "root" $ "component" "broker" "values" .Values.broker
+
+A worker in `.facts.workers` is also a SCOPE.
 */}}
 
 {{- define "rabbitmq-workers.name" -}}
@@ -8,9 +12,12 @@ Most helpers take a SCOPE, which identifies a component:
 {{- end -}}
 
 {{/*
-The prefix of every object's name. <fullname>-broker must fit in 52 characters, because Kubernetes appends a hash to it
-in a 63-character label. To keep subchart aliases apart, truncated names end in a hash, and an alias is only omitted if
-it equals the release name.
+The prefix of every object's name. <fullname>-broker must fit in 52 characters, because Kubernetes
+appends a hash to it in a label of at most 63.
+
+A parent chart may include this chart twice under different aliases, and the two prefixes must
+differ. So a truncated name ends in a hash, and an alias is left out only if it equals the release
+name.
 */}}
 {{- define "rabbitmq-workers.fullname" -}}
 {{- $name := include "rabbitmq-workers.name" . -}}
@@ -65,7 +72,7 @@ annotations:
 {{- end }}
 {{- end -}}
 
-{{/* Prints a scalar. By default, templates print large numbers as 1e+06. */}}
+{{/* Prints a scalar as text. A plain {{ . }} would print a large number as 1e+06. */}}
 {{- define "rabbitmq-workers.text" -}}
 {{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
 {{- end -}}
@@ -76,8 +83,10 @@ annotations:
 {{- end -}}
 
 {{/*
-The path of an AMQP URL. The default virtual host gets none, because Java reads "/" as a virtual host with an empty name,
-and Spring Boot doesn't decode "/%2F". Usage: VHOST
+Prints the path of an AMQP URL for a virtual host. The default virtual host gets no path, because
+the Java client reads "/" as a virtual host with an empty name, and Spring Boot doesn't decode
+"/%2F".
+Usage: VHOST
 */}}
 {{- define "rabbitmq-workers.vhostPath" -}}
 {{- if ne . "/" }}/{{ include "rabbitmq-workers.percentEncoded" . }}{{ end -}}
@@ -103,7 +112,7 @@ Usage: dict "root" $ "value" VALUE
 {{- if and $number $factor }}{{ mulf $number $factor }}{{ end -}}
 {{- end -}}
 
-{{/* The same in whole bytes, rounded up like Kubernetes does. Usage: QUANTITY */}}
+{{/* Converts a quantity to whole bytes, rounded up as Kubernetes does. Usage: QUANTITY */}}
 {{- define "rabbitmq-workers.bytes" -}}
 {{- with include "rabbitmq-workers.amount" . }}{{ ceil . | int64 }}{{ end -}}
 {{- end -}}

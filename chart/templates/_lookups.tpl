@@ -1,5 +1,6 @@
 {{/*
-`helm template` and Argo CD have no cluster, so every caller of these helpers, or of `lookup`, must work with an empty result.
+Helpers that read objects from the cluster. Under `helm template` and Argo CD, `lookup` returns
+nothing. So every caller of these helpers, or of `lookup`, must work with an empty result.
 */}}
 
 {{/* Prints one decoded value of a Secret, or nothing. Usage: dict "root" $ "name" NAME "key" KEY */}}
@@ -7,7 +8,10 @@
 {{- lookup "v1" "Secret" .root.Release.Namespace .name | dig "data" .key "" | b64dec -}}
 {{- end -}}
 
-{{/* Prints a variable that an entry of envFrom provides, or nothing. Usage: dict "root" $ "source" ENTRY "name" VARIABLE */}}
+{{/*
+Prints the value that one entry of envFrom gives to an environment variable, or nothing.
+Usage: dict "root" $ "source" ENTRY "name" VARIABLE
+*/}}
 {{- define "rabbitmq-workers.lookup.variable" -}}
 {{- $prefix := .source.prefix | default "" -}}
 {{- if hasPrefix $prefix .name -}}
@@ -36,12 +40,16 @@
 {{- define "rabbitmq-workers.lookup.hasRunningGuard" -}}
 {{- range (lookup "batch/v1" "Job" .Release.Namespace "").items -}}
 {{- $labels := .metadata.labels | default dict -}}
-{{- $isOurs := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
-{{- if and $isOurs (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
+{{- $isInRelease := eq (get $labels "app.kubernetes.io/instance") $.Release.Name -}}
+{{- if and $isInRelease (eq (get $labels "app.kubernetes.io/component") "guard") (dig "status" "active" 0 .) }}true{{ end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Prints "true" on a real cluster. Its lists have a resourceVersion, even in a missing namespace. Usage: root */}}
+{{/*
+Prints "true" if `lookup` reaches a real cluster. A real API server puts a resourceVersion on every
+list, even for a namespace that doesn't exist yet.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.lookup.hasCluster" -}}
 {{- if dig "metadata" "resourceVersion" "" (lookup "apps/v1" "Deployment" .Release.Namespace "") }}true{{ end -}}
 {{- end -}}

@@ -53,8 +53,10 @@ dnsConfig:
 {{- end -}}
 
 {{/*
-Pod labels and annotations. There is no version label, so a chart upgrade alone doesn't restart the broker. Pods restart
-when a fingerprint changes. Usage: SCOPE ["labels" MAP] ["fingerprints" (dict NAME CONTENT)]
+A pod's labels and annotations. There is no version label, so a chart upgrade alone doesn't restart
+the broker. Each entry of `checksums` becomes an annotation checksum/NAME, so that the pod restarts
+when that content changes.
+Usage: SCOPE ["labels" MAP] ["checksums" (dict NAME CONTENT)]
 */}}
 {{- define "rabbitmq-workers.podMetadata" -}}
 labels:
@@ -62,9 +64,9 @@ labels:
   {{- with merge (dict) (.labels | default dict) .values.podLabels .root.Values.commonLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
-{{- if or .fingerprints .values.podAnnotations .root.Values.commonAnnotations }}
+{{- if or .checksums .values.podAnnotations .root.Values.commonAnnotations }}
 annotations:
-  {{- range $name, $content := .fingerprints }}
+  {{- range $name, $content := .checksums }}
   checksum/{{ $name }}: {{ include "rabbitmq-workers.text" $content | sha256sum }}
   {{- end }}
   {{- with merge (dict) .values.podAnnotations .root.Values.commonAnnotations }}
@@ -74,7 +76,8 @@ annotations:
 {{- end -}}
 
 {{/*
-The enabled probes. Each uses its default handler unless the values set one. With neither, it is left out.
+The probes that are enabled in the values. A probe uses its default handler from `handlers`, unless
+the values give it one. A probe that has neither is left out.
 Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
@@ -99,8 +102,9 @@ Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe"
 {{- end -}}
 
 {{/*
-A container's env. Later maps win, even with false or an empty string, which `merge` would skip. References come first,
-because $(NAME) in a value expands only to an earlier variable.
+A container's `env`, merged from several maps. A later map wins, even with false or an empty string,
+which `merge` would skip. Variables with `valueFrom` come first, because $(NAME) in a value expands
+only to an earlier variable.
 Usage: a list of maps of names to scalars, or to references with or without a `valueFrom` key
 */}}
 {{- define "rabbitmq-workers.env" -}}
@@ -146,16 +150,23 @@ Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 {{- define "rabbitmq-workers.image" -}}
 {{- $name := compact (list .image.registry .image.repository) | join "/" -}}
 {{- with (.root.Values.global).imageRegistry -}}
-{{- /* A mirror replaces only the host. As for Docker, that is localhost, or a first part with a dot or a colon. */ -}}
+{{- /*
+global.imageRegistry replaces only the registry's host. As in Docker, the first part of a name is a
+host if it is localhost, or has a dot or a colon.
+*/ -}}
 {{- $name = printf "%s/%s" . (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $name "") -}}
 {{- end -}}
 {{- printf "%s:%s" $name (.image.tag | default .tag) -}}
-{{- /* A digest overrides a tag, so a published chart's own digest must only follow its image, or a mirror of it. */ -}}
+{{- /*
+A published chart has its image's digest in the default values, and a digest overrides a tag. So
+drop that default digest if the user chose another image: by its name, by a tag, or with pullPolicy
+Never. A mirror of the same image keeps the digest.
+*/ -}}
 {{- $published := index .root.Chart.Annotations "artifacthub.io/images" | toString -}}
 {{- $hasPublishedDigest := contains (printf "@%s" .image.digest) $published -}}
 {{- $hasOtherName := not (contains (printf "/%s:" (base .image.repository)) $published) -}}
-{{- $isOther := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
-{{- with and $hasPublishedDigest $isOther | ternary "" .image.digest }}@{{ . }}{{ end -}}
+{{- $isOtherImage := or $hasOtherName (not (empty .image.tag)) (eq (toString .image.pullPolicy) "Never") -}}
+{{- with and $hasPublishedDigest $isOtherImage | ternary "" .image.digest }}@{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}

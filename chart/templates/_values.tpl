@@ -41,7 +41,10 @@
 {{- $pattern = "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$" -}}
 {{- $expected = "1 to 63 lower-case letters, digits and dashes, starting with a letter" -}}
 {{- end -}}
-{{- /* An empty name is an error too: the chart would silently use a new Secret or volume. */ -}}
+{{- /*
+Refuse an empty result too: the chart would take the value as unset, and silently use a new Secret
+or volume.
+*/ -}}
 {{- if not (regexMatch $pattern $name) -}}
 {{- fail (printf "invalid values:\n- %s.%s is %q, which gives %q: expected %s. Correct the template; it sees this chart's values and `global`" $path $key $value $name $expected) -}}
 {{- end -}}
@@ -52,8 +55,10 @@
 {{- end -}}
 
 {{/*
-Removes the user and group ids from the values of the broker and the workers, from which all other pods take theirs.
-OpenShift assigns each namespace a range of ids, and refuses a pod that names another. Usage: root
+On OpenShift, removes the user and group ids from the security contexts of the broker and the
+workers. All other pods copy their contexts from these. OpenShift assigns each namespace a range of
+ids, and refuses a pod with an id outside that range.
+Usage: root
 */}}
 {{- define "rabbitmq-workers.adaptToOpenShift" -}}
 {{- $mode := (((.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" -}}
@@ -68,11 +73,13 @@ OpenShift assigns each namespace a range of ids, and refuses a pod that names an
 {{- end -}}
 
 {{/*
-Lets a request or a limit be set alone: if the request is above the limit, the one that still has its default follows the
-other. Changes `resources`. Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
+Lets users set a request or a limit alone. If a request ends up above its limit, whichever of the
+two still has the chart's default is set to the other. This changes `resources` in place. A quantity
+in `own`, which a worker sets itself, is never changed.
+Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
 */}}
 {{- define "rabbitmq-workers.fitResources" -}}
-{{- /* As in values.yaml, which a template can't read. */ -}}
+{{- /* These repeat the defaults in values.yaml, because a template can't read that file. */ -}}
 {{- $defaults := dict
       "broker" (dict "requests.cpu" "250m" "limits.memory" "1Gi")
       "reconciler" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")
@@ -82,11 +89,11 @@ other. Changes `resources`. Usage: dict "path" PATH "resources" MAP ["own" RESOU
 {{- $name := splitList "." $key | last -}}
 {{- $request := dig "requests" $name "" $.resources -}}
 {{- $limit := dig "limits" $name "" $.resources -}}
-{{- $most := include "rabbitmq-workers.amount" $limit | float64 -}}
+{{- $limitAmount := include "rabbitmq-workers.amount" $limit | float64 -}}
 {{- $isOwn := get (get ($.own | default dict) $kind | default dict) $name -}}
 {{- $isDefault := and (not $isOwn) (eq (dig $kind $name "" $.resources | toString) $default) -}}
 
-{{- if and $isDefault $most (gt (include "rabbitmq-workers.amount" $request | float64) $most) -}}
+{{- if and $isDefault $limitAmount (gt (include "rabbitmq-workers.amount" $request | float64) $limitAmount) -}}
 {{- $other := eq $kind "limits" | ternary $request $limit -}}
 {{- $_ := set (get $.resources $kind) $name $other -}}
 {{- end -}}

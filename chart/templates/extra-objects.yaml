@@ -1,5 +1,8 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- /* The common kinds without a namespace. For others, Kubernetes ignores the one that they get. */ -}}
+{{- /*
+An object without a namespace gets the release's, unless it is of a common cluster-scoped kind. For
+other cluster-scoped kinds that does no harm: Kubernetes ignores the namespace.
+*/ -}}
 {{- $clusterWide := "^(Cluster.+|(Gateway|Ingress|Priority|Runtime|Storage)Class|.+WebhookConfiguration|Namespace|PersistentVolume|CustomResourceDefinition)$" -}}
 {{- range .Values.extraObjects }}
 {{- $text := include "rabbitmq-workers.rendered" (dict "root" $ "value" .) }}

@@ -1,4 +1,8 @@
-{{/* The client ports. `for` is a key of networkPolicy.from. Usage: root */}}
+{{/*
+The broker's ports for clients, as a YAML list. `for` names the key of networkPolicy.from that opens
+the port.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.broker.ports" -}}
 {{- if or (not .Values.broker.tls.enabled) .Values.broker.tls.plainListeners }}
 - {name: amqp, number: 5672, protocol: amqp, for: amqp}
@@ -16,8 +20,10 @@
 {{- end -}}
 
 {{/*
-Prints {limit, watermark, freeDisk} as JSON: bytes as strings, empty if unknown. The watermark is always absolute, because a
-broker in a container may base a relative one on the node's memory. Usage: root
+Prints the broker's memory limit, memory watermark and free disk limit as JSON: {limit, watermark,
+freeDisk}. Each is a string of bytes, or empty if unknown. The watermark is always absolute, because
+a broker in a container may base a relative one on the node's memory.
+Usage: root
 */}}
 {{- define "rabbitmq-workers.broker.memory" -}}
 {{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .facts.resources.broker) -}}
@@ -26,7 +32,10 @@ broker in a container may base a relative one on the node's memory. Usage: root
 {{- if and (hasSuffix "%" $given) $limit -}}
 {{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}
 {{- end -}}
-{{- /* 2Gi hold four write-ahead logs of the largest size. */ -}}
+{{- /*
+The free disk limit is the watermark, but at most 2Gi: that is room for four write-ahead logs of the
+largest size, 512Mi.
+*/ -}}
 {{- $freeDisk := and $watermark (min $watermark 2147483648 | toString) -}}
 {{- dict "limit" $limit "watermark" $watermark "freeDisk" $freeDisk | toJson -}}
 {{- end -}}

@@ -1,4 +1,7 @@
-{{/* Prints the values of a queue that only some types support, each with those types, as JSON. */}}
+{{/*
+Prints the queue settings that only some queue types support, as JSON: each setting with its list of
+types.
+*/}}
 {{- define "rabbitmq-workers.queue.supportedTypes" -}}
 {
   "maxLength": ["quorum", "classic"],
@@ -11,7 +14,11 @@
 }
 {{- end -}}
 
-{{/* Prints the keys of an entry of `queues` that are not for its consumers, as JSON. Usage: the entry */}}
+{{/*
+Prints the keys of an entry of `queues` that configure the broker, as a JSON array. The other keys,
+such as `prefetch`, configure the queue's consumers.
+Usage: the entry
+*/}}
 {{- define "rabbitmq-workers.queue.brokerKeys" -}}
 {{- $options := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}
 {{- $keys := keys . | sortAlpha -}}
@@ -30,8 +37,11 @@
 {{- define "rabbitmq-workers.queueNames" -}}
 {{- $names := keys .Values.queues -}}
 {{- range .facts.workers -}}
-{{- /* A shared broker may refuse a client that declares our quorum queue as a plain one. So there, a queue needs an
-       entry in `queues`, unless our own framework consumes it. */ -}}
+{{- /*
+Declare each worker's queues, with one exception. A shared broker may refuse a client that
+redeclares our quorum queue as a plain queue. So there, declare only the queues that our framework
+consumes; any other queue needs an entry in `queues`.
+*/ -}}
 {{- if or (not $.facts.isShared) (and .hasFramework (eq .role "consumer")) }}{{ $names = concat $names .queues }}{{ end -}}
 {{- end -}}
 
@@ -39,7 +49,11 @@
 {{- uniq $names | sortAlpha | toJson -}}
 {{- end -}}
 
-{{/* Prints the queues that have `adopt: false` and only workers with framework none, as a JSON array. Usage: root */}}
+{{/*
+Prints the queues that the chart leaves to the user's programs to declare, as a JSON array. These
+have `adopt: false`, and only workers with `framework: none` use them.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.clientDeclaredQueues" -}}
 {{- $names := dict -}}
 {{- range .facts.workers -}}
@@ -52,8 +66,9 @@
 {{- end -}}
 
 {{/*
-Prints those of queueNames as JSON, by name, each with its type, virtual host and defaults. NAME.dead is left out, since it
-is declared along with NAME.
+Prints the queues that the release declares as JSON, by name. Each has its type, its virtual host
+and what it inherits from `queueDefaults`. The dead-letter queue NAME.dead is left out, because the
+reconciler declares it along with NAME.
 */}}
 {{- define "rabbitmq-workers.queues" -}}
 {{- $queues := dict -}}
@@ -66,7 +81,10 @@ is declared along with NAME.
 {{- $source := get $queues (trimSuffix ".dead" $name) | default dict -}}
 {{- $isDeadLetterQueue := include "rabbitmq-workers.queue.hasDeadLetterQueue" $source -}}
 {{- if $isDeadLetterQueue -}}
-{{- /* Its entry may bind it and tune its consumers. Any other key describes a second queue, which the checks refuse. */ -}}
+{{- /*
+An entry for NAME.dead may add bindings and configure consumers. With any other key, or in another
+virtual host, it counts as a separate queue, which checks.topologyNames refuses.
+*/ -}}
 {{- $otherKeys := without (include "rabbitmq-workers.queue.brokerKeys" $own | fromJsonArray) "bindings" -}}
 {{- $vhost := get $.facts.queueVhosts $name | default $source.vhost -}}
 {{- $isDeadLetterQueue = and (not $otherKeys) (eq $vhost $source.vhost) -}}
@@ -97,13 +115,19 @@ is declared along with NAME.
 {{- with $defaults.arguments }}{{ $_ := set $defaults "arguments" (omit . $argument) }}{{ end -}}
 {{- end -}}
 
-{{- /* Limits go to each queue whose type has them, unless its entry has null. */ -}}
+{{- /*
+A queue inherits each limit that its type supports, unless its entry sets that limit or cancels it
+with null.
+*/ -}}
 {{- range $key, $limit := omit $all "type" "arguments" "deadLetter" -}}
 {{- $types := get (include "rabbitmq-workers.queue.supportedTypes" $ | fromJson) $key | default (list $type) -}}
 {{- if and (has $type $types) (not (hasKey $entry $key)) }}{{ $_ := set $defaults $key $limit }}{{ end -}}
 {{- end -}}
 
-{{- /* A queue has one target for dead letters, and that is never the queue itself. */ -}}
+{{- /*
+Don't inherit the default dead-letter target if the queue has its own `deadLetter`, or if the queue
+is that target or is bound to it: it would dead-letter to itself.
+*/ -}}
 {{- if ne $type "stream" -}}
 {{- $isTarget := or (eq .name ($all.deadLetter.queue | default "")) (hasKey (.own.bindings | default dict) ($all.deadLetter.exchange | default "")) -}}
 {{- $_ := set $defaults "deadLetter" $all.deadLetter -}}
@@ -142,8 +166,10 @@ is declared along with NAME.
 {{- end -}}
 
 {{/*
-Prints the queues in which RabbitMQ delays a requeued message, as a JSON array. Our framework uses delay queues instead.
-Later messages overtake a delayed one, which would break the order of a single-active queue. Usage: root
+Prints the queues that get RabbitMQ's own delayed retry, as a JSON array: the quorum queues whose
+consumers all have `framework: none`. Our framework uses delay queues instead. A queue with a single
+active consumer is left out, because later messages overtake a delayed one.
+Usage: root
 */}}
 {{- define "rabbitmq-workers.delayedRetryQueues" -}}
 {{- $names := list -}}
@@ -153,7 +179,10 @@ Later messages overtake a delayed one, which would break the order of a single-a
 {{- if and (eq $queue.type "quorum") (not $isSingleActive) }}{{ $names = append $names $name }}{{ end -}}
 {{- end -}}
 
-{{- /* `workers dead list` requeues the dead letters that it reads, and a delay would hide them from the next command. */ -}}
+{{- /*
+Leave out dead-letter queues. `workers dead list` requeues the messages that it reads, and a delay
+would hide them from the next command.
+*/ -}}
 {{- if $names -}}
 {{- range include "rabbitmq-workers.deadLetterQueues" . | fromJsonArray }}{{ $names = without $names . }}{{ end -}}
 {{- end -}}
@@ -174,7 +203,11 @@ Later messages overtake a delayed one, which would break the order of a single-a
 {{- toJson $names -}}
 {{- end -}}
 
-{{/* Prints where a queue's value comes from, such as queueDefaults.deadLetter.queue. Usage: list $ NAME DOTTED_KEY */}}
+{{/*
+Prints the values path that a queue's setting comes from, for error messages: queues.NAME.KEY or
+queueDefaults.KEY.
+Usage: list $ NAME DOTTED_KEY
+*/}}
 {{- define "rabbitmq-workers.queue.path" -}}
 {{- $name := index . 1 -}}
 {{- $key := index . 2 -}}

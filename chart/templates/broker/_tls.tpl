@@ -18,12 +18,19 @@
 {{- end }}
 {{- end -}}
 
-{{/* Prints the generated CA as JSON. It keeps its key, or brokers would reject each other during a rollout. Usage: root */}}
+{{/*
+Prints the generated CA as JSON: {Cert, Key}. An existing CA is reused. Even a renewed one keeps its
+private key, or old and new brokers would reject each other during the rollout.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.broker.ca" -}}
 {{- $name := printf "%s-ca" .facts.broker -}}
 {{- $live := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
 {{- $ca := dict "Cert" (get $live "tls.crt" | b64dec) "Key" (get $live "tls.key" | b64dec) -}}
-{{- /* Deleting the brokers' certificate asks for a renewal. */ -}}
+{{- /*
+Issue a CA certificate if there is none, or if the Secret with the brokers' certificate is missing:
+deleting that Secret is how users ask for a renewal.
+*/ -}}
 {{- if not (and $live (lookup "v1" "Secret" .Release.Namespace .facts.tls.server)) -}}
 {{- $ca = genCAWithKey $name (int .Values.broker.tls.validityDays) (or $ca.Key (genPrivateKey "ecdsa")) -}}
 {{- end -}}

@@ -2,26 +2,27 @@
 Prints every user of the release's broker as JSON, by its role or its key in `users`. Usage: root
   tags, permissions       permissions are by virtual host; the reconciler adds what the workers need
   login                   {secret, usernameKey, passwordKey}: where pods read its credentials
-  username                its name, unless an existing Secret has another
-  password                only if the chart makes that Secret: the given one, or the live one, or a new one
+  username                the default name; an existing Secret may hold another
+  password                only if the chart creates the Secret: from the values, else from the
+                          Secret in the cluster, else random
 */}}
 {{- define "rabbitmq-workers.users" -}}
 {{- $auth := .Values.broker.auth -}}
 {{- $secret := .facts.auth.secret -}}
 {{- $keys := .facts.auth.keys -}}
-{{- $everywhere := dict -}}
-{{- range prepend .Values.vhosts "/" }}{{ $_ := set $everywhere . (dict "configure" ".*" "write" ".*" "read" ".*") }}{{ end -}}
-{{- $watched := dict "/" dict -}}
-{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $watched $vhost dict }}{{ end -}}
+{{- $fullAccess := dict -}}
+{{- range prepend .Values.vhosts "/" }}{{ $_ := set $fullAccess . (dict "configure" ".*" "write" ".*" "read" ".*") }}{{ end -}}
+{{- $monitoredVhosts := dict "/" dict -}}
+{{- range $vhost := .facts.queueVhosts }}{{ $_ := set $monitoredVhosts $vhost dict }}{{ end -}}
 
 {{- $users := dict
       "administrator" (dict "username" $auth.username "password" $auth.password
-        "tags" (list "administrator") "permissions" $everywhere
+        "tags" (list "administrator") "permissions" $fullAccess
         "login" (dict "secret" $secret "usernameKey" $keys.username "passwordKey" $keys.password))
       "worker" (dict "username" $auth.workerUsername "password" $auth.workerPassword
         "login" (dict "secret" $secret "usernameKey" $keys.workerUsername "passwordKey" $keys.workerPassword))
       "scaler" (dict "username" $auth.scalerUsername "password" $auth.scalerPassword
-        "tags" (list "monitoring") "permissions" $watched
+        "tags" (list "monitoring") "permissions" $monitoredVhosts
         "login" (dict "secret" $secret "usernameKey" $keys.scalerUsername "passwordKey" $keys.scalerPassword)) -}}
 {{- if not .facts.scaler }}{{ $_ := unset $users "scaler" }}{{ end -}}
 {{- range $users }}{{ $_ := set . "existingSecret" $auth.existingSecret }}{{ end -}}

@@ -114,7 +114,10 @@ data:
     {{- $logBytes := div .freeDisk 4 }}
     {{- with .limit }}{{ $logBytes = div . 8 | min $logBytes }}{{ end }}
     # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
-    {{- /* 4.3 accepts the old key, but ignores it. An unknown key would stop an older broker. */}}
+    {{- /*
+    RabbitMQ 4.3 renamed this setting, and silently ignores the old name. The new name would keep an
+    older broker from starting.
+    */}}
     {{- $isOld := and $.facts.version (semverCompare "<4.3.0-0" $.facts.version) }}
     {{ if $isOld }}raft{{ else }}quorum_queue{{ end }}.wal_max_size_bytes = {{ $logBytes }}
     {{- end }}
@@ -126,7 +129,10 @@ data:
   advanced.config: |2
     {{- . | trimSuffix "\n" | nindent 4 }}
   {{- end }}
-  {{- /* `.facts.brokerFiles` leaves these out, so that they restart no broker. */}}
+  {{- /*
+  These keys record this revision's settings. `.facts.brokerFiles` leaves them out, so that changing
+  them restarts no broker.
+  */}}
   replicas: {{ .facts.replicas | quote }}
   version: {{ quote .facts.version }}
   management-url: {{ (include "rabbitmq-workers.guard.env" . | fromYaml).MANAGEMENT_URL | quote }}

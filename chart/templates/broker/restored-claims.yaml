@@ -1,6 +1,9 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
-{{- /* A claim template has one data source for all, but each broker needs its own data back. */ -}}
+{{- /*
+Creates a claim for each broker from its backup. The StatefulSet's claim template can't do that,
+because it has one data source for all brokers.
+*/ -}}
 {{- $template := include "rabbitmq-workers.broker.volumeClaim" . | fromYaml -}}
 {{- $keep := dict
       "helm.sh/resource-policy" "keep"

@@ -4,7 +4,10 @@
 {{- $scope := dict "root" $ "component" "broker" -}}
 {{- $component := "broker" -}}
 {{- if .ports -}}
-{{- /* The ServiceMonitor selects the component `broker`, and would scrape a second Service of it too. */ -}}
+{{- /*
+Give the second Service another component label. The ServiceMonitor selects the component `broker`,
+and would otherwise scrape each broker twice.
+*/ -}}
 {{- $component = "broker-external" -}}
 # Has every port, for clients inside the cluster.
 apiVersion: v1
@@ -60,7 +63,10 @@ spec:
     - name: distribution
       port: 25672
       targetPort: distribution
-    {{- /* The reconciler and the hooks ask single brokers. A mesh only encrypts ports that a Service lists. */}}
+    {{- /*
+    The reconciler and the hooks call the management API of individual brokers. List those ports,
+    because a service mesh encrypts only the ports that a Service lists.
+    */}}
     {{- range $.facts.ports }}
     {{- if eq .for "management" }}
     {{- include "rabbitmq-workers.broker.servicePorts" (dict "ports" (list .) "nodePorts" dict) }}
@@ -80,7 +86,10 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* Usage: dict "ports" (entries of `.facts.ports`) "nodePorts" NUMBERS_BY_NAME */}}
+{{/*
+The entries of a Service's `ports`.
+Usage: dict "ports" (entries of `.facts.ports`) "nodePorts" NUMBERS_BY_NAME
+*/}}
 {{- define "rabbitmq-workers.broker.servicePorts" -}}
     {{- range .ports }}
     - name: {{ quote .name }}

@@ -16,18 +16,21 @@ spec:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
   template:
     metadata:
-      {{- $fingerprints := dict "configmap" $.facts.brokerFiles }}
-      {{- include "rabbitmq-workers.podMetadata" (merge (dict "labels" $.facts.revision "fingerprints" $fingerprints) $scope) | nindent 6 }}
+      {{- $checksums := dict "configmap" $.facts.brokerFiles }}
+      {{- include "rabbitmq-workers.podMetadata" (merge (dict "labels" $.facts.revision "checksums" $checksums) $scope) | nindent 6 }}
     spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
-      {{- $apart := .podAntiAffinity }}
-      {{- /* Also for one broker: nothing here may depend on their number, or growing would restart them. */}}
-      {{- if and (not .affinity) (ne $apart.preset "none") }}
+      {{- $antiAffinity := .podAntiAffinity }}
+      {{- /*
+      Set the anti-affinity even for one broker. If the pod template depended on the number of
+      brokers, scaling up would restart the running ones.
+      */}}
+      {{- if and (not .affinity) (ne $antiAffinity.preset "none") }}
       {{- $labels := include "rabbitmq-workers.selectorLabels" $scope | fromYaml }}
-      {{- $term := dict "topologyKey" $apart.topologyKey "labelSelector" (dict "matchLabels" $labels) }}
+      {{- $term := dict "topologyKey" $antiAffinity.topologyKey "labelSelector" (dict "matchLabels" $labels) }}
       affinity:
         podAntiAffinity:
-          {{- if eq $apart.preset "hard" }}
+          {{- if eq $antiAffinity.preset "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - {{ toYaml $term | nindent 14 | trim }}
           {{- else }}

@@ -23,7 +23,10 @@ stringData:
   host: {{ quote $host }}
   port: {{ quote $listener.port }}
   connection_string: "{{ $listener.scheme }}://{{ $login }}@{{ $host }}:{{ $listener.port }}{{ include "rabbitmq-workers.vhostPath" $vhost }}"
-  {{- /* With these, a copy of this Secret is all that a release in another namespace needs. */}}
+  {{- /*
+  With the management URL and the CA, a copy of this Secret is all that a release in another
+  namespace needs.
+  */}}
   {{- with and .tags $.facts.management }}
   management_url: {{ printf "%s://%s:%v%s/" .scheme $host .number .path | quote }}
   {{- end }}

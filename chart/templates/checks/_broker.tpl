@@ -1,6 +1,10 @@
+{{/* Reports broker settings that would cost a quorum, or keep a broker's pod from starting. */}}
 {{- define "rabbitmq-workers.checks.broker" -}}
 {{- $broker := .Values.broker }}
-{{- /* Helm would adopt it and Kubernetes would still delete it, leaving a release without brokers. */}}
+{{- /*
+Helm would adopt a StatefulSet that is being deleted. Kubernetes would then finish deleting it, and
+leave the release without brokers.
+*/}}
 {{- if .facts.terminating }}
 - the StatefulSet {{ .facts.broker }} from an earlier release is still being deleted: wait until it is gone, then install again
 {{- end }}
@@ -17,11 +21,14 @@
 - broker.persistence.existingClaim is set, but broker.replicas is {{ .facts.replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
 {{- end }}
 
-{{- /* Older Kubernetes doesn't validate a StatefulSet's pod: it deletes a broker, and then can't create the next one. */}}
+{{- /*
+Check the pod's resources and mounts here, because older Kubernetes doesn't validate a StatefulSet's
+pod template: it deletes a broker, and then can't create the replacement.
+*/}}
 {{- range $name, $limit := $.facts.resources.broker.limits }}
 {{- $request := dig "requests" $name "" $.facts.resources.broker }}
-{{- $most := include "rabbitmq-workers.amount" $limit }}
-{{- if and $most (gt (include "rabbitmq-workers.amount" $request | float64) (float64 $most)) }}
+{{- $limitAmount := include "rabbitmq-workers.amount" $limit }}
+{{- if and $limitAmount (gt (include "rabbitmq-workers.amount" $request | float64) (float64 $limitAmount)) }}
 - broker.resources.requests.{{ $name }} is {{ $request }}, above broker.resources.limits.{{ $name }}, {{ $limit }}: lower the request or raise the limit
 {{- end }}
 {{- end }}

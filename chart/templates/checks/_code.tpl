@@ -1,4 +1,7 @@
-{{/* Kubernetes accepts a path that is both a file and a folder, and then can't mount the volume. */}}
+{{/*
+Reports a path in code.files that is both a file and a folder. Kubernetes accepts that, and then
+can't mount the volume.
+*/}}
 {{- define "rabbitmq-workers.checks.codeFiles" -}}
 {{- $files := .facts.codeFiles }}
 {{- range $path, $_ := $files }}
@@ -14,9 +17,12 @@
 {{- end -}}
 
 {{/*
-Helm compresses a release into a Secret of 1 MiB, with three copies of the code: the values, the workers' ConfigMap and the
-syntax check's. A template can't compress, so it estimates: text that usually compresses badly counts four times, and
-a file that isn't Python counts once more. `workers values` counts in the same way.
+Reports code.files that would not fit in the release. Helm compresses a release into a Secret of 1
+MiB, which has three copies of the code: in the values, in the workers' ConfigMap and in the syntax
+check's ConfigMap.
+
+A template can't compress, so this estimates. Text that usually compresses badly counts four times,
+and a file that isn't Python counts once more. `workers values` uses the same formula.
 */}}
 {{- define "rabbitmq-workers.checks.codeSize" -}}
 {{- $limitKiB := 400 }}
@@ -34,7 +40,7 @@ a file that isn't Python counts once more. `workers values` counts in the same w
 {{- end }}
 {{- end -}}
 
-{{/* Never prints the URL, which may hold a password. */}}
+{{/* Checks workerDefaults.packageIndex. No error prints the URL, which may hold a password. */}}
 {{- define "rabbitmq-workers.checks.packageIndex" -}}
 {{- $index := .Values.workerDefaults.packageIndex }}
 {{- if and $index.url (not (regexMatch "^https?://[^/@\\s]+(/\\S*)?$" $index.url)) }}

@@ -1,4 +1,7 @@
-{{/* Two logins of one name would overwrite each other's password and permissions. */}}
+{{/*
+Reports reserved and duplicate usernames. Two users with one name would overwrite each other's
+password and permissions.
+*/}}
 {{- define "rabbitmq-workers.checks.usernames" -}}
 {{- $auth := .Values.broker.auth }}
 {{- $usernames := dict "broker.auth.username" $auth.username "broker.auth.workerUsername" $auth.workerUsername }}
@@ -15,7 +18,7 @@
 {{- if and (eq $name "guest") (not (contains "loopback_users" $.Values.broker.extraConfig)) }}
 - {{ $path }} is guest, which RabbitMQ only accepts from localhost: choose another name, or set broker.extraConfig to `loopback_users = none`
 {{- end }}
-{{- /* An existing Secret may hold another name. */}}
+{{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
 {{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
 {{- if or $login.username (not $login.existingSecret) }}
 {{- with get $taken $name }}
@@ -51,15 +54,18 @@
 {{- end -}}
 
 {{/*
-Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to the cluster.
+Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to
+the cluster. With `values`, each of KEYS is a key of values.secretKeys, which gives its name in the
+Secret.
 Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
-With `values`, KEYS are those of its secretKeys.
 */}}
 {{- define "rabbitmq-workers.checks.secretKeys" -}}
 {{- with and .secret (lookup "v1" "Secret" .root.Release.Namespace .secret) }}
 {{- $present := .data | default dict }}
 {{- $names := dig "values" "secretKeys" dict $ }}
-{{- /* Never offer a key that has another purpose, such as the password for the cookie. */}}
+{{- /*
+The error suggests only keys that nothing else uses, so never the password as the cookie.
+*/}}
 {{- $unused := keys $present | sortAlpha }}
 {{- range $names }}{{ $unused = without $unused . }}{{ end }}
 
@@ -76,7 +82,10 @@ With `values`, KEYS are those of its secretKeys.
 {{- end }}
 {{- end -}}
 
-{{/* Brokers restart one at a time, and the rest would reject one with a new cookie. */}}
+{{/*
+Reports an upgrade that would change or lose the Erlang cookie. Brokers restart one at a time, and
+the others would reject a broker with a new cookie.
+*/}}
 {{- define "rabbitmq-workers.checks.cookie" -}}
 {{- $auth := .Values.broker.auth }}
 {{- $live := dict }}
@@ -88,20 +97,23 @@ With `values`, KEYS are those of its secretKeys.
 {{- $secret := and $auth.existingSecret (lookup "v1" "Secret" .Release.Namespace $auth.existingSecret) | default dict }}
 {{- $cookie := dig "data" $auth.secretKeys.erlangCookie "" $secret | b64dec }}
 {{- $annotations := dig "metadata" "annotations" dict $secret }}
-{{- $isOurs := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
+{{- $isGeneratedSecret := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
 
 {{- if not $liveCookie }}
 {{- /* No brokers run, or this upgrade corrects the name of a missing Secret. */}}
 {{- else if and $auth.existingSecret (not $secret) }}
-{{- /* Whatever creates a Secret, such as an ExternalSecret, has its name in some field. */}}
+{{- /*
+Allow a missing Secret if extraObjects names it: an object there, such as an ExternalSecret, may
+create it.
+*/}}
 {{- $nameField := printf `[nN]ame: ["']?%s([^\w.-]|$)` (regexQuoteMeta $auth.existingSecret) }}
 {{- if not (include (print .Template.BasePath "/extra-objects.yaml") . | regexMatch $nameField) }}
 - broker.auth.existingSecret is {{ $auth.existingSecret }}, but there is no such Secret, so a broker would stop. Correct the name, or first create that Secret with the cookie in {{ $live.name }}
 {{- end }}
-{{- else if and $isOurs (ne (get $annotations "helm.sh/resource-policy") "keep") }}
+{{- else if and $isGeneratedSecret (ne (get $annotations "helm.sh/resource-policy") "keep") }}
 - broker.auth.existingSecret is {{ .facts.broker }}, the Secret that the chart generated, which Helm would now delete. To keep it, see docs/operations/runbooks.md#keep-the-generated-secret
 {{- else if le (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
-{{- /* One broker can change its cookie. */}}
+{{- /* A single broker has no peers, so its cookie may change. */}}
 {{- else if and $cookie (ne $cookie $liveCookie) }}
 - broker.auth.existingSecret is {{ $auth.existingSecret }}, whose cookie differs from the running brokers', so a restarted broker could not rejoin. Copy the cookie from the Secret {{ $live.name }}, or see docs/operations/runbooks.md#stop-all-brokers
 {{- else if not (or $auth.existingSecret $auth.erlangCookie (eq $live.name .facts.broker)) }}
@@ -126,7 +138,11 @@ With `values`, KEYS are those of its secretKeys.
 {{- end }}
 {{- end -}}
 
-{{/* Reports an MQ_URL beside the chart's own. If Helm can't see it, `workers` refuses it when it starts. Usage: SCOPE */}}
+{{/*
+Reports an MQ_URL in a worker's env or envFrom that competes with the URL from the chart. If Helm
+can't read the source of envFrom, `workers` reports the conflict when it starts.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.checks.secondUrl" -}}
 {{- $env := .values.env }}
 {{- if or .values.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
@@ -134,14 +150,14 @@ With `values`, KEYS are those of its secretKeys.
 {{- else if $env.MQ_URL }}
 - {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
 {{- else if and .values.envFrom (not (hasKey $env "MQ_URL")) }}
-{{- $ours := .connection.url }}
-{{- with and (not $ours) .connection.urlFrom }}
-{{- $ours = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
+{{- $chartUrl := .connection.url }}
+{{- with and (not $chartUrl) .connection.urlFrom }}
+{{- $chartUrl = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
 {{- end }}
 
 {{- range .values.envFrom }}
-{{- $theirs := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
-{{- if and $ours $theirs (ne (splitList "@" $ours | last | trimSuffix "/") (splitList "@" $theirs | last | trimSuffix "/")) }}
+{{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
+{{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
 - {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's: to use it, name a Secret with that key in {{ $.path }}.existingSecret; to ignore it, set {{ $.path }}.env.MQ_URL to ""
 {{- end }}
 {{- end }}

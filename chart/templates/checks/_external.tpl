@@ -1,4 +1,7 @@
-{{/* The schema could check the URL, but its error would print the password. */}}
+{{/*
+Checks externalBroker. The URL is checked here and not in the schema, because a schema error would
+print the password.
+*/}}
 {{- define "rabbitmq-workers.checks.externalBroker" -}}
 {{- $external := .Values.externalBroker }}
 {{- if $external.url }}
@@ -18,10 +21,10 @@
 {{- end }}
 {{- end }}
 {{- else if not $external.existingSecret }}
-{{- $unserved := list }}
-{{- range .facts.workers }}{{ if not .values.existingSecret }}{{ $unserved = append $unserved (printf "%s.existingSecret" .path) }}{{ end }}{{ end }}
-{{- if $unserved }}
-- broker.enabled is false, so the workers have no broker: set externalBroker.url, externalBroker.existingSecret or {{ join " and " $unserved }}
+{{- $withoutBroker := list }}
+{{- range .facts.workers }}{{ if not .values.existingSecret }}{{ $withoutBroker = append $withoutBroker (printf "%s.existingSecret" .path) }}{{ end }}{{ end }}
+{{- if $withoutBroker }}
+- broker.enabled is false, so the workers have no broker: set externalBroker.url, externalBroker.existingSecret or {{ join " and " $withoutBroker }}
 {{- end }}
 {{- end }}
 
@@ -41,7 +44,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* An external broker without a management login. */}}
+{{/*
+Reports values that have no effect on an external broker without a management login, where the chart
+can declare nothing.
+*/}}
 {{- define "rabbitmq-workers.checks.unmanagedBroker" -}}
 {{- $found := list }}
 {{- range $key := list "vhosts" "exchanges" "policies" "users" }}
@@ -59,7 +65,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* On an external broker, a release has one virtual host, and no say over users or other people's queues. */}}
+{{/*
+Reports values that a shared broker can't take. There a release has one virtual host, and may not
+create users or set policies that could match other releases' queues.
+*/}}
 {{- define "rabbitmq-workers.checks.sharedBroker" -}}
 {{- $external := .Values.externalBroker }}
 {{- $needed := concat (list "username" "password") (empty $external.management.url | ternary (list "url") list) }}
@@ -81,7 +90,10 @@
 {{- range $name, $_ := .Values.policies }}
 - policies.{{ $name }} is set, but on an external broker its pattern could match other releases' queues: set limits in queues or queueDefaults
 {{- end }}
-{{- /* `workers values` prints permissions, and that must work on either kind of broker. */}}
+{{- /*
+Allow a user that has only permissions: `workers values` prints such entries, and its output must
+work on a shared broker too.
+*/}}
 {{- range $name, $user := .Values.users }}
 {{- if or $user.tags (omit $user "tags" "permissions") }}
 - users.{{ $name }} has more than permissions, but only the broker's owner can create users: ask for it there, and put a worker's login in its existingSecret

@@ -1,4 +1,7 @@
-{{/* The values that only our framework reads, with their defaults in values.yaml, which a template can't read. */}}
+{{/*
+The values that only our framework reads, each with its default. These repeat values.yaml, because a
+template can't read that file.
+*/}}
 {{- define "rabbitmq-workers.frameworkOptions" -}}
 code: {files: {}}
 packageIndex: {url: "", existingSecret: ""}
@@ -15,7 +18,7 @@ heartbeatSeconds: 10
 connectTimeoutSeconds: 10
 {{- end -}}
 
-{{/* Reports values that don't go with a worker's framework. Usage: SCOPE */}}
+{{/* Reports values that conflict with a worker's `framework` setting. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
 {{- if .hasFramework }}
 {{- range $key, $words := pick .values "command" "args" "ports" }}
@@ -37,7 +40,11 @@ connectTimeoutSeconds: 10
 {{- end }}
 {{- end -}}
 
-{{/* A shared value is fine as long as another worker reads it. Usage: SCOPE */}}
+{{/*
+Reports framework options that a worker with `framework: none` would ignore. An option in
+workerDefaults or `queues` is fine as long as another worker reads it.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.checks.unreadOptions" -}}
 {{- $paths := list }}
 {{- range $key, $default := include "rabbitmq-workers.frameworkOptions" . | fromYaml }}
@@ -60,7 +67,11 @@ connectTimeoutSeconds: 10
 {{- end }}
 {{- end -}}
 
-{{/* Kubernetes could join a URL from variables, but it can't percent-encode a password. Usage: SCOPE */}}
+{{/*
+Reports a worker with `framework: none` for which the chart has no complete URL, with the password
+in it. Kubernetes could join a URL from variables, but can't percent-encode a password.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.checks.wholeUrl" -}}
 {{- $values := .root.Values }}
 {{- if and $values.broker.enabled (not .values.user) }}

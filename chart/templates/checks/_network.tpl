@@ -15,7 +15,10 @@
 {{- end }}
 {{- end }}
 
-{{- /* Brokers restart one at a time. One that switches protocol never becomes ready, so the upgrade would hang. */}}
+{{- /*
+Refuse to turn TLS between running brokers on or off. They restart one at a time, and the first to
+switch could not rejoin the others, so the upgrade would hang.
+*/}}
 {{- if gt (int (dig "spec" "replicas" 0 .facts.liveStatefulSet)) 1 }}
 {{- $liveConfig := lookup "v1" "ConfigMap" .Release.Namespace .facts.broker }}
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
@@ -58,7 +61,10 @@
 {{- end }}
 {{- end }}
 
-{{- /* A load balancer's address and the node ports belong to their Service, and can't move to another. */}}
+{{- /*
+Setting or clearing broker.service.ports moves external clients to another Service. Refuse that,
+because a load balancer's address and node ports can't move with them.
+*/}}
 {{- if ne $service.type "ClusterIP" }}
 {{- $new := .facts.clientService.name }}
 {{- $old := without (list .facts.broker (printf "%s-external" .facts.broker)) $new | first }}

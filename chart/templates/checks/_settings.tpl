@@ -1,6 +1,7 @@
 {{/*
-Reports RabbitMQ settings that would break the chart's probes, Services, workers or users. If only some values of a
-setting are harmful, its pattern includes them.
+Reports RabbitMQ settings that would break the chart's probes, Services, workers or users. $hints
+maps a setting's pattern to the advice in the error. If only some values of a setting are harmful,
+its pattern matches only those values.
 */}}
 {{- define "rabbitmq-workers.checks.extraConfig" -}}
 {{- with .Values.broker.extraConfig }}
@@ -37,7 +38,10 @@ setting are harmful, its pattern includes them.
 {{- if and (contains "auth_backends" $backends) (not (contains "internal" $backends)) }}
 - broker.extraConfig has auth_backends without internal, which the administrator and the workers need: add a line such as `auth_backends.2 = internal`
 {{- end }}
-{{- /* These lines end up in a ConfigMap. Variables, `$(NAME)`, and `encrypted:` values are safe there. */}}
+{{- /*
+Refuse passwords in plain text, because extraConfig goes into a ConfigMap. `$(NAME)` variables and
+`encrypted:` values are allowed.
+*/}}
 {{- with regexFind "(?m)^\\s*[\\w.-]*(password|passphrase|secret|secret_key|acl_token|\\.default_pass)\\s*=\\s*([^$e\\s]|\\$[^(]|e[^n])" . }}
 - broker.extraConfig has {{ splitList "=" . | first | trim }} in plain text, visible to anyone who can read ConfigMaps: use `$(NAME)` as the value, and set broker.env.NAME to a `secretKeyRef` with the Secret's `name` and `key`
 {{- end }}

@@ -36,7 +36,9 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports settings that RabbitMQ would accept, and then ignore or drop messages with. */}}
+{{/*
+Reports queue settings that RabbitMQ would accept, but that would have no effect or lose messages.
+*/}}
 {{- define "rabbitmq-workers.checks.queues" -}}
 {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml }}
 {{- if hasKey $.Values.queueDefaults $key }}
@@ -79,7 +81,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports policies that would delete messages from the chart's queues, before a warning could be read. */}}
+{{/*
+Reports policies that would delete messages from the chart's queues. These are errors, because the
+messages would be gone before anybody read a warning.
+*/}}
 {{- define "rabbitmq-workers.checks.policies" -}}
 {{- range $key, $policy := .Values.policies }}
 {{- $definition := $policy.definition | default dict }}
@@ -105,7 +110,10 @@
 
 {{- define "rabbitmq-workers.checks.bindings" -}}
 {{- range .facts.bindings }}
-{{- /* RabbitMQ 4.3.6 can't list any binding of a virtual host once one has arguments, such as our mark, and a tilde in its key. */}}
+{{- /*
+Refuse a tilde too. Once a binding has a tilde in its key and any argument, such as the chart's
+x-owner, RabbitMQ 4.3.6 can't list the bindings of that virtual host.
+*/}}
 {{- if or (has .routingKey (list "." "..")) (contains "~" .routingKey) }}
 - {{ .path }}.{{ .source }} has the routing key {{ quote .routingKey }}, and the management API can't remove such a binding: choose another key
 {{- end }}
@@ -115,14 +123,17 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports names that don't exist. Messages are dropped without their binding, dead-letter target or alternate exchange. */}}
+{{/*
+Reports a binding's source, a dead-letter target or an alternate exchange that the release doesn't
+declare. Without it, RabbitMQ would drop messages.
+*/}}
 {{- define "rabbitmq-workers.checks.targets" -}}
 {{- range .facts.bindings }}
 {{- include "rabbitmq-workers.checks.target" (dict "root" $ "subject" (print .path " has") "kind" "exchange" "vhost" .vhost "name" .source) }}
 {{- end }}
 
 {{- $places := list "queues.deadLetter.queue" }}
-{{- /* These exchanges may come from broker.definitions. */}}
+{{- /* With broker.definitions, skip the exchanges: the imported file may declare them. */}}
 {{- if not .Values.broker.definitions.existingSecret }}
 {{- $places = concat $places (list
       "queues.deadLetter.exchange"
@@ -148,7 +159,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange") "vhost" VHOST "name" NAME */}}
+{{/*
+Reports one queue or exchange that the release refers to, but doesn't declare.
+Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange") "vhost" VHOST "name" NAME
+*/}}
 {{- define "rabbitmq-workers.checks.target" -}}
 {{- $entries := eq .kind "queue" | ternary .root.facts.queues .root.Values.exchanges }}
 {{- $isDeclared := and (hasKey $entries .name) (eq .vhost (dig .name "vhost" "/" $entries)) }}

@@ -1,6 +1,7 @@
 {{/*
-A StatefulSet's claim template is immutable. Kubernetes would say so without naming the value, and only after the hooks
-have run. The checks in this file need access to the cluster.
+Reports changes to broker.persistence that existing volumes can't follow. A StatefulSet's claim
+template is immutable. Kubernetes would refuse the change too, but without naming the value, and
+only after the hooks have run. The checks in this file need access to the cluster.
 */}}
 {{- define "rabbitmq-workers.checks.volumes" -}}
 {{- $persistence := .Values.broker.persistence }}
@@ -10,13 +11,19 @@ have run. The checks in this file need access to the cluster.
 - broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable. On another claim, a broker starts without its messages: undo this change, or see docs/operations/runbooks.md#change-the-volumes
 {{- else if $wantsClaims }}
 {{- $scope := dict "root" . "live" $liveTemplate "wanted" (include "rabbitmq-workers.broker.volumeClaim" . | fromYaml) }}
-{{- /* The runbooks for claims also replace the template, so one error is enough. */}}
+{{- /*
+Report the claim template only if the claims are fine: the runbooks that fix a claim also replace
+the template.
+*/}}
 {{- or (include "rabbitmq-workers.checks.claims" $scope) (include "rabbitmq-workers.checks.claimTemplate" $scope) }}
 {{- end }}
 {{- include "rabbitmq-workers.checks.keptVolumes" . }}
 {{- end -}}
 
-{{/* Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE */}}
+{{/*
+Reports differences between the live claim template and the one that the values ask for.
+Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
+*/}}
 {{- define "rabbitmq-workers.checks.claimTemplate" -}}
 {{- if .live }}
 {{- $live := include "rabbitmq-workers.claimSettings" .live | fromYaml }}
@@ -35,18 +42,25 @@ have run. The checks in this file need access to the cluster.
 {{- end }}
 {{- end -}}
 
-{{/* Helm doesn't manage the claims, so they keep their settings whatever the values say. Usage: as for claimTemplate */}}
+{{/*
+Reports existing claims that are too small, or stuck with other settings. Helm doesn't manage
+claims, so they keep their settings whatever the values say.
+Usage: as for claimTemplate
+*/}}
 {{- define "rabbitmq-workers.checks.claims" -}}
 {{- $wanted := include "rabbitmq-workers.claimSettings" .wanted | fromYaml }}
 {{- range $ordinal := until .root.facts.replicas }}
 {{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace (printf "data-%s-%d" $.root.facts.broker $ordinal) }}
 {{- $found := include "rabbitmq-workers.claimSettings" . | fromYaml }}
-{{- /* Kubernetes fills in the default class. Only a live StatefulSet shows that the claim had asked for another. */}}
+{{- /*
+If the values name no storage class, ignore the claim's: Kubernetes may have filled in the default.
+Compare it only if the live claim template shows that a class was asked for.
+*/}}
 {{- if not (or $wanted.storageClass (($.live).spec).storageClassName) }}{{ $_ := set $found "storageClass" "" }}{{ end }}
 {{- $differs := not (deepEqual (omit $found "labels" "annotations") (omit $wanted "labels" "annotations")) }}
-{{- /* Somebody may have prepared a claim by hand. */}}
-{{- $isOurs := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
-{{- if and $differs $isOurs (include "rabbitmq-workers.isUnbound" .) }}
+{{- /* A claim without the chart's label was created by hand, and may differ on purpose. */}}
+{{- $isFromChart := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
+{{- if and $differs $isFromChart (include "rabbitmq-workers.isUnbound" .) }}
 - broker.persistence differs from the claim {{ .metadata.name }}, which never got a volume and would stay Pending: see docs/operations/runbooks.md#pending-claim
 {{- else if lt $found.size $wanted.size }}
 - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ .spec.resources.requests.storage }}: see docs/operations/runbooks.md#grow-the-volumes
@@ -70,8 +84,8 @@ annotations: {{ .metadata.annotations | default dict | toJson }}
 {{- end -}}
 
 {{/*
-Volumes outlive a release, and a new release of the same name reuses them. It needs at least as many brokers, or they
-wait forever for their former peers.
+Reports an install with fewer brokers than an earlier release of the same name had. The new release
+reuses the old volumes, so its brokers would wait forever for their former peers.
 */}}
 {{- define "rabbitmq-workers.checks.keptVolumes" -}}
 {{- if and .Release.IsInstall .Values.broker.persistence.enabled -}}
@@ -93,7 +107,10 @@ wait forever for their former peers.
 {{- end -}}
 {{- end -}}
 
-{{/* A restore that can't take place must not look like one that did. */}}
+{{/*
+Reports a `restoreFrom` that would not be restored in full. Otherwise the release would start as if
+the restore had worked.
+*/}}
 {{- define "rabbitmq-workers.checks.restore" -}}
 {{- $replicas := .facts.replicas -}}
 {{- with .Values.broker.persistence.restoreFrom }}
@@ -113,8 +130,9 @@ wait forever for their former peers.
 {{- end -}}
 
 {{/*
-RabbitMQ names its data directory after the node. An upgrade that renames the brokers, such as through fullnameOverride,
-nameOverride or clusterDomain, would leave their messages behind.
+Reports an upgrade that would rename the brokers, such as through fullnameOverride, nameOverride or
+clusterDomain. RabbitMQ names its data directory after the node, so a renamed broker would start
+without its messages.
 */}}
 {{- define "rabbitmq-workers.checks.nodeNames" -}}
 {{- if and .Release.IsUpgrade .Values.broker.persistence.enabled }}
@@ -122,13 +140,16 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- range include "rabbitmq-workers.lookup.releaseStatefulSets" . | fromJsonArray }}
 {{- $isBroker := eq (get .metadata.labels "app.kubernetes.io/component") "broker" }}
 {{- /* The chart label includes the alias, which tells two copies of this subchart apart. */}}
-{{- $isOurs := regexMatch (printf "^%s-v?[0-9]+[.]" $.Chart.Name) (get .metadata.labels "helm.sh/chart") }}
-{{- if and $isBroker $isOurs (ne .metadata.name $name) }}
+{{- $isThisChart := regexMatch (printf "^%s-v?[0-9]+[.]" $.Chart.Name) (get .metadata.labels "helm.sh/chart") }}
+{{- if and $isBroker $isThisChart (ne .metadata.name $name) }}
 - this upgrade would rename the brokers from {{ .metadata.name }} to {{ $name }}, and they would start without their messages. Set fullnameOverride to {{ trimSuffix "-broker" .metadata.name }}
 {{- end }}
 {{- end }}
 
-{{- /* A broker that is down may need another name to find its data; start.sh checks that. */}}
+{{- /*
+Compare node names only while a broker is ready. If none is, the new name may be the fix that lets a
+broker find its data; start.sh checks that case.
+*/}}
 {{- if dig "status" "readyReplicas" 0 .facts.liveStatefulSet }}
 {{- $old := "" }}
 {{- range .facts.liveStatefulSet.spec.template.spec.containers }}
@@ -147,19 +168,20 @@ nameOverride or clusterDomain, would leave their messages behind.
 {{- end -}}
 
 {{/*
-An upgrade that swaps another RabbitMQ chart for this one deletes the old brokers and starts ours on empty volumes. A
-template can't see whether the other chart stays in the release, so running both needs consent.
+Reports an upgrade that replaces another RabbitMQ chart with this one. That would delete the old
+brokers, and start ours on empty volumes. A template can't see whether the other chart stays in the
+release, so running both needs broker.allowOtherBroker.
 */}}
 {{- define "rabbitmq-workers.checks.otherBroker" -}}
 {{- if and .Release.IsUpgrade (not .facts.liveStatefulSet) (not .Values.broker.allowOtherBroker) }}
 {{- range include "rabbitmq-workers.lookup.releaseStatefulSets" . | fromJsonArray }}
-{{- /* An alias changes the chart label, but not the container. */}}
+{{- /* Also look for a container named rabbitmq, because an alias changes the chart label. */}}
 {{- $isRabbitMQ := regexMatch "^rabbitmq-v?[0-9]" (get .metadata.labels "helm.sh/chart") }}
 {{- range .spec.template.spec.containers }}{{ $isRabbitMQ = or $isRabbitMQ (eq .name "rabbitmq") }}{{ end }}
 {{- $hasClaim := .spec.volumeClaimTemplates }}
 {{- range .spec.template.spec.volumes }}{{ $hasClaim = or $hasClaim .persistentVolumeClaim }}{{ end }}
-{{- $isOurs := and (eq (get .metadata.labels "app.kubernetes.io/component") "broker") (hasSuffix "-broker" .metadata.name) }}
-{{- if and $isRabbitMQ $hasClaim (not $isOurs) }}
+{{- $isThisChart := and (eq (get .metadata.labels "app.kubernetes.io/component") "broker") (hasSuffix "-broker" .metadata.name) }}
+{{- if and $isRabbitMQ $hasClaim (not $isThisChart) }}
 - the release runs RabbitMQ from another chart, in the StatefulSet {{ .metadata.name }}: if this upgrade removes that chart, the new broker starts without its queues, users and messages. To move them, follow docs/guides/chart/from-bitnami.md. To run both, or to leave them behind, set broker.allowOtherBroker to true
 {{- end }}
 {{- end }}

@@ -61,15 +61,21 @@ WARNING: queues.{{ $queue }}.deadLetter.enabled is false: rejected messages and 
 {{- end }}
 {{- end -}}
 
-{{/* A queue obeys only one policy, so a higher priority removes the chart's dead-lettering. */}}
+{{/*
+Warns about a user's policy that displaces the chart's. RabbitMQ applies only one policy to a queue,
+so one with a higher priority removes the chart's dead-lettering and consumer timeout.
+*/}}
 {{- define "rabbitmq-workers.warnings.policies" -}}
 {{- range $name, $queue := .facts.queues }}
 {{- $deadLetter := $queue.deadLetter | default dict }}
 {{- range $key, $policy := $.Values.policies }}
 {{- $isFor := include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
-{{- /* A pattern that Go cannot compile, such as (?!...), may still match in RabbitMQ. */}}
-{{- $fits := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
-{{- $wins := and $isFor (gt (int .priority) 0) $fits }}
+{{- /*
+Count a pattern that Go can't compile, such as (?!...), as a match: RabbitMQ may accept it.
+"|PATTERN" matches the empty string unless it fails to compile.
+*/}}
+{{- $mayMatch := or (regexMatch .pattern $name) (not (regexMatch (printf "|%s" .pattern) "")) }}
+{{- $wins := and $isFor (gt (int .priority) 0) $mayMatch }}
 {{- if and $wins (or $deadLetter.enabled $deadLetter.exchange $deadLetter.queue) (not (hasKey .definition "dead-letter-exchange")) }}
 WARNING: policies.{{ $key }} overrides the chart's policy for the queue {{ $name }} and has no dead-letter-exchange: failed messages are dropped. Add the queue's settings to it, or narrow the pattern.
 {{- else if and $wins $queue.consumerTimeoutSeconds (not (hasKey .definition "consumer-timeout")) }}

@@ -21,7 +21,10 @@
 {{- end }}
 {{- end }}
 
-{{- /* `helm install --wait` would time out before it prints the warning. `helm lint` and `helm template` still succeed. */}}
+{{- /*
+On a real cluster this warning is an error, because `helm install --wait` would time out before it
+prints any warning. `helm lint` and `helm template` still succeed.
+*/}}
 {{- $missingImage := include "rabbitmq-workers.missingImage" . }}
 {{- if and $missingImage (include "rabbitmq-workers.lookup.hasCluster" .) }}
 - {{ $missingImage }}
@@ -45,7 +48,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* Of two objects with one name, the last would silently win. */}}
+{{/*
+Reports two components that would create the same ServiceAccount. The last one would silently
+overwrite the other.
+*/}}
 {{- define "rabbitmq-workers.checks.serviceAccounts" -}}
 {{- $components := .facts.workers }}
 {{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}{{ end }}
@@ -60,7 +66,11 @@
 {{- end }}
 {{- end -}}
 
-{{/* The checks below take one worker. Usage: SCOPE */}}
+{{/*
+Reports keys that don't belong in a worker's own values, and keys that it must set. This check and
+those below it take one worker.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.checks.ownKeys" -}}
 {{- $otherRole := eq .role "consumer" | ternary "producer" "consumer" }}
 {{- range include "rabbitmq-workers.worker.roleKeys" $otherRole | splitList " " }}
@@ -74,7 +84,11 @@
 - {{ $.path }}.{{ $key }} is set, but all workers share that value: move it to workerDefaults.{{ $key }}
 {{- end }}
 
-{{- /* The built-in defaults would acknowledge real messages, publish Hello World, or use a queue that nobody else does. */}}
+{{- /*
+Entries of `workers` don't inherit from `producer` or `consumer`. Report a value that is set there,
+while this worker falls back to the built-in default. That default would acknowledge real messages,
+publish Hello World, or use a queue that no other worker uses.
+*/}}
 {{- $builtIn := dict "handler" "rabbitmq_workers.handlers:log_message" "queues" (list "test") "source" "counter" "queue" "test" }}
 {{- range $key, $value := pick .values "handler" "queues" "source" "queue" }}
 {{- $notInherited := get (get $.root.Values $.role) $key }}
@@ -109,7 +123,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports a budget that blocks every drain. */}}
+{{/* Reports a PodDisruptionBudget that is invalid, or that would block every node drain. */}}
 {{- define "rabbitmq-workers.checks.disruptionBudget" -}}
 {{- $budget := .values.podDisruptionBudget }}
 {{- $replicas := eq .values.autoscaling.type "none" | ternary (int .values.replicas) 0 }}
@@ -137,7 +151,10 @@
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.consumer" -}}
-{{- /* Each place on its own: a decorator, which the chart can't see, may override the worker's options. */}}
+{{- /*
+Check the worker's options and each queue's separately, without merging them: a handler's decorator,
+which the chart can't see, may override the worker's options.
+*/}}
 {{- $places := dict .path .values }}
 {{- range .queues }}
 {{- $_ := set $places (print "queues." .) (dig . dict $.root.Values.queues) }}
@@ -154,7 +171,10 @@
 {{- end }}
 {{- end -}}
 
-{{/* Reports an autoscaler that would never scale. Its Deployment sets no replicas, and so would shrink to one pod. */}}
+{{/*
+Reports an autoscaler that could never work. An autoscaled Deployment sets no `replicas`, so it
+would shrink to one pod and stay there.
+*/}}
 {{- define "rabbitmq-workers.checks.autoscaling" -}}
 {{- $root := .root }}
 {{- $scaling := .values.autoscaling }}
@@ -174,7 +194,7 @@
 {{- if not (or $root.facts.hasReconciler (and $scaling.keda.authentication $scaling.keda.managementUrl)) }}
 - {{ $.path }}.autoscaling.type is keda, and broker.enabled is false: set {{ $.path }}.autoscaling.keda.authentication and {{ $.path }}.autoscaling.keda.managementUrl so that KEDA can query the external broker
 {{- else if $scaling.keda.managementUrl }}
-{{- /* That URL has the hostname and the virtual host. */}}
+{{- /* keda.managementUrl gives KEDA the hostname and the virtual host, so nothing is missing. */}}
 {{- else if and $root.facts.isShared (not $root.Values.externalBroker.url) }}
 - {{ $.path }}.autoscaling.type is keda, which needs the virtual host, but that is only in a Secret: set externalBroker.url to the address without the login
 {{- else if and $root.facts.isShared $root.Values.externalBroker.tls.serverName }}

@@ -4,7 +4,7 @@ left to values.schema.json and the API server. A check prints one line per error
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- with include "rabbitmq-workers.checks" . | trim -}}
-{{- /* Several workers may report the same shared value. */ -}}
+{{- /* Remove duplicates: several workers may report the same value of workerDefaults. */ -}}
 {{- $errors := splitList "\n" . | uniq -}}
 {{- with $.facts.keptReplicas }}{{ $errors = append $errors . }}{{ end -}}
 {{- fail (printf "invalid values:\n%s" (join "\n" $errors)) -}}

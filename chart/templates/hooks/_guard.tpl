@@ -1,7 +1,11 @@
-{{/* The Jobs of guard.yaml, as a YAML list of {name, events, command, mayShrink}. Usage: root */}}
+{{/*
+The Jobs of guard.yaml, as a YAML list of {name, events, command, mayShrink}. `mayShrink` means that
+the Job may have to remove brokers, and so needs the tools sidecar.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.guard.jobs" -}}
 {{- if .facts.isShared }}
-# Not before a rollback, which a refusal would leave pending.
+# This Job doesn't run before a rollback: a failed hook would leave the release in pending-rollback.
 - name: guard
   events: pre-install,pre-upgrade
   command: [python3, -m, admin, admit]
@@ -34,11 +38,16 @@
 {{- end }}
 {{- end -}}
 
-{{/* An option for each check that this upgrade needs, as a YAML list; nothing if it needs none. Usage: root */}}
+{{/*
+The command-line options of the upgrade guard, as a YAML list: one for each check that this upgrade
+needs. Prints nothing if it needs no check.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.guard.upgradeOptions" -}}
 {{- /*
-Helm runs no pre-upgrade hook in an install. A tool that does, such as Argo CD, renders every sync as an install and
-without `lookup`, so it would replace generated credentials.
+Helm runs no pre-upgrade hook in an install. So if this Job runs although .Release.IsInstall is
+true, a tool such as Argo CD rendered the chart, without `lookup`. Every sync would then replace the
+generated credentials, so these options make the guard refuse.
 */}}
 {{- if .Release.IsInstall }}
 {{- range include "rabbitmq-workers.generatedCredentials" . | fromJsonArray }}
@@ -51,7 +60,10 @@ without `lookup`, so it would replace generated credentials.
 - {{ print "--version=" .facts.version | quote }}
 {{- end }}
 
-{{- /* Without a view of the cluster, an unset broker.replicas means one, even if the release has more. */}}
+{{- /*
+Without `lookup`, an unset broker.replicas renders as 1, even if the release has more brokers.
+--keep-size makes the guard refuse such an accidental scale-down.
+*/}}
 {{- if and (not .facts.liveStatefulSet) (not .facts.hasReplicas) (eq .facts.replicas 1) }}
 - --keep-size
 {{- else if include "rabbitmq-workers.guard.mayShrink" . }}
@@ -76,7 +88,10 @@ true
 {{- else if gt $liveSize .facts.replicas -}}
 true
 {{- else if and (gt $liveSize 1) (include "rabbitmq-workers.lookup.hasRunningGuard" .) -}}
-{{- /* A scale-down that Helm gave up on goes on until the next hook stops it. */ -}}
+{{- /*
+The guard of an earlier upgrade is still scaling down, although Helm has stopped waiting for it.
+Only a new guard stops it.
+*/ -}}
 true
 {{- end -}}
 {{- end -}}
@@ -105,7 +120,12 @@ true
 {{- toJson $paths -}}
 {{- end -}}
 
-{{/* The guard's variables. Only for an absolute name is the cluster's DNS sure to say that it doesn't exist. Usage: root */}}
+{{/*
+The guard's environment variables, as YAML. The broker's host name ends with a dot, because the
+guard must tell "no such Service" from a DNS failure, and only for an absolute name is the cluster's
+DNS sure to answer that it doesn't exist.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.guard.env" -}}
 {{- $host := printf "%s.%s.svc.%s." .facts.broker .Release.Namespace .Values.clusterDomain -}}
 {{- include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" $host) -}}
@@ -114,7 +134,7 @@ CHECKSUM: {{ quote .facts.state.checksum }}
 {{- end }}
 {{- end -}}
 
-{{/* The sources of its volume `secrets`. Usage: root */}}
+{{/* The sources of the guard's projected volume `secrets`. Usage: root */}}
 {{- define "rabbitmq-workers.guard.sources" -}}
 {{- if .facts.isShared }}
 - secret:
@@ -124,7 +144,9 @@ CHECKSUM: {{ quote .facts.state.checksum }}
 {{- include "rabbitmq-workers.admin.cookieSource" . }}
 {{- include "rabbitmq-workers.admin.loginSource" (dict "root" . "role" "administrator") }}
 {{- include "rabbitmq-workers.admin.caSource" . }}
-{{- /* What the last revision has recorded in broker/configmap.yaml. */}}
+{{- /*
+What the previous revision recorded in the brokers' ConfigMap, see broker/configmap.yaml.
+*/}}
 - configMap:
     name: {{ .facts.broker }}
     optional: true
@@ -137,10 +159,11 @@ CHECKSUM: {{ quote .facts.state.checksum }}
 {{- end -}}
 
 {{/*
-Prints values as JSON, with a part of their limits. The requests stay whole, since a LimitRange may allow no less.
+Prints pod values as JSON, with each resource limit scaled to `percent`. Requests are not scaled,
+because a LimitRange may allow no less, and no limit falls below its request.
 Usage: dict "values" VALUES "percent" NUMBER
 */}}
-{{- define "rabbitmq-workers.guard.share" -}}
+{{- define "rabbitmq-workers.guard.scaleLimits" -}}
 {{- $values := deepCopy .values -}}
 {{- $limits := $values.resources.limits | default dict -}}
 {{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}

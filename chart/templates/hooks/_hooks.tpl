@@ -1,6 +1,8 @@
 {{/*
-The annotations of a ConfigMap for a hook's Job. If a failed sync left it behind, Argo CD's retry could delete it without
-creating it again, and the Job would wait for it until its deadline. Usage: dict "hook" EVENTS "weight" ORDER
+The annotations of a ConfigMap or Secret that a hook's Job mounts. Argo CD must delete it when a
+sync fails. If it stayed, Argo CD's retry could delete it without creating it again, and the Job
+would wait for it until its deadline.
+Usage: dict "hook" EVENTS "weight" ORDER
 */}}
 {{- define "rabbitmq-workers.hookFiles" -}}
 helm.sh/hook: {{ .hook }}
@@ -10,8 +12,9 @@ argocd.argoproj.io/hook-delete-policy: HookFailed
 {{- end -}}
 
 {{/*
-The annotations of a hook's Job. Flux's helm-controller 1.4 to 1.6 panics on hook-output-log-policy, for the whole cluster.
-So only the `helm` command gets it: unlike programs that embed Helm, that knows the commit that it was built from.
+The annotations of a hook's Job. Flux's helm-controller 1.4 to 1.6 panics on hook-output-log-policy,
+which stops it for the whole cluster. So that annotation is added only under the `helm` command,
+which has a GitCommit in its version. Programs that embed Helm don't.
 Usage: dict "root" $ "hook" EVENTS "logs" POLICY ["weight" ORDER]
 */}}
 {{- define "rabbitmq-workers.hookJob" -}}
@@ -25,7 +28,11 @@ helm.sh/hook-output-log-policy: {{ .logs }}
 {{- end }}
 {{- end -}}
 
-{{/* What every hook's pod is made of, for the hash in its name. The hook adds its own inputs. Usage: SCOPE */}}
+{{/*
+The inputs that all hook pods share, as text to hash for the hook's name. Each hook appends its own
+inputs.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.hookInputs" -}}
 {{ splitList "+" .root.Chart.Version | first }}
 {{ include "rabbitmq-workers.podMetadata" . }}

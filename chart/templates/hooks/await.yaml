@@ -1,15 +1,24 @@
 {{- /*
-Holds Helm until the brokers are updated and match the values, and prints what they refused or what is left over.
-Argo CD skips it: a sync runs until its PostSync hook can start, and until then its revert can't.
+The await hook makes Helm wait until the brokers are updated and match the values. It prints what
+the brokers refused, and what is left over on them.
+
+Argo CD skips it. With a PostSync hook, a bad sync would keep running until the hook can start, and
+that would block the sync that reverts it.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
 {{- $scope := dict "root" . "component" "await" "values" .facts.admin -}}
 {{- $image := include "rabbitmq-workers.admin.image" . -}}
 {{- $code := include "rabbitmq-workers.admin.codeVolume" . -}}
-{{- /* A name of its own for each revision, or DNS could answer with the last one from its cache. */ -}}
+{{- /*
+Each revision of the brokers gets its own Service name. Otherwise a DNS cache could answer with the
+brokers of the previous revision.
+*/ -}}
 {{- $service := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "rollout" "content" (toJson .facts.revision)) -}}
-{{- /* A hook that fails, or outlasts Helm's --timeout, leaves a rollback pending. So that one is brief, and only reports. */ -}}
+{{- /*
+A hook that fails, or outlasts Helm's --timeout, leaves the release in pending-rollback. So the Job
+after a rollback has a short timeout, and only reports.
+*/ -}}
 {{- $timeout := int .Values.reconciler.timeoutSeconds -}}
 {{- range list
       (dict "name" "await" "events" "post-install,post-upgrade" "timeout" $timeout)

@@ -9,7 +9,10 @@ Helm prints its log. The release's Secrets, volumes and accounts may not exist y
 {{- end -}}
 {{- if and .Values.workerDefaults.checkCode $modules .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}
-{{- /* It borrows a worker's image and nodes. A mesh's sidecar would keep the Job from ending. */ -}}
+{{- /*
+The Job uses a worker's image and node settings. It opts out of service meshes, whose sidecar would
+keep it from ending.
+*/ -}}
 {{- $values := dict
       "serviceAccount" (dict "create" false "name" "" "automount" false)
       "podLabels" (dict "sidecar.istio.io/inject" "false")
@@ -39,7 +42,10 @@ metadata:
   {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "code-check" "name" $name "annotations" $annotations) | nindent 2 }}
 spec:
   backoffLimit: 0
-  {{- /* Fixed code has another name, so Helm would never delete a Job that failed or can't start. */}}
+  {{- /*
+  The Job must clean up after itself. Its name has a hash of the code, so once the code is fixed,
+  Helm would never delete the old Job that failed or couldn't start.
+  */}}
   activeDeadlineSeconds: 1800
   ttlSecondsAfterFinished: 3600
   template:

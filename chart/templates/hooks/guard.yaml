@@ -1,6 +1,7 @@
 {{- /*
-Refuses a change that would do harm, and moves the replicas off brokers that leave. It runs before the release's objects
-are updated, so it brings its own files, and sees the old Secrets, which match the running brokers.
+The guard: a hook that refuses a harmful change, and moves queue replicas off the brokers that a
+scale-down removes. It runs before the release's objects are updated. So it has its own ConfigMap of
+code, and it sees the old Secrets, which match the running brokers.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
@@ -34,10 +35,13 @@ type: Opaque
 {{- $tools := "" }}
 {{- $toolsVolumes := "" }}
 {{- if .mayShrink }}
-{{- /* Under a quota, a rollback must fit wherever an upgrade did. So the two containers share the limits of one. */}}
-{{- $values = include "rabbitmq-workers.guard.share" (dict "values" $scope.values "percent" 25) | fromJson }}
-{{- $rest := include "rabbitmq-workers.guard.share" (dict "values" $scope.values "percent" 75) | fromJson }}
-{{- $tools = include "rabbitmq-workers.tools.container" (dict "root" $ "values" $rest) }}
+{{- /*
+The guard and its sidecar split the limits of one container. So under a ResourceQuota, this pod fits
+wherever a guard without the sidecar did, and a rollback isn't blocked.
+*/}}
+{{- $values = include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 25) | fromJson }}
+{{- $toolsValues := include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 75) | fromJson }}
+{{- $tools = include "rabbitmq-workers.tools.container" (dict "root" $ "values" $toolsValues) }}
 {{- $toolsVolumes = include "rabbitmq-workers.tools.volumes" $ }}
 {{- end }}
 {{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) .command $image $env $items $sources $tools $toolsVolumes }}
@@ -46,7 +50,9 @@ type: Opaque
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- /* It runs last: once brokers have left, no other hook may refuse. */}}
+  {{- /*
+  Weight 1 runs the guard last: once it has removed brokers, no other hook may refuse the change.
+  */}}
   {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" $ "hook" .events "weight" 1 "logs" "hook-succeeded,hook-failed") | fromYaml }}
   {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" $annotations) | nindent 2 }}
 spec:

@@ -1,7 +1,10 @@
 {{- /*
-RabbitMQ reads its new configuration on its new image, so that a typo or a missing image stops no broker. The release's
-Secrets and volumes may not exist yet, so the pod has none. Not before a rollback, which is often the repair.
-It is no init container of the guard, because Helm wouldn't print its log.
+Before an upgrade, this hook has RabbitMQ parse the new configuration on the new image. So a typo or
+a missing image fails the upgrade before any broker stops. The release's Secrets and volumes may not
+exist yet, so the pod mounts none of them.
+
+It doesn't run before a rollback, which is often the repair. It is a separate Job because Helm
+wouldn't print the log of an init container in the guard.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.broker.enabled .Values.broker.preflight.enabled -}}
@@ -10,7 +13,10 @@ It is no init container of the guard, because Helm wouldn't print its log.
 {{- $broker := .Values.broker -}}
 {{- $values := include "rabbitmq-workers.preflight.values" . | fromJson -}}
 {{- $scope := dict "root" . "component" "preflight" "values" $values -}}
-{{- /* For an image that can't be pulled, Helm prints only the Job's name. */ -}}
+{{- /*
+Put the image's tag in the Job's name: if the image can't be pulled, that name is all that Helm
+prints.
+*/ -}}
 {{- $tag := regexReplaceAll "[^a-z0-9]+" ($broker.image.tag | default .Chart.AppVersion | toString | lower) "-" | trunc 24 -}}
 {{- $suffix := printf "-preflight-%s" $tag | trimSuffix "-" -}}
 {{- $prefix := trunc (sub 54 (len $suffix) | int) .facts.fullname | trimSuffix "-" -}}
@@ -32,7 +38,7 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- /* Before the guard, which may have a sidecar on this image. */}}
+  {{- /* Run before the guard, whose sidecar may need the same image. */}}
   {{- $annotations := include "rabbitmq-workers.hookJob" (dict "root" . "hook" "pre-upgrade" "weight" -2 "logs" "hook-succeeded,hook-failed") | fromYaml }}
   {{- include "rabbitmq-workers.metadata" (merge (dict "name" (print $prefix $suffix "-" $hash) "annotations" $annotations) $scope) | nindent 2 }}
 spec:
@@ -71,13 +77,19 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* The pod's values as JSON: those of the other hooks, but on the brokers' nodes. Usage: root */}}
+{{/*
+Prints the preflight pod's values as JSON. They are those of the other hooks, except that the pod
+runs on the brokers' nodes.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.preflight.values" -}}
 {{- $values := deepCopy .facts.preHook -}}
 {{- $_ := set $values "nodeSelector" .Values.broker.nodeSelector -}}
 {{- $_ := set $values "tolerations" .Values.broker.tolerations -}}
 
-{{- /* The running brokers' account is sure to exist, and may have the image's pull secret. */ -}}
+{{- /*
+Use the running brokers' ServiceAccount: it is sure to exist, and may have the image's pull secret.
+*/ -}}
 {{- $_ := set $values.serviceAccount "name" (dig "spec" "template" "spec" "serviceAccountName" "" .facts.liveStatefulSet) -}}
 
 {{- /* Erlang needs seconds of CPU, which a tiny request doesn't get on a busy node. Ask for 100m, unless the limit is lower. */ -}}

@@ -16,12 +16,15 @@
 {{- end -}}
 {{- $cronJobs := list -}}
 {{- range $name, $_ := .Values.schedules }}{{ $cronJobs = append $cronJobs (include "rabbitmq-workers.schedule.name" (list $ $name)) }}{{ end -}}
-{{- /* Only its owner can scrape an external broker, so there the reconciler counts the release's queues. */ -}}
+{{- /*
+Only the owner of an external broker can scrape it. So on a shared broker, the queue alerts use the
+counts that the reconciler exports.
+*/ -}}
 {{- $isReconcilerScraped := and .facts.hasReconciler (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler) -}}
 {{- $hasQueueMetrics := and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := .facts.replicas -}}
-{{- $words := dict
+{{- $placeholders := dict
       "broker" $broker
       "counts" (.facts.isShared | ternary "rabbitmq_reconciler_queue" "rabbitmq_detailed_queue")
       "queues" (.facts.isShared | ternary $reconciler $broker)
@@ -32,7 +35,10 @@
       "majority" (add1 (div $replicas 2) | toString)
       "delayedRetryQueues" (join "|" $delayedRetry | quote)
       "absentWorkers" (join " or " $absent) -}}
-{{- /* Which alerts apply, by their `to` field. `queues` means per-queue metrics. */ -}}
+{{- /*
+Which alerts apply to this release, by the `to` field of each alert. `queues` means that per-queue
+metrics are scraped.
+*/ -}}
 {{- $subjects := dict
       "broker" .Values.broker.enabled
       "queues" (.facts.isShared | ternary $isReconcilerScraped $hasQueueMetrics)
@@ -56,9 +62,9 @@ spec:
     - name: {{ $.facts.fullname }}-{{ $about }}
       rules:
         {{- range $alert := $alerts }}
-        {{- range $word, $meaning := set $words "threshold" (include "rabbitmq-workers.text" .threshold) }}
+        {{- range $placeholder, $replacement := set $placeholders "threshold" (include "rabbitmq-workers.text" .threshold) }}
         {{- range $part, $text := pick $alert "expr" "summary" "description" }}
-        {{- $_ := set $alert $part (trim $text | replace (print "$" $word) $meaning) }}
+        {{- $_ := set $alert $part (trim $text | replace (print "$" $placeholder) $replacement) }}
         {{- end }}
         {{- end }}
         - alert: {{ .alert }}

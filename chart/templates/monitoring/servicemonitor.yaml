@@ -31,8 +31,8 @@ spec:
       {{- /* Both endpoints share a Service, pod and port. Without a distinct label, metrics such as `up` would
              collide. */}}
       {{- $isDetailed := eq $path "/metrics/detailed" }}
-      {{- $apart := $isDetailed | ternary (list (dict "targetLabel" "endpoint" "replacement" "detailed")) list }}
-      {{- with concat $apart $monitor.relabelings }}
+      {{- $endpointLabel := $isDetailed | ternary (list (dict "targetLabel" "endpoint" "replacement" "detailed")) list }}
+      {{- with concat $endpointLabel $monitor.relabelings }}
       relabelings:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -1,6 +1,8 @@
 {{/*
-Selects one of three groups. Each pod of the release is in exactly one, so none escapes its NetworkPolicy: the workers' group
-has all the rest, such as CronJobs. Usage: dict "root" $ "group" (broker, admin or workers)
+A pod selector for one of three groups: broker, admin or workers. Each pod of the release is in
+exactly one group, so none escapes the NetworkPolicies. `workers` selects every pod that the other
+two don't, such as those of CronJobs.
+Usage: dict "root" $ "group" (broker, admin or workers)
 */}}
 {{- define "rabbitmq-workers.networkPolicy.pods" -}}
 {{- $admin := "await, doctor, guard, reconciler" -}}
@@ -29,7 +31,11 @@ matchExpressions:
 {{- end }}
 {{- end -}}
 
-{{/* The egress rule for DNS. A policy sees the port of the server's pod, which is 5353 on OpenShift. Usage: root */}}
+{{/*
+The egress rule for DNS. A NetworkPolicy matches the port of the DNS server's pod, not of its
+Service, and on OpenShift that is 5353.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.networkPolicy.dns" -}}
 - ports:
     - port: 53

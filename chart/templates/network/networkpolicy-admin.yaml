@@ -43,7 +43,10 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
-    {{- /* For a mesh's sidecar. These pods hold the Erlang cookie, so they get the brokers' rules, not the workers'. */}}
+    {{- /*
+    Extra egress, such as for a service mesh's sidecar. The admin pods hold the Erlang cookie, so
+    they get the brokers' extra rules, not the workers'.
+    */}}
     {{- with $policy.egress.broker }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -29,7 +29,9 @@ spec:
         - port: 25672 # Erlang distribution
     {{- range $purpose, $peers := $policy.from }}
     {{- $ports := include "rabbitmq-workers.networkPolicy.ports" (dict "root" $ "for" $purpose) }}
-    {{- /* An empty list would mean every peer, or every port. */}}
+    {{- /*
+    Skip a rule without peers or ports: an empty list would allow every peer, or every port.
+    */}}
     {{- if and $peers $ports }}
     - from:
         {{- toYaml $peers | nindent 8 }}

@@ -1,6 +1,6 @@
 {{/* Parts of the pods that run charts/runtime/admin: the reconciler, the guard, await, and the doctor of `helm test`. */}}
 
-{{/* Their container's image and imagePullPolicy. Usage: root */}}
+{{/* The admin container's image and imagePullPolicy. Usage: root */}}
 {{- define "rabbitmq-workers.admin.image" -}}
 {{- $image := .Values.reconciler.image -}}
 image: {{ include "rabbitmq-workers.image" (dict "root" . "image" $image "tag" (include "rabbitmq-workers.pythonTag" .)) | quote }}
@@ -8,14 +8,14 @@ imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
 {{/*
-A glob of the modules that `python3 -m admin` runs. It leaves out the guard, because a client-side `kubectl apply` copies a
-ConfigMap into an annotation, which holds only 256 KiB.
+A glob of the modules that `python3 -m admin` needs. It leaves out the guard's to keep the ConfigMap
+small: a client-side `kubectl apply` copies it into an annotation, which holds only 256 KiB.
 */}}
 {{- define "rabbitmq-workers.admin.packages" -}}
 {*,brokers/*,commands/*,common/*,reconciler/*,topology/*}
 {{- end -}}
 
-{{/* The volume with those modules. Usage: root */}}
+{{/* The volume with the modules of admin.packages. Usage: root */}}
 {{- define "rabbitmq-workers.admin.codeVolume" -}}
 - name: code
   configMap:
@@ -35,7 +35,10 @@ Usage: dict "root" $ "packages" GLOB
 {{- end }}
 {{- end -}}
 
-{{/* The `items` of that ConfigMap's volume. Usage: the same */}}
+{{/*
+The `items` of a volume that mounts the data of admin.code.
+Usage: dict "root" $ "packages" GLOB
+*/}}
 {{- define "rabbitmq-workers.admin.codeItems" -}}
 {{- range $path, $_ := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
 - key: {{ trimPrefix "admin/" $path | replace "/" "." }}
@@ -43,7 +46,10 @@ Usage: dict "root" $ "packages" GLOB
 {{- end }}
 {{- end -}}
 
-{{/* The variables that lead to the management API, as YAML. Usage: dict "root" $ "host" (a name of the Service) */}}
+{{/*
+The environment variables that tell the admin code how to reach the management API, as YAML.
+Usage: dict "root" $ "host" (a name of the Service)
+*/}}
 {{- define "rabbitmq-workers.admin.managementEnv" -}}
 {{- $facts := .root.facts -}}
 {{- if $facts.isShared -}}
@@ -64,7 +70,8 @@ MANAGEMENT_SERVER_NAME: {{ $facts.tls.serverName | default $facts.broker | quote
 {{- end -}}
 
 {{/*
-The volume sources below are optional, so that the program starts and says what is missing.
+The helpers below print sources for the projected volume `secrets`. Each source is optional, so that
+the program starts even without it, and can say what is missing.
 */}}
 
 {{/* The login and CA for an external broker, and the URL that names the workers' virtual host. Usage: root */}}
@@ -97,7 +104,7 @@ The volume sources below are optional, so that the program starts and says what 
 {{- end }}
 {{- end -}}
 
-{{/* Usage: root */}}
+{{/* The Erlang cookie. Usage: root */}}
 {{- define "rabbitmq-workers.admin.cookieSource" -}}
 {{- with .facts.auth }}
 - secret:
@@ -109,7 +116,7 @@ The volume sources below are optional, so that the program starts and says what 
 {{- end }}
 {{- end -}}
 
-{{/* Usage: dict "root" $ "role" (a key of `.facts.users`) */}}
+{{/* One user's name and password. Usage: dict "root" $ "role" (a key of `.facts.users`) */}}
 {{- define "rabbitmq-workers.admin.loginSource" -}}
 {{- with (get .root.facts.users .role).login }}
 - secret:
@@ -123,7 +130,7 @@ The volume sources below are optional, so that the program starts and says what 
 {{- end }}
 {{- end -}}
 
-{{/* Usage: root */}}
+{{/* The CA of the release's own broker, if it uses TLS. Usage: root */}}
 {{- define "rabbitmq-workers.admin.caSource" -}}
 {{- if and .Values.broker.tls.enabled .facts.tls.keys.ca }}
 - secret:

@@ -1,6 +1,13 @@
-{{/* What the reconciler reads. charts/runtime/admin/topology/desired.py and settings.py are the other end. */}}
+{{/*
+The reconciler's two input files. In charts/runtime/admin, topology/desired.py and
+common/settings.py read them.
+*/}}
 
-{{/* desired.json: the values, from which topology.py and permissions.py make RabbitMQ's definitions. Usage: root */}}
+{{/*
+desired.json: the queues, exchanges, bindings, policies and users that the broker should have. The
+reconciler turns them into RabbitMQ's definitions.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.state.desired" -}}
 {{- $queues := list -}}
 {{- range $name, $queue := .facts.queues -}}
@@ -9,7 +16,10 @@
 {{- $_ := set $entry . (get $queue .) -}}
 {{- end -}}
 {{- $own := include "rabbitmq-workers.queue.brokerKeys" (get $.Values.queues $name | default dict) | fromJsonArray -}}
-{{- /* Beside `adopt: false`, a type only says what the queue is. */ -}}
+{{- /*
+`described` tells the reconciler that the queue's entry has settings to apply. With `adopt: false`,
+`type` is not such a setting: it only states what type the existing queue has.
+*/ -}}
 {{- if not (dig "adopt" true $queue) }}{{ $own = without $own "type" }}{{ end -}}
 {{- if without $own "adopt" "vhost" "bindings" }}{{ $_ := set $entry "described" true }}{{ end -}}
 {{- if and (has $name $.facts.ownImageQueues) (not $.facts.isShared) }}{{ $_ := set $entry "consumedByOwnImage" true }}{{ end -}}
@@ -18,7 +28,7 @@
 {{- $queues = append $queues $entry -}}
 {{- end -}}
 
-{{- /* The entry of a built-in exchange only has its bindings. */ -}}
+{{- /* Don't declare the built-in amq.* exchanges. Their entries only add bindings. */ -}}
 {{- $exchanges := list -}}
 {{- range $name, $exchange := .Values.exchanges -}}
 {{- if not (hasPrefix "amq." $name) }}{{ $exchanges = append $exchanges (set (omit $exchange "bindings") "name" $name) }}{{ end -}}
@@ -29,7 +39,10 @@
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
 
-{{- /* What decides the permissions of a worker's user, and which queues get delay queues. */ -}}
+{{- /*
+From these entries the reconciler derives the permissions of each worker's user, and which queues
+get delay queues.
+*/ -}}
 {{- $workers := list -}}
 {{- range .facts.workers -}}
 {{- $worker := pick . "role" "user" "vhost" "queues" -}}
@@ -44,7 +57,10 @@
 {{- end -}}
 {{- $workers = append $workers $worker -}}
 {{- else if .values.user -}}
-{{- /* Never for the shared user: anyone who may declare a queue may delete it. */ -}}
+{{- /*
+A worker with `framework: none` may declare its queues, but only as a user of its own. The shared
+`worker` user never gets that permission, because it also allows deleting the queue.
+*/ -}}
 {{- $workers = append $workers (set $worker "role" "own-image") -}}
 {{- end -}}
 {{- end -}}
@@ -57,7 +73,10 @@
       "username" .username
       "tags" (.tags | default list)
       "permissions" (.permissions | default dict) -}}
-{{- /* A new password restarts the reconciler, which would otherwise see the old one for another minute. */ -}}
+{{- /*
+With this checksum, a new password restarts the reconciler. Otherwise it would read the old password
+from its mounted Secret for another minute.
+*/ -}}
 {{- with .password }}{{ $_ := set $entry "checksum" (sha256sum .) }}{{ end -}}
 {{- $users = append $users (merge $entry .login) -}}
 {{- end -}}

@@ -3,7 +3,7 @@ The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/bro
 other, so it has their image, settings and certificate.
 */}}
 
-{{/* The container. Usage: dict "root" $ "values" VALUES */}}
+{{/* The tools container. Usage: dict "root" $ "values" VALUES */}}
 {{- define "rabbitmq-workers.tools.container" -}}
 - name: tools
   image: {{ include "rabbitmq-workers.broker.image" .root | quote }}
@@ -33,7 +33,11 @@ other, so it has their image, settings and certificate.
     {{- end }}
 {{- end -}}
 
-{{/* Its volumes. They are optional, because a hook may run before they exist. Usage: root */}}
+{{/*
+The tools container's volumes. The ConfigMap and the Secret are optional, because a hook may run
+before they exist.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.tools.volumes" -}}
 # In memory, because it holds the cookie.
 - name: tools

@@ -2,14 +2,19 @@
 {{- if .facts.hasReconciler -}}
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
-{{- /* Helm's last hook reports a refusal, and `--wait` starts it once this pod is ready. Argo CD has only this pod's health. */ -}}
+{{- /*
+Readiness depends on the tool. Under Helm, the await hook reports what the broker refused, and
+`--wait` starts that hook only once this pod is ready. So the pod must not wait for a match. Argo CD
+skips the hook and sees only this pod's health, so there the pod is ready only once the broker has
+matched the values.
+*/ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- if $hasTools -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
-{{- $fingerprints := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .))) -}}
+{{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .))) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
 kind: Deployment
@@ -28,7 +33,7 @@ spec:
       {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 6 }}
   template:
     metadata:
-      {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) $scope) | nindent 6 }}
+      {{- include "rabbitmq-workers.podMetadata" (merge (dict "checksums" $checksums) $scope) | nindent 6 }}
     spec:
       {{- include "rabbitmq-workers.podSpec" $scope | nindent 6 }}
       containers:

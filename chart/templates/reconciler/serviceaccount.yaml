@@ -1,5 +1,5 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- /* Otherwise its pods use the brokers' account. */ -}}
+{{- /* With the release's own broker, the admin pods use the brokers' ServiceAccount instead. */ -}}
 {{- if .facts.isShared -}}
 apiVersion: v1
 kind: ServiceAccount

@@ -1,8 +1,15 @@
-{{/* The spec of the pod that publishes and consumes a message. It has what the worker needs to connect. Usage: SCOPE */}}
+{{/*
+The spec of the `helm test` pod that publishes and consumes a message. It copies a worker's
+settings, so that it connects as that worker does.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.test.spec" -}}
 {{- $env := include "rabbitmq-workers.test.variables" . | fromYaml -}}
 {{- $scope := merge (dict "env" $env) . -}}
-{{- /* A single pod has nothing to spread, and must fit beside the workers. */ -}}
+{{- /*
+Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
+the workers run.
+*/ -}}
 {{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .values "topologySpreadConstraints" "affinity") -}}
 {{- $_ := set $values "affinity" (omit (.values.affinity | default dict) "podAntiAffinity") -}}
 {{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "values" $values) }}
@@ -10,11 +17,11 @@ restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
 initContainers:
-  {{- /* No block devices, because their claims are left out. */}}
+  {{- /* Drop `volumeDevices`, because the claims behind them are replaced below. */}}
   {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .values.extraInitContainers) | fromYamlArray }}
   - {{ omit . "volumeDevices" | toYaml | indent 4 | trim }}
   {{- end }}
-  {{- /* Native sidecars, so that the pod ends. */}}
+  {{- /* Run extraContainers as native sidecars, so that they don't keep the pod from ending. */}}
   {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .values.extraContainers) | fromYamlArray }}
   - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
     restartPolicy: Always
@@ -30,7 +37,10 @@ containers:
   - name: consume
     {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "run") $scope) | nindent 4 }}
 volumes:
-  {{- /* A finished pod would keep a claim from being deleted, and a claim on another node would keep it from starting. */}}
+  {{- /*
+  Replace claims with empty folders, unless the worker needs their files to connect. A finished pod
+  would block a claim's deletion, and a claim on another node would keep this pod from starting.
+  */}}
   {{- range include "rabbitmq-workers.worker.volumes" . | fromYamlArray }}
   {{- $isClaim := or .persistentVolumeClaim .ephemeral }}
   {{- if and $isClaim (not (include "rabbitmq-workers.worker.needsVolume" (dict "worker" $ "name" .name))) }}
@@ -42,13 +52,17 @@ volumes:
   {{- end }}
 {{- end -}}
 
-{{/* The variables that the test sets over the worker's, as YAML. An empty one counts as unset. Usage: SCOPE */}}
+{{/*
+The variables with which the test overrides the worker's, as YAML. `workers` treats an empty
+variable as unset.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.test.variables" -}}
 MQ_QUEUE: {{ toJson .root.facts.testQueue }}
 MQ_COUNT: 1
-# A changed password may take two minutes to arrive.
+# Retry a refused login: a changed password may take two minutes to reach the broker.
 MQ_REFUSAL_GRACE: 120
-# The worker's own Secret or env may set these.
+# Clear these, in case the worker's own Secret or env sets them.
 MQ_CH: ""
 MQ_QUEUES: ""
 MQ_SOURCE: ""

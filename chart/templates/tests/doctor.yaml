@@ -24,7 +24,7 @@ spec:
   containers:
     - name: doctor
       {{- $image | nindent 6 }}
-      {{- /* A password in an existing Secret may take two minutes to arrive. */}}
+      {{- /* A changed password in an existing Secret may take two minutes to reach the broker. */}}
       command: [python3, -m, admin, doctor, --timeout, "120"]
       {{- include "rabbitmq-workers.env" (list $env (dict
             "PYTHONPATH" "/code"
@@ -43,7 +43,11 @@ spec:
           {{- $sources | nindent 10 }}
 {{- end }}
 
-{{/* On the release's own broker it logs in as the administrator, which tests that login too. Usage: root */}}
+{{/*
+The sources of the doctor's volume `secrets`. On the release's own broker, the doctor logs in as the
+administrator, which tests that login too.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.doctor.sources" -}}
 - secret:
     name: {{ .facts.fullname }}-reconciler

@@ -7,7 +7,10 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- /* A service mesh or a secret injector acts on the worker's labels and annotations. */}}
+  {{- /*
+  Copy the worker's labels and annotations, so that a service mesh or a secret injector treats this
+  pod like the worker.
+  */}}
   {{- include "rabbitmq-workers.metadata" (dict
         "root" .
         "component" "test"

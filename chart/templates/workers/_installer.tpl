@@ -3,7 +3,10 @@ A worker without an image starts from the Python image, and an init container in
 same container installs the requirements.txt of workerDefaults.code.files, with or without an image.
 */}}
 
-{{/* The variables that lead a worker to its code and packages, as JSON. Usage: SCOPE */}}
+{{/*
+Prints the variables, such as PYTHONPATH, by which a worker finds its code and packages, as JSON.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.installer.paths" -}}
 {{- $folders := list -}}
 {{- if .codeFiles }}{{ $folders = append $folders "/src" }}{{ end -}}
@@ -19,7 +22,10 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
 {{- end -}}
 
-{{- /* The worker's own search path comes before ours. Anything else that it sets replaces ours. */ -}}
+{{- /*
+If the worker's env has a PATH or PYTHONPATH as a plain string, put it before the chart's. For any
+other value of these variables, the worker's replaces the chart's.
+*/ -}}
 {{- range $name, $own := pick .values.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
 {{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
 {{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
@@ -30,7 +36,11 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- toJson $env -}}
 {{- end -}}
 
-{{/* The init container. It has the worker's variables and mounts, which may hold a proxy or a CA. Usage: SCOPE */}}
+{{/*
+The init container that installs packages. It has the worker's variables and mounts, which may
+configure a proxy or a CA.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.installer.container" -}}
 {{- $command := list "python3" "-I" "/installer/install.py" "/opt/packages" -}}
 {{- if not .hasImage }}{{ $command = append $command "--workers" }}{{ end -}}
@@ -53,7 +63,9 @@ same container installs the requirements.txt of workerDefaults.code.files, with 
 {{- end -}}
 
 {{/*
-A ConfigMap's data. toJson would leave control characters that YAML refuses, and Helm deletes the text "<no value>".
+The `data` of a ConfigMap with code files. It uses `quote`, because toJson would leave control
+characters that YAML refuses. It escapes "<no value>", because Helm deletes that text from its
+output.
 Usage: MAP of paths to texts
 */}}
 {{- define "rabbitmq-workers.codeFiles.data" -}}
@@ -63,7 +75,10 @@ data:
   {{- end }}
 {{- end -}}
 
-{{/* The items of a volume that give those keys their paths back. Usage: MAP of paths to texts */}}
+{{/*
+The `items` of a volume that mounts each key of codeFiles.data at its original path.
+Usage: MAP of paths to texts
+*/}}
 {{- define "rabbitmq-workers.codeFiles.items" -}}
 items:
   {{- range $path, $_ := . }}

@@ -7,7 +7,8 @@ updates environment variables. Only with framework none is the URL a variable, a
 Prints how a worker reaches the broker, as JSON. It is empty if the worker has its own existingSecret. Usage: SCOPE
   url                     the URL with its virtual host, and with the password unless `credentials` is set
   credentials             {secret, usernameKey, passwordKey}: the password and an optional username
-  urlFrom                 {secret, key}: where the URL is. With `url`, that is the Secret of secret.yaml
+  urlFrom                 {secret, key}: where pods read the URL. If `url` is set, this is the
+                          worker's own Secret, which secret.yaml creates
 */}}
 {{- define "rabbitmq-workers.worker.connection" -}}
 {{- $facts := .root.facts -}}
@@ -18,7 +19,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 {{- $connection = dict -}}
 
 {{- else if .root.Values.broker.enabled -}}
-{{- /* The checks report a user that doesn't exist. */ -}}
+{{- /* Fall back to `worker` for an unknown user, so that checks.login can report it. */ -}}
 {{- $user := get $facts.users .user | default $facts.users.worker -}}
 {{- $start := printf "%s://%s" $facts.listener.scheme (include "rabbitmq-workers.percentEncoded" $user.username) -}}
 {{- $address := printf "%s:%v%s" $facts.broker $facts.listener.port (include "rabbitmq-workers.vhostPath" .vhost) -}}
@@ -53,33 +54,37 @@ Prints the workers' TLS settings as JSON. Both fields are empty if the system's 
 {{- define "rabbitmq-workers.clientTls" -}}
 {{- $external := .Values.externalBroker.tls -}}
 {{- $keys := $external.secretKeys -}}
-{{- $authority := $external.existingSecret -}}
-{{- $login := and $keys.certificate $external.existingSecret -}}
+{{- $caSecret := $external.existingSecret -}}
+{{- $clientSecret := and $keys.certificate $external.existingSecret -}}
 {{- $serverName := $external.serverName -}}
 {{- if .Values.broker.enabled -}}
 {{- $tls := .Values.broker.tls -}}
 {{- $keys = .facts.tls.keys -}}
-{{- $authority = and $tls.enabled .facts.tls.server -}}
-{{- $login = and $tls.enabled $tls.verifyClients .facts.tls.client -}}
+{{- $caSecret = and $tls.enabled .facts.tls.server -}}
+{{- $clientSecret = and $tls.enabled $tls.verifyClients .facts.tls.client -}}
 {{- $serverName = .facts.tls.serverName -}}
 {{- end -}}
 {{- $env := dict -}}
 {{- $sources := list -}}
-{{- if and $authority $keys.ca -}}
+{{- if and $caSecret $keys.ca -}}
 {{- $_ := set $env "MQ_TLS_CA" "/run/secrets/broker-tls/ca.crt" -}}
 {{- $items := list (dict "key" $keys.ca "path" "ca.crt") -}}
-{{- $sources = append $sources (dict "secret" (dict "name" $authority "items" $items)) -}}
+{{- $sources = append $sources (dict "secret" (dict "name" $caSecret "items" $items)) -}}
 {{- end -}}
-{{- if $login -}}
+{{- if $clientSecret -}}
 {{- $env = merge $env (dict "MQ_TLS_CERT" "/run/secrets/broker-tls/tls.crt" "MQ_TLS_KEY" "/run/secrets/broker-tls/tls.key") -}}
 {{- $items := list (dict "key" $keys.certificate "path" "tls.crt") (dict "key" $keys.key "path" "tls.key") -}}
-{{- $sources = append $sources (dict "secret" (dict "name" $login "items" $items)) -}}
+{{- $sources = append $sources (dict "secret" (dict "name" $clientSecret "items" $items)) -}}
 {{- end -}}
 {{- if $serverName }}{{ $_ := set $env "MQ_TLS_SERVER_NAME" $serverName }}{{ end -}}
 {{- dict "env" $env "sources" $sources | toJson -}}
 {{- end -}}
 
-{{/* Prints something if the worker's env names a certificate or a login on this volume. Usage: dict "worker" SCOPE "name" NAME */}}
+{{/*
+Prints a non-empty string if the worker's env points to a certificate or a login on the named
+volume. The test pod and the CronJobs keep such a volume.
+Usage: dict "worker" SCOPE "name" NAME
+*/}}
 {{- define "rabbitmq-workers.worker.needsVolume" -}}
 {{- $values := .worker.values -}}
 {{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}

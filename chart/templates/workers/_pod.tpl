@@ -2,14 +2,14 @@
 {{- define "rabbitmq-workers.worker.template" -}}
 {{- $scope := merge (dict "configMap" (include "rabbitmq-workers.componentName" .)) . -}}
 
-{{- /* A new password restarts no pod. */ -}}
+{{- /* Remove the password before hashing the URL, so that a new password restarts no pod. */ -}}
 {{- $address := regexReplaceAll "(//[^:@/]*):[^@/]*@" (.connection.url | default "") "${1}@" -}}
-{{- $fingerprints := dict "configmap" (include "rabbitmq-workers.worker.settings" .) "address" $address -}}
-{{- with .codeFiles }}{{ $_ := set $fingerprints "code-files" . }}{{ end -}}
-{{- if not .hasImage }}{{ $_ := set $fingerprints "installer" .root.facts.installer.checksum }}{{ end -}}
+{{- $checksums := dict "configmap" (include "rabbitmq-workers.worker.settings" .) "address" $address -}}
+{{- with .codeFiles }}{{ $_ := set $checksums "code-files" . }}{{ end -}}
+{{- if not .hasImage }}{{ $_ := set $checksums "installer" .root.facts.installer.checksum }}{{ end -}}
 
 metadata:
-  {{- include "rabbitmq-workers.podMetadata" (merge (dict "fingerprints" $fingerprints) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.podMetadata" (merge (dict "checksums" $checksums) .) | nindent 2 }}
 spec:
   {{- include "rabbitmq-workers.podSpec" . | nindent 2 }}
   {{- if .isJob }}
@@ -53,7 +53,11 @@ spec:
     {{- include "rabbitmq-workers.worker.volumes" . | trim | nindent 4 }}
 {{- end -}}
 
-{{/* The probes of a worker's container. With framework none, only those whose check is in the values. Usage: SCOPE */}}
+{{/*
+The probes of a worker's container. With `framework: none` there are no default handlers, so only
+the probes that have a handler in the values remain.
+Usage: SCOPE
+*/}}
 {{- define "rabbitmq-workers.worker.probes" -}}
 {{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
 {{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
@@ -85,7 +89,10 @@ workingDir: /src
 {{- $secret := .values.existingSecret }}
 {{- $url := dict }}
 {{- with and (not .hasFramework) .connection.urlFrom }}
-{{- /* Through envFrom where possible, because env would silently override a URL in the worker's own envFrom. */}}
+{{- /*
+With `framework: none`, MQ_URL is a variable. Pass it through envFrom where possible: an entry in
+`env` would silently override an MQ_URL from the worker's own envFrom.
+*/}}
 {{- if and $.connection.url (not (hasKey $.values.env "MQ_URL")) }}
 {{- $secret = .secret }}
 {{- else }}

@@ -11,7 +11,10 @@ backoffSeconds: []
 maxMessagesPerProcess: 0
 {{- end -}}
 
-{{/* Prints an option's variable: batchWaitSeconds is MQ_BATCH_WAIT. Usage: KEY */}}
+{{/*
+Prints the name of an option's environment variable, such as MQ_BATCH_WAIT for batchWaitSeconds.
+Usage: KEY
+*/}}
 {{- define "rabbitmq-workers.worker.variable" -}}
 MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
 {{- end -}}
@@ -34,7 +37,10 @@ MQ_SHUTDOWN_TIMEOUT: {{ sub $values.terminationGracePeriodSeconds 5 | quote }}
 MQ_SECRETS_DIR: /run/secrets/rabbitmq
 MQ_HEARTBEAT: {{ toJson $values.heartbeatSeconds | quote }}
 MQ_CONNECT_TIMEOUT: {{ toJson $values.connectTimeoutSeconds | quote }}
-{{- /* Outlasts a password rotation, which reaches brokers and workers at different times. */}}
+{{- /*
+Retry a refused login for long enough to outlast a password rotation, which reaches brokers and
+workers at different times.
+*/}}
 MQ_REFUSAL_GRACE: "180"
 {{- /* `workers wait` waits for this queue. */}}
 {{- if eq (len .queues) 1 }}
@@ -64,7 +70,10 @@ MQ_HANDLER: {{ quote $values.handler }}
 {{- end }}
 {{- end -}}
 
-{{/* Prints a queue's entry in MQ_QUEUES, which overrides the decorator, as JSON. Usage: dict "worker" SCOPE "name" NAME */}}
+{{/*
+Prints a queue's entry in MQ_QUEUES as JSON. Its settings override those of the handler's decorator.
+Usage: dict "worker" SCOPE "name" NAME
+*/}}
 {{- define "rabbitmq-workers.worker.queueEntry" -}}
 {{- $root := .worker.root -}}
 {{- $entry := dict -}}
@@ -75,10 +84,16 @@ MQ_HANDLER: {{ quote $values.handler }}
 {{- if eq (dig .name "arguments" "x-single-active-consumer" false $root.facts.queues | toJson) "true" -}}
 {{- $_ := set $entry "MQ_SINGLE_ACTIVE_CONSUMER" true -}}
 {{- end -}}
-{{- /* Only NAME.dead has no description. Its messages have nowhere else to go. */ -}}
+{{- /*
+The only consumed queue that `.facts.queues` lacks is a dead-letter queue, NAME.dead. Retry its
+messages forever, because they have nowhere else to go.
+*/ -}}
 {{- if not (hasKey $root.facts.queues .name) }}{{ $_ := set $entry "MQ_RETRIES" -1 }}{{ end -}}
 {{- end -}}
-{{- /* The worker's `env` describes a queue whose policy the user has replaced. */ -}}
+{{- /*
+A variable in the worker's `env` wins over what the chart derived above. Users need that when they
+have replaced the queue's policy with their own.
+*/ -}}
 {{- range $variable, $_ := .worker.values.env }}{{ $_ := unset $entry $variable }}{{ end -}}
 
 {{- $queue := get .worker.root.Values.queues .name | default dict -}}
@@ -89,8 +104,10 @@ MQ_HANDLER: {{ quote $values.handler }}
 {{- end -}}
 
 {{/*
-Prints {exchange, routingKey} as JSON: where the broker dead-letters a queue's messages to, so that a consumer sends its
-annotated copies there too. It is empty for the queue NAME.dead, the consumer's default. Usage: dict "root" $ "name" NAME
+Prints a queue's dead-letter target as JSON: {exchange, routingKey}. A consumer publishes failed
+messages itself, with the error attached, and must send them where the broker would. The result is
+empty if the target is the queue NAME.dead, which is the consumer's default.
+Usage: dict "root" $ "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.deadLetterTarget" -}}
 {{- $queue := get .root.facts.queues .name | default dict -}}
@@ -104,8 +121,11 @@ annotated copies there too. It is empty for the queue NAME.dead, the consumer's 
 {{- $exchange = dig "arguments" "x-dead-letter-exchange" $exchange $queue | toString -}}
 {{- $routingKey = dig "arguments" "x-dead-letter-routing-key" $routingKey $queue | toString -}}
 
-{{- /* NAME.dead is an exchange and a queue, so a user who may read one and write to the other could unbind them. Copies go
-       straight to the queue, unless the exchange has more destinations. */ -}}
+{{- /*
+Publish straight to the queue NAME.dead, unless the exchange of that name has other bindings.
+Permissions go by name, so a user who may write to that exchange and read that queue could also
+unbind them.
+*/ -}}
 {{- $isDefault := and $hasDeadLetterQueue (eq $exchange $dead) -}}
 {{- range .root.facts.bindings }}{{ if eq .source $exchange }}{{ $isDefault = false }}{{ end }}{{ end -}}
 

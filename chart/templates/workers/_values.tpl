@@ -8,8 +8,10 @@ queue source rate kind maxUnconfirmed maxBody
 {{- end -}}
 
 {{/*
-Sets a worker's `values`: what it sets itself, merged over workerDefaults. A plain merge would mix alternatives, such as two
-handlers of one probe, so the worker's choice first removes the shared one. Usage: {root, role, own}
+Sets a worker's `values`: its own values, merged over workerDefaults. A plain merge would mix
+settings that exclude each other, such as two handlers of one probe. So where the worker makes its
+own choice, the conflicting default is removed first.
+Usage: {root, role, own}
 */}}
 {{- define "rabbitmq-workers.worker.mergeValues" -}}
 {{- $own := deepCopy .own -}}
@@ -26,16 +28,21 @@ handlers of one probe, so the worker's choice first removes the shared one. Usag
 {{- if kindIs "invalid" (index $own $key) }}{{ $_ := unset $own $key }}{{ end -}}
 {{- end -}}
 
-{{- /* The shared digest would select the shared image, whatever the repository is. */ -}}
+{{- /*
+A worker with its own repository inherits nothing of the default image. An inherited digest would
+select the default image, whatever the repository is.
+*/ -}}
 {{- if dig "image" "repository" "" $own -}}
 {{- $_ := set $defaults "image" (dict "registry" "" "tag" "" "digest" "" "pullPolicy" "IfNotPresent") -}}
 {{- end -}}
 
-{{- /* A worker has one login. */ -}}
+{{- /*
+`user` and `existingSecret` each provide the login, so setting one cancels the other's default.
+*/ -}}
 {{- if $own.user }}{{ $_ := set $defaults "existingSecret" "" }}{{ end -}}
 {{- if $own.existingSecret }}{{ $_ := set $defaults "user" "" }}{{ end -}}
 
-{{- /* Only a Deployment scales. */ -}}
+{{- /* A Job inherits neither autoscaling nor a disruption budget. */ -}}
 {{- if eq ($own.kind | default $defaults.kind) "Job" -}}
 {{- $_ := set $defaults.autoscaling "type" "none" -}}
 {{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}

@@ -6,7 +6,10 @@ own image may have no shell, so it runs on the Python image. Usage: SCOPE
 {{- $facts := .root.facts -}}
 {{- $url := dict "secretKeyRef" (dict "name" .connection.urlFrom.secret "key" .connection.urlFrom.key) -}}
 
-{{- /* The pod may rely on the USER of its own image. That of the Python image is root, which runAsNonRoot refuses. */ -}}
+{{- /*
+If the pod sets no runAsUser, give this container the admin pods' user. The worker's image may have
+a non-root USER, but the Python image runs as root, which runAsNonRoot refuses.
+*/ -}}
 {{- $values := pick .values "resources" "securityContext" | deepCopy -}}
 {{- if not (hasKey (.values.podSecurityContext | default dict) "runAsUser") -}}
 {{- $user := pick ($facts.admin.podSecurityContext | default dict) "runAsUser" -}}

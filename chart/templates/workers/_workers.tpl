@@ -4,11 +4,11 @@
   component           its name and component label
   path                its values path, for error messages
   role                producer or consumer
-  own, values         the values that it sets itself; those merged over workerDefaults
+  own, values         the values that it sets itself, and the same merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
   user, connection    its key in `.facts.users`; how it reaches the broker, see _login.tpl
   image, pullPolicy   its container image
-  hasImage            whether that has `workers`; if not, it is the Python image
+  hasImage            whether it has a worker image; if not, it starts from the Python image
   hasFramework        whether it runs `workers`, and not its image's own program
   codeFiles           the files that it mounts
   installs            whether an init container installs packages
@@ -16,13 +16,16 @@
   isJob               whether it stops when its source ends
 */}}
 
-{{/* Adds the fields that follow from a worker's values alone. Usage: SCOPE */}}
+{{/* Adds to a worker the fields above that depend only on its own values. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.describe" -}}
 {{- $image := .values.image -}}
 {{- /* Flux appends +DIGEST to the chart's version. */ -}}
 {{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
 
-{{- /* A clone of the chart has only a placeholder, so its workers start from the Python image. */ -}}
+{{- /*
+In a git checkout, the default image is a placeholder without a registry: only publishing the chart
+fills that in. Workers with the placeholder start from the Python image.
+*/ -}}
 {{- $isPlaceholder := and (eq $image.repository "rabbitmq-workers") (not (or $image.registry $image.tag $image.digest)) -}}
 {{- $hasImage := or (not $isPlaceholder) (eq $image.pullPolicy "Never") -}}
 {{- if not $hasImage -}}
@@ -47,7 +50,10 @@
       "isJob" (eq (.values.kind | default "") "Job")) -}}
 {{- end -}}
 
-{{/* Sets each worker's `vhost`, and prints those of their queues as JSON. Usage: root */}}
+{{/*
+Sets each worker's `vhost`, and prints the virtual host of each of their queues as JSON.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.workers.assignVhosts" -}}
 {{- /* NAME.dead is in the virtual host of NAME. */ -}}
 {{- $deadVhosts := dict -}}
@@ -72,12 +78,16 @@
 {{- toJson $vhosts -}}
 {{- end -}}
 
-{{/* Prints what to set if nodes cannot pull the shared image. In a clone, a tag or digest may lack a registry. Usage: root */}}
+{{/*
+Prints an error message if nodes can't pull the image of workerDefaults. That happens in a git
+checkout, if the user sets a tag or digest but no registry.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.missingImage" -}}
 {{- $image := "" -}}
 {{- range .facts.workers -}}
-{{- $isShared := and .hasImage (not .own.image) -}}
-{{- if and $isShared (not (contains "/" .image)) (ne .pullPolicy "Never") }}{{ $image = .image }}{{ end -}}
+{{- $usesDefaultImage := and .hasImage (not .own.image) -}}
+{{- if and $usesDefaultImage (not (contains "/" .image)) (ne .pullPolicy "Never") }}{{ $image = .image }}{{ end -}}
 {{- end -}}
 {{- with $image -}}
 workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that value, or load the image onto every node and set workerDefaults.image.pullPolicy to Never, or remove workerDefaults.image to run without one

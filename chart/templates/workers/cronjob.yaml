@@ -1,18 +1,21 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range $name, $schedule := .Values.schedules }}
-{{- /* The checks report a queue without a consumer. */}}
+{{- /* Skip a schedule whose queue has no consumer: checks.schedules reports it. */}}
 {{- with get $.facts.consumers (.queue | default "") }}
 {{- $worker := first . }}
 {{- $timeZone := $schedule.timeZone | default "Etc/UTC" }}
 {{- $cronJob := include "rabbitmq-workers.schedule.name" (list $ $name) }}
 
-{{- /* The pod that publishes a tick has a consumer's image, login and nodes, but neither its code nor its secrets. */}}
+{{- /*
+The pod only publishes the schedule's message. It has the image, login and node settings of the
+queue's consumer, but neither its code nor its other secrets.
+*/}}
 {{- $values := omit $worker.values "envFrom" "topologySpreadConstraints" }}
 {{- $_ := set $values "affinity" (pick ($values.affinity | default dict) "nodeAffinity") }}
 {{- $_ := set $values "resources" $.facts.resources.reconciler }}
 {{- $_ := set $values "serviceAccount" (set (deepCopy $values.serviceAccount) "automount" false) }}
 
-{{- /* Only what it takes to install `workers` and to connect. */}}
+{{- /* Keep only the variables and volumes needed to install `workers` and to connect. */}}
 {{- $env := pick (include "rabbitmq-workers.worker.settings" $worker | fromYaml) "MQ_APP_ID" "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" }}
 {{- range $name, $value := $values.env }}
 {{- if regexMatch "^(MQ_|PIP_|SSL_CERT_|(PYTHON)?PATH$|(?i:https?|no)_(?i:proxy)$)" $name }}{{ $_ := set $env $name $value }}{{ end }}
@@ -29,7 +32,10 @@
 {{- $scope := dict "values" $values "codeFiles" dict "installs" (not $worker.hasImage) }}
 {{- $scope = merge $scope (omit $worker "values" "codeFiles" "installs") }}
 {{- $volumes := include "rabbitmq-workers.worker.volumes" $scope }}
-{{- /* The volumes have the login of this Secret. Its other keys are the app's. */}}
+{{- /*
+Don't pass existingSecret through envFrom. The volumes above already have its login, and its other
+keys belong to the application.
+*/}}
 {{- $_ := unset $values "existingSecret" }}
 {{- $job := dict "JOB_NAME" (dict "fieldRef" (dict "fieldPath" "metadata.labels['job-name']")) }}
 ---

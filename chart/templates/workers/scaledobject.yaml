@@ -34,13 +34,15 @@ spec:
         {{- if $keda.managementUrl }}
         host: {{ $keda.managementUrl | quote }}
         {{- else if $.facts.isShared }}
-        {{- /* Without a URL here, the TriggerAuthentication has the Secret's. */}}
+        {{- /*
+        Without this value, KEDA gets the URL from the Secret, through the TriggerAuthentication.
+        */}}
         {{- with $.Values.externalBroker.management.url }}
         host: {{ trimSuffix "/" . | trimSuffix "/api" | printf "%s/" | quote }}
         {{- end }}
         vhostName: {{ include "rabbitmq-workers.externalVhost" $ | quote }}
         {{- else }}
-        {{- /* KEDA is in another namespace. */}}
+        {{- /* Use the full host name, because KEDA runs in another namespace. */}}
         {{- $host := printf "%s.%s.svc.%s" $.facts.broker $.Release.Namespace $.Values.clusterDomain }}
         host: {{ printf "%s://%s:%v%s/" $.facts.management.scheme $host $.facts.management.number $.facts.management.path | quote }}
         vhostName: {{ quote $worker.vhost }}
