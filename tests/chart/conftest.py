@@ -25,7 +25,10 @@ def render_with(render: Render) -> Render:
 
 @pytest.fixture
 def install(monkeypatch: pytest.MonkeyPatch) -> RenderOptions:
-    """Give an install on an empty cluster. As on a real one, lists have a resourceVersion."""
+    """Return options for an install on an empty cluster.
+
+    Lists get a resourceVersion, by which the chart recognizes a real cluster.
+    """
     as_list = fake_api._as_list
     version = {"metadata": {"resourceVersion": "1"}}
     monkeypatch.setattr(fake_api, "_as_list", lambda *args: {**as_list(*args), **version})

@@ -1,4 +1,4 @@
-"""A name that YAML reads as a number stays a text, as Kubernetes refuses any other."""
+"""A name that looks like a number is rendered as a string, because Kubernetes requires one."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ import pytest
 from chartproof import RenderOptions
 from tests.chart.support.rendering import Render
 
-# What Kubernetes reads as a number and as a truth value, each a name that it allows.
-NUMBER, TRUTH = "1e3", "true"
+# Valid Kubernetes names that YAML reads as a number and as a boolean unless they are quoted.
+NUMBER, BOOLEAN = "1e3", "true"
 
 
 def types(body: Any, path: str = "") -> Iterator[tuple[str, type]]:
-    """Yield the type of each scalar with its path, which has no names and no places in lists."""
+    """Yield each scalar's dotted path, without list indexes, and its type."""
     if isinstance(body, dict):
         for key, value in body.items():
             yield from types(value, f"{path}.{key}")
@@ -26,8 +26,8 @@ def types(body: Any, path: str = "") -> Iterator[tuple[str, type]]:
         yield path, type(body)
 
 
-def made_here(name: str, worker: str) -> dict[str, Any]:
-    """Give `name` to all that the release makes, or asks the cluster for."""
+def created_objects(name: str, worker: str) -> dict[str, Any]:
+    """Return values that use `name` for what the release creates, and for classes and issuers."""
     pod = {"priorityClassName": name, "serviceAccount": {"name": name}}
     autoscaling = {"type": "keda", "keda": {"authentication": name}}
     return {
@@ -58,8 +58,8 @@ def made_here(name: str, worker: str) -> dict[str, Any]:
     }
 
 
-def there_already(name: str, _: str) -> dict[str, Any]:
-    """Give `name` to all that can be there before the release, and to the keys of Secrets."""
+def existing_objects(name: str, _: str) -> dict[str, Any]:
+    """Return values that use `name` for existing Secrets and claims, and for the Secrets' keys."""
     keys = ("username", "workerUsername", "scalerUsername", "erlangCookie")
     passwords = ("password", "workerPassword", "scalerPassword")
     return {
@@ -88,8 +88,8 @@ def there_already(name: str, _: str) -> dict[str, Any]:
     }
 
 
-def elsewhere(name: str, _: str) -> dict[str, Any]:
-    """Give `name` to the Secret of an external broker and its keys."""
+def external_broker(name: str, _: str) -> dict[str, Any]:
+    """Return values that use `name` for an external broker's Secret and its keys."""
     keys = dict.fromkeys(("ca", "certificate", "key"), name)
     return {
         "broker": {"enabled": False},
@@ -101,7 +101,7 @@ def elsewhere(name: str, _: str) -> dict[str, Any]:
     }
 
 
-@pytest.mark.parametrize("values", [made_here, there_already, elsewhere])
+@pytest.mark.parametrize("values", [created_objects, existing_objects, external_broker])
 def test_a_name_that_reads_as_a_number_stays_a_text(
     render: Render, values: Callable[[str, str], dict[str, Any]]
 ) -> None:
@@ -112,4 +112,4 @@ def test_a_name_that_reads_as_a_number_stays_a_text(
             each for manifest in release.manifests for each in types(manifest.body, manifest.kind)
         }
 
-    assert found(NUMBER, TRUTH) - found("name", "worker") == set()
+    assert found(NUMBER, BOOLEAN) - found("name", "worker") == set()

@@ -1,4 +1,4 @@
-"""Every object of every case is one that Kubernetes takes, in a namespace that takes little."""
+"""Every object of every case is valid for Kubernetes, even under PodSecurity "restricted"."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def release(request: pytest.FixtureRequest, chart: Chart) -> Release:
 
 @pytest.mark.parametrize("version", [OLDEST, NEWEST])
 def test_kubernetes_knows_every_field(release: Release, version: str) -> None:
-    """test_parity.py asks kubeconform for a second opinion."""
+    """test_parity.py also checks the objects with kubeconform."""
     schemas = schemas_for(parse_version(version))
     for manifest in release.manifests:
         if not custom_resources.is_custom(manifest):
@@ -48,7 +48,7 @@ def test_custom_resources_have_no_field_that_their_definitions_lack(release: Rel
 def test_every_object_fits_the_annotation_of_a_client_side_apply(release: Release) -> None:
     for manifest in release.manifests:
         text = json.dumps(manifest.body, separators=(",", ":"))
-        # Go writes each of these as an escape of six bytes.
+        # Go's JSON encoder writes each of <, > and & as an escape of six bytes.
         size = len(text) + 5 * sum(map(text.count, "<>&"))
         assert size < ANNOTATION_BYTES - SPARE_BYTES, f"{manifest.kind}/{manifest.name}"
 
@@ -59,7 +59,7 @@ def test_pods_meet_pod_security_restricted(release: Release) -> None:
     ] == []
 
 
-def test_no_pod_gets_a_token_or_a_root_file_system_to_write_on(release: Release) -> None:
+def test_no_pod_gets_a_token_or_a_writable_root_file_system(release: Release) -> None:
     for name, pod in pod_specs(release):
         account = release.all_values.get(name.rpartition("-")[2], {}).get("serviceAccount", {})
         assert pod["automountServiceAccountToken"] is account.get("automount", False)
@@ -76,7 +76,7 @@ def test_pods_run_as_a_service_account_that_the_release_makes_or_the_values_name
         each.get("serviceAccount", {}) for each in (*components, *values["workers"].values())
     ]
     there = {each.get("name") or "default" for each in accounts if not each.get("create", True)}
-    # A Job before an upgrade runs before the upgrade makes an account for it.
+    # Pre-upgrade hooks run before Helm creates the release's ServiceAccounts.
     before = {
         it.name for it in release.of_kind("Job") if "pre-" in it.annotations.get("helm.sh/hook", "")
     }
@@ -123,7 +123,7 @@ def test_failed_sync_leaves_no_hook_config_map_for_its_retry_to_lose(release: Re
         assert (policy == "HookFailed") is manifest.is_hook
 
 
-def test_nothing_asks_for_rights_in_the_api(release: Release) -> None:
+def test_release_has_no_rbac_objects(release: Release) -> None:
     kinds = {manifest.kind for manifest in release.manifests}
     assert not kinds & {"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}
 

@@ -1,4 +1,4 @@
-"""What other linters say of every case: nothing, or what tests/chart/waived-checks.yaml waives."""
+"""Other linters find nothing in any case, except what waived-checks.yaml accepts."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ each_case = pytest.mark.parametrize("case", CASES)
 
 @dataclass(frozen=True)
 class Remark:
-    """Something that kube-score would have otherwise; `about` is a container or a component."""
+    """One finding of kube-score. `about` names a container or a component."""
 
     check: str
     says: str
@@ -83,7 +83,7 @@ def remarks(case: str) -> Sequence[Remark]:
 
 
 def waives(waiver: dict[str, Any], case: str, remark: Remark) -> bool:
-    """Tell whether a waiver is for a remark about a case."""
+    """Return whether a waiver covers a finding in a case."""
     says = waiver["says"] if isinstance(waiver["says"], list) else [waiver["says"]]
     switch = waiver.get("unless", "").split(".")
     is_off = not dig(values_of(case), *switch)
@@ -123,7 +123,7 @@ def test_every_waiver_has_a_reason_and_is_needed(waiver: dict[str, Any]) -> None
 def test_helms_strict_lint_says_nothing(helm: Program, case: str, tmp_path: Path) -> None:
     values = tmp_path / "values.yaml"
     values.write_text(yaml.safe_dump(CASES[case].values))
-    # Built from their modules the two take themselves to be made for an older Kubernetes.
+    # Built from source, both Helm versions default to an old Kubernetes version.
     command: Words = [helm.path(), "lint", CHART, "--strict", "-f", values]
     command += [f"--kube-version={NEWEST}.0"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)

@@ -1,4 +1,4 @@
-"""What the package says of itself, and what is in it."""
+"""The packaged chart's Artifact Hub annotations and files."""
 
 from __future__ import annotations
 

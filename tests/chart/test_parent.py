@@ -1,4 +1,4 @@
-"""The chart as a part of another chart, twice: neither of the two is in the way of the other."""
+"""The chart as a subchart. Two aliases of it in one parent don't conflict."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ REGISTRY = "registry.example.com:5000"
 
 
 def with_aliases(chart: Chart, folder: Path, *aliases: str) -> Chart:
-    """Write a chart that has this one under several names."""
+    """Write a parent chart that includes this chart under each alias."""
     shutil.copytree(chart.path, folder / "charts" / chart.name)
     parts = [
         {"name": chart.name, "version": "*-0", "alias": alias, "condition": f"{alias}.enabled"}
@@ -34,7 +34,7 @@ def with_aliases(chart: Chart, folder: Path, *aliases: str) -> Chart:
 
 @pytest.fixture
 def parent(chart: Chart, tmp_path: Path) -> Release:
-    """Render a chart that has this one under two names, and says where images are."""
+    """Render a parent chart with two aliases of this chart, and a global image registry."""
     values = {
         "global": {"imageRegistry": REGISTRY},
         "orders": {"enabled": True, "producer": {"queue": "orders"}},
@@ -52,7 +52,7 @@ def parent(chart: Chart, tmp_path: Path) -> Release:
         ("orders", ALIASES),
     ],
 )
-def test_any_aliases_make_names_that_kubernetes_takes_and_no_two_share(
+def test_any_aliases_give_valid_and_unique_names(
     chart: Chart, tmp_path: Path, release: str, aliases: tuple[str, str]
 ) -> None:
     rendered = render_chart(
@@ -78,7 +78,7 @@ def test_no_two_objects_have_one_name(parent: Release) -> None:
     }
 
 
-def test_neither_selects_pods_of_the_other(parent: Release) -> None:
+def test_neither_alias_selects_pods_of_the_other(parent: Release) -> None:
     for manifest in (*parent.of_kind("Deployment"), *parent.of_kind("StatefulSet")):
         labels = manifest.body["spec"]["selector"]["matchLabels"]
         assert f"-{labels['app.kubernetes.io/name']}-" in manifest.name
@@ -89,22 +89,20 @@ def test_neither_selects_pods_of_the_other(parent: Release) -> None:
     assert queues == {"orders": "orders", "bills": "test"}
 
 
-def test_both_take_images_from_where_the_parent_says(parent: Release) -> None:
+def test_both_aliases_use_the_global_image_registry(parent: Release) -> None:
     images = {each["image"] for _, pod in pod_specs(parent) for each in containers(pod)}
     assert images
     assert all(image.startswith(f"{REGISTRY}/") for image in images)
 
 
 @pytest.mark.parametrize("given", [None, {"imageRegistry": None, "imagePullSecrets": None}])
-def test_what_a_parent_leaves_empty_for_all_its_charts_is_not_given(
-    render: Render, given: dict[str, None] | None
-) -> None:
-    """`imageRegistry:` with nothing behind it is null."""
+def test_null_global_values_count_as_unset(render: Render, given: dict[str, None] | None) -> None:
+    """In YAML, `imageRegistry:` without a value is null."""
     assert render({"global": given}).of_kind("StatefulSet")
 
 
-def test_an_entry_of_a_map_is_taken_out_by_null(render: Render) -> None:
-    """As a file of values does to what one before it has."""
+def test_null_removes_an_entry_of_a_map(render: Render) -> None:
+    """A later values file uses null to remove an entry that an earlier file added."""
     gone = {"queues": "a", "exchanges": "b", "policies": "c", "users": "d", "workers": "e"}
     values = {kind: {name: None} for kind, name in gone.items()}
     pinned = {"broker": {"auth": {"password": "p", "workerPassword": "w", "erlangCookie": "c"}}}

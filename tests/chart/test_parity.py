@@ -27,7 +27,8 @@ each_case = pytest.mark.parametrize("values", CASES, ids=lambda path: path.stem,
 def helm_template(helm: Program, values: Path, *options: str) -> str:
     """Return what `helm template` prints for the chart with a values file.
 
-    That is without the annotation that only the `helm` command gets, which test_hooks.py checks.
+    It drops the hook-output-log-policy annotation, which the chart adds only under the `helm`
+    command. test_hooks.py checks that annotation.
     """
     command: Words = [helm.path(), "template", "release-name", CHART, "-f", values, *options]
     printed = subprocess.run(command, check=True, capture_output=True, text=True).stdout
@@ -64,7 +65,7 @@ def test_helm_4_prints_the_same_objects_in_the_same_order(
 def test_helm_3_prints_the_same_objects_as_chartproof_for_each_case(
     values: Path, rendered: list[object]
 ) -> None:
-    # Built from its module, Helm 3 takes itself to be made for Kubernetes 1.20.
+    # Built from source, Helm 3 defaults to Kubernetes 1.20.
     printed = helm_template(HELM3, values, f"--kube-version={NEWEST}")
     assert rendered == documents(printed)
 
@@ -78,7 +79,7 @@ def test_kubeconform_accepts_every_object_of_every_case(
     schema = kubernetes_schemas() / folder / "{{ .ResourceKind }}{{ .KindSuffix }}.json"
     for name, release in releases.items():
         (tmp_path / f"{name}.yaml").write_text(str(release))
-    # Kinds that Kubernetes lacks have a test of their own, against their definitions.
+    # test_objects.py checks custom resources against their CRDs.
     objects = [each for release in releases.values() for each in release.manifests]
     custom = [each.kind for each in objects if custom_resources.is_custom(each)]
     command: Words = [

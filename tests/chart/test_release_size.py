@@ -22,7 +22,7 @@ from tests.chart.support.rendering import Render
 # Helm's Secrets are up to 4% above the estimate: see tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96
 CODE_BYTES = 445 * KIB
-"""What the most code that is accepted adds to the Secret, and 10 KiB for other values."""
+"""What the largest accepted code adds to the Secret, plus 10 KiB for other values."""
 FILE_CHARACTERS = 8000
 
 
@@ -43,7 +43,10 @@ CONTENTS: dict[str, Callable[[], str]] = {
     "chinese.py": lambda: "".join(chr(0x4E00 + 80 * byte) for byte in noise()),
     "words.txt": lambda: "".join(f"{ascii_lowercase}  \n\n"[byte % 30] for byte in noise()),
 }
-"""By the end of their files' names. Modules cost the most, since the syntax check has a copy."""
+"""Sample contents, by the suffix of their file names.
+
+Python modules take the most room, because the syntax check has another copy of them.
+"""
 
 
 def as_files(text: str, kind: str) -> dict[str, str]:

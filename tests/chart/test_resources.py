@@ -1,4 +1,4 @@
-"""One size can be set alone, and the defaults fit a namespace's rules."""
+"""A request or limit can be set alone, and the defaults fit a LimitRange or a quota."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from devcluster import CHART
 from tests.admin.pod import pod_spec
 from tests.chart.broker.test_broker import configuration
 from tests.chart.support.pods import containers, pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.docs.guide import read_page, section
 
@@ -42,8 +42,8 @@ def test_free_disk_limit_is_at_most_2gi_and_holds_four_write_ahead_logs(
 def test_volume_too_small_for_the_free_disk_limit_is_refused_with_a_size_that_fits(
     render_with: Render,
 ) -> None:
-    (fault,) = faults(render_with, "broker.persistence.size=921Mi")
-    assert "use at least 922Mi" in fault
+    (refusal,) = refusals(render_with, "broker.persistence.size=921Mi")
+    assert "use at least 922Mi" in refusal
     assert render_with("broker.persistence.size=922Mi").manifests
 
 
@@ -130,9 +130,9 @@ def test_broker_requests_its_memory_limit_unless_the_request_is_set(
 def test_quantity_with_a_wrong_unit_is_refused_with_the_right_spelling(
     render_with: Render, path: str, key: str, quantity: str, spelling: str
 ) -> None:
-    fault = faults(render_with, f"{path}.resources.{key}={quantity}")[-1]
-    assert fault.startswith(f"{path}.resources.{key} is {quantity}, which means")
-    assert spelling in fault.partition("write")[2]
+    refusal = refusals(render_with, f"{path}.resources.{key}={quantity}")[-1]
+    assert refusal.startswith(f"{path}.resources.{key} is {quantity}, which means")
+    assert spelling in refusal.partition("write")[2]
 
 
 @pytest.mark.parametrize(
@@ -154,10 +154,10 @@ def test_misspelled_limits_are_refused_since_helm_3_would_drop_them(
 def test_hpa_that_kubernetes_would_refuse_is_refused_before_the_deployment_shrinks(
     render: Render, minimum: int
 ) -> None:
-    (fault,) = faults(
+    (refusal,) = refusals(
         render, {"consumer": {"autoscaling": {"type": "hpa", "minReplicas": minimum}}}
     )
-    assert fault.startswith(f"consumer.autoscaling.minReplicas is {minimum}, ")
+    assert refusal.startswith(f"consumer.autoscaling.minReplicas is {minimum}, ")
 
 
 def test_guides_values_for_a_quota_give_every_container_a_cpu_limit(render: Render) -> None:

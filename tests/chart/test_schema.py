@@ -14,8 +14,9 @@ from chartproof import Chart, ValuesError, load_values
 from tests.chart.support.rendering import Render
 
 ROOT = Path(__file__).parents[2]
-# For a parent chart's condition, the library subchart, and the entries of `workers`.
-OF_OTHERS = {"enabled", "runtime", "workerDefaults.role"}
+# Schema keys that values.yaml doesn't have: a parent chart's condition, the library subchart, and
+# `role`, which is for the entries of `workers`.
+ONLY_IN_SCHEMA = {"enabled", "runtime", "workerDefaults.role"}
 # values.yaml lists their keys once, under workerDefaults.
 INHERITING = ("producer.", "consumer.")
 MARKER_AND_TYPE = re.compile(r"^-- (\(\w+\) )?")
@@ -48,7 +49,7 @@ def keys_of_schema(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]
 
 
 def comments_of_values(text: str) -> dict[str, str]:
-    """Give the `# --` comment of every key of values.yaml by the key's path, "" for none."""
+    """Return the `# --` comment of each key in values.yaml by its path, or "" if it has none."""
     lines = text.splitlines()
 
     def comment_above(line: int) -> str:
@@ -80,7 +81,7 @@ def comments(chart: Chart) -> dict[str, str]:
 
 
 def is_free(path: str, schema: dict[str, dict[str, Any]]) -> bool:
-    """Tell whether a key is the user's own, inside a map such as resources."""
+    """Return whether a key is inside a free-form map, such as `resources`."""
     parent = path.rpartition(".")[0]
     return bool(parent) and schema.get(parent, {}).get("additionalProperties") is not False
 
@@ -96,7 +97,7 @@ def test_every_key_of_the_schema_is_a_value(
 ) -> None:
     optional = (*INHERITING, "queueDefaults.")  # values.yaml shows only what has a default.
     missing = {key for key in schema.keys() - comments.keys() if not key.startswith(optional)}
-    assert missing == OF_OTHERS
+    assert missing == ONLY_IN_SCHEMA
 
 
 def test_every_value_is_described_and_the_schema_says_the_same(
@@ -118,9 +119,9 @@ def test_a_typo_anywhere_fails_with_its_path(
 ) -> None:
     strict = [key for key, node in schema.items() if node.get("additionalProperties") is False]
     for path in ("", *(f"{key}." for key in strict)):
-        with pytest.raises(ValuesError) as fault:
+        with pytest.raises(ValuesError) as refusal:
             render(load_values(sets=[f"{path}tpyo=1"]))
-        assert f"{path}tpyo" in str(fault.value)
+        assert f"{path}tpyo" in str(refusal.value)
 
 
 @pytest.mark.parametrize(
@@ -167,9 +168,9 @@ def test_a_typo_anywhere_fails_with_its_path(
     ],
 )
 def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render_with(expression)
-    assert expression.partition("=")[0] in str(fault.value)
+    assert expression.partition("=")[0] in str(refusal.value)
 
 
 @pytest.mark.parametrize(
@@ -230,10 +231,10 @@ def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str)
 def test_conflicting_values_and_invalid_names_fail_with_what_is_expected(
     render_with: Render, sets: str, error: str
 ) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render_with(sets)
-    assert error in str(fault.value)
-    assert "hunter2" not in str(fault.value)
+    assert error in str(refusal.value)
+    assert "hunter2" not in str(refusal.value)
 
 
 @pytest.mark.parametrize(
@@ -279,7 +280,7 @@ def test_a_quantity_is_any_that_kubernetes_knows(render: Render, quantity: str) 
 
 
 @pytest.mark.parametrize("expression", ["global.theirs=1", "enabled=true"])
-def test_what_a_parent_chart_passes_is_let_through(render_with: Render, expression: str) -> None:
+def test_values_from_a_parent_chart_are_accepted(render_with: Render, expression: str) -> None:
     assert render_with(expression).manifests
 
 

@@ -13,7 +13,7 @@ import pytest
 from chartproof import Chart, Release, RenderOptions, merge
 from chartproof import render as render_chart
 from tests.chart.support.pods import container
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 BROKER = "release-name-rabbitmq-workers-broker"
@@ -27,7 +27,7 @@ PINNED = {
 
 @pytest.fixture
 def next_version(chart: Chart, tmp_path: Path) -> Chart:
-    """Give the chart under a later version, for a later RabbitMQ, with nothing else changed."""
+    """Return a copy of the chart with only a later version and a later RabbitMQ."""
     folder = tmp_path / "chart"
     shutil.copytree(chart.path, folder)
     file = folder / "Chart.yaml"
@@ -37,7 +37,7 @@ def next_version(chart: Chart, tmp_path: Path) -> Chart:
 
 
 def immutable(release: Release) -> Iterator[tuple[str, Any]]:
-    """Give what Kubernetes does not let an upgrade change, by object."""
+    """Yield each object's name with its immutable fields."""
     for manifest in release.of_kind("Deployment"):
         yield manifest.name, manifest.body["spec"]["selector"]
     for manifest in release.of_kind("StatefulSet"):
@@ -47,7 +47,7 @@ def immutable(release: Release) -> Iterator[tuple[str, Any]]:
 
 
 def pod_templates(release: Release) -> dict[str, Any]:
-    """Return the pod templates by the object they are in."""
+    """Return each pod template, by the name of its object."""
     return {
         manifest.name: manifest.body["spec"]["template"]
         for kind in ("Deployment", "StatefulSet")
@@ -78,7 +78,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
 @pytest.mark.parametrize(
     ("change", "restarted"),
     [
-        # Brokers and workers follow a password while they run; a cookie they cannot.
+        # Running brokers and workers pick up a new password. A cookie is read only at startup.
         ({"broker": {"auth": {"workerPassword": "new"}}}, {"reconciler"}),
         ({"broker": {"auth": {"password": "new"}}}, {"reconciler"}),
         ({"broker": {"auth": {"erlangCookie": "c"}}}, set()),
@@ -101,7 +101,7 @@ def test_a_new_version_restarts_only_what_gets_another_image(
     ],
     ids=lambda given: str(sorted(given) if isinstance(given, set) else given),
 )
-def test_a_change_restarts_those_it_concerns(
+def test_change_restarts_only_the_affected_pods(
     render: Render, change: dict[str, Any], restarted: set[str]
 ) -> None:
     before, after = pod_templates(render(PINNED)), pod_templates(render(merge(PINNED, change)))
@@ -158,8 +158,8 @@ def test_switch_to_or_from_an_existing_claim_is_refused_with_its_risk(
     render: Render, before: str, after: str
 ) -> None:
     upgrade = upgrade_of(render(persistence(existingClaim=before)))
-    (fault,) = faults(render, persistence(existingClaim=after), upgrade)
-    assert "starts without its messages" in fault
+    (refusal,) = refusals(render, persistence(existingClaim=after), upgrade)
+    assert "starts without its messages" in refusal
 
 
 def test_a_size_that_kubernetes_rewrites_in_thousandths_is_unchanged(render: Render) -> None:
@@ -170,8 +170,8 @@ def test_a_size_that_kubernetes_rewrites_in_thousandths_is_unchanged(render: Ren
 
 
 def test_a_storage_class_cannot_be_unset(render: Render) -> None:
-    (fault,) = faults(render, {}, upgrade_of(render(persistence(storageClass="fast"))))
-    assert 'the volumes were created with "fast"' in fault
+    (refusal,) = refusals(render, {}, upgrade_of(render(persistence(storageClass="fast"))))
+    assert 'the volumes were created with "fast"' in refusal
 
 
 @pytest.mark.parametrize(
@@ -181,8 +181,8 @@ def test_a_storage_class_cannot_be_unset(render: Render) -> None:
 def test_only_a_broker_that_is_down_may_get_another_node_name(
     render: Render, before: dict[str, Any], after: dict[str, Any]
 ) -> None:
-    (fault,) = faults(render, after, upgrade_of(render(before)))
-    assert fault.startswith("clusterDomain or broker.env.RABBITMQ_NODENAME would rename the node")
+    (refusal,) = refusals(render, after, upgrade_of(render(before)))
+    assert refusal.startswith("clusterDomain or broker.env.RABBITMQ_NODENAME would rename the node")
     assert render(after, upgrade_of(render(before), ready=0)).manifests
 
 

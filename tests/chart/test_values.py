@@ -14,7 +14,7 @@ import pytest
 from chartproof import Chart, RenderOptions, ValuesError, load_values
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.test_parent import with_aliases
 from tests.chart.test_schema import keys_of_schema
@@ -98,8 +98,8 @@ def test_null_key_renders_like_missing_key(render: Render, path: str) -> None:
 
 def test_policy_with_only_null_keys_is_refused(render: Render) -> None:
     policy = {"pattern": ".*", "definition": {"max-length": None}}
-    (fault,) = faults(render, {"policies": {"cap": policy}})
-    assert fault.endswith("set policies.cap to null")
+    (refusal,) = refusals(render, {"policies": {"cap": policy}})
+    assert refusal.endswith("set policies.cap to null")
 
 
 def test_administrator_with_colon_in_existing_secret_is_refused(render: Render) -> None:
@@ -107,8 +107,8 @@ def test_administrator_with_colon_in_existing_secret_is_refused(render: Render) 
     data = dict.fromkeys(keys, base64.b64encode(b"ops:admin").decode())
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}, "data": data}
     options = RenderOptions(objects=(json.dumps(secret),))
-    (fault,) = faults(render, {"broker": {"auth": {"existingSecret": "mine"}}}, options)
-    assert fault.startswith('the username in broker.auth.existingSecret is "ops:admin"')
+    (refusal,) = refusals(render, {"broker": {"auth": {"existingSecret": "mine"}}}, options)
+    assert refusal.startswith('the username in broker.auth.existingSecret is "ops:admin"')
 
 
 def test_amqp_user_with_colon_is_accepted(render_with: Render) -> None:
@@ -118,9 +118,9 @@ def test_amqp_user_with_colon_is_accepted(render_with: Render) -> None:
 
 @pytest.mark.parametrize("watermark", ["90", "60Mi", "1%"])
 def test_watermark_below_idle_memory_is_refused(render: Render, watermark: str) -> None:
-    (fault,) = faults(render, {"broker": {"memoryWatermark": watermark}})
-    assert fault.startswith(f"broker.memoryWatermark is {watermark}")
-    assert "such as 60%" in fault
+    (refusal,) = refusals(render, {"broker": {"memoryWatermark": watermark}})
+    assert refusal.startswith(f"broker.memoryWatermark is {watermark}")
+    assert "such as 60%" in refusal
 
 
 def test_pull_secret_in_both_lists_is_listed_once(render: Render) -> None:

@@ -1,10 +1,10 @@
-# What kube-score finds in the chart's cases and is left as it is, each with the reason.
+# The findings of kube-score that we accept in the chart's cases, each with its reason.
 #   check     kube-score's id
-#   says      what it says about it
-#   about     the containers it is about, or the components where it is not about containers; all if
+#   says      kube-score's message, or a list of messages
+#   about     the containers to waive it for, or the components for a check of pods; all if
 #             not given
-#   unless    a value that takes the waiver away from the cases that have it on
-# A waiver that no case needs is a fault too.
+#   unless    the path of a value; the waiver doesn't apply to cases that turn it on
+# A waiver that no case needs fails the tests.
 - check: container-resources
   says: CPU limit is not set
   reason: >-

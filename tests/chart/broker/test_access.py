@@ -18,7 +18,7 @@ from rabbitmq_workers import Publisher, RefusedError
 from rabbitmq_workers.address import Address
 from rabbitmq_workers.settings import load_connection
 from tests.chart.support.pods import helm_test_pod
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 from tests.chart.support.workers import pod, queue_settings, settings
@@ -71,7 +71,7 @@ def broker(installed: Release) -> Iterator[ChartBroker]:
 
 
 def may(broker: ChartBroker, user: str, method: str, *arguments: object) -> bool:
-    """Call a method of a channel as a user whose password is its name."""
+    """Call a channel's method as `user`, whose password equals the username."""
     with broker.connection(user, user) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
@@ -270,7 +270,7 @@ def test_entry_of_workers_with_user_does_not_inherit_a_secret(
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         (
             {"users": {"shop": {}, "crm": {}}, "consumer": {"user": "shp"}},
@@ -295,6 +295,6 @@ def test_entry_of_workers_with_user_does_not_inherit_a_secret(
         ),
     ],
 )
-def test_unusable_user_is_refused(render: Render, values: dict[str, Any], fault: str) -> None:
-    (found,) = faults(render, values)
-    assert found.startswith(fault)
+def test_unusable_user_is_refused(render: Render, values: dict[str, Any], refusal: str) -> None:
+    (found,) = refusals(render, values)
+    assert found.startswith(refusal)

@@ -1,4 +1,4 @@
-"""What the broker is told: its memory, its cluster, its queues."""
+"""The broker's rendered configuration: memory, clustering and queues."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.chart.support.rendering import Render
 
 
 def configuration(release: Release) -> dict[str, str]:
-    """Return the lines of the broker's conf.d, later files over earlier ones."""
+    """Return the settings in the broker's conf.d. Later files override earlier ones."""
     files = release.get("ConfigMap", "broker").body["data"]
     text = "\n".join(files[name] for name in sorted(files) if name.endswith(".conf"))
     return dict(re.findall(r"^([\w.]+) = (.*)$", text, re.MULTILINE))
@@ -114,7 +114,7 @@ def test_node_name_uses_the_headless_service(release: Release) -> None:
     names = [variable["name"] for variable in broker["env"]]
     node = next(v["value"] for v in broker["env"] if v["name"] == "RABBITMQ_NODENAME")
     assert node == f"rabbit@$(POD_NAME).{headless.name}.$(POD_NAMESPACE).svc.cluster.local"
-    # Kubernetes fills in only what stands further up.
+    # Kubernetes expands $(NAME) only for variables that come earlier in the list.
     assert max(names.index("POD_NAME"), names.index("POD_NAMESPACE")) < names.index(
         "RABBITMQ_NODENAME"
     )

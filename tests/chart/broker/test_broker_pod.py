@@ -1,4 +1,4 @@
-"""What the broker's pods can be given beside the chart's own: probes, ports, definitions."""
+"""The broker pod's probes, extra ports and Erlang settings."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from chartproof import Release
 from devcluster.host.broker import install_newest
 from tests.chart.support.pods import container
 from tests.chart.support.rendering import Render
-from tests.chart.support.running import erlang
+from tests.chart.support.running import erlang_settings
 
 MQTT = {"name": "mqtt", "port": 1883}
 BIND_TYPE = "RABBITMQ_SCHEDULER_BIND_TYPE"
@@ -58,7 +58,7 @@ def test_enabled_liveness_probe_checks_only_the_amqp_port(
 def test_broker_uses_the_ip_family_of_its_pod(
     release: Release, tmp_path: Path, addresses: str, family: str, listens: str
 ) -> None:
-    broker, tools, *others = erlang(release, tmp_path, addresses)
+    broker, tools, *others = erlang_settings(release, tmp_path, addresses)
     assert broker.split()[:2] == tools.split()[:2] == ["-proto_dist", f"{family}_tcp"]
     assert ("replica_ip_address_family inet6" in broker) == (family == "inet6")
     assert others == [listens, f"{tmp_path}/inetrc" if family == "inet6" else ""]
@@ -67,7 +67,7 @@ def test_broker_uses_the_ip_family_of_its_pod(
 def test_broker_offers_refused_dead_letters_again_after_five_seconds(
     release: Release, tmp_path: Path
 ) -> None:
-    broker, *_ = erlang(release, tmp_path, "10.0.0.1")
+    broker, *_ = erlang_settings(release, tmp_path, "10.0.0.1")
     assert " -rabbit dead_letter_worker_publisher_confirm_timeout 5000 " in broker
 
 

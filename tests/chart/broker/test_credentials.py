@@ -1,4 +1,4 @@
-"""One password, the same wherever it stands, and readable wherever it is read."""
+"""How passwords and the Erlang cookie are generated, kept and passed to the pods."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from chartproof.chart.rendering.manifest import Manifest
 from rabbitmq_workers.address import parse_address
 from tests.admin.pod import mounted
 from tests.chart.support.pods import containers, pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
@@ -48,7 +48,7 @@ def test_workers_log_in_with_the_password_of_the_brokers_secret(
     assert url.hostname == release.get("Service", "broker").name
 
 
-def test_generated_password_stands_in_one_secret_that_the_reconciler_mounts(render: Render) -> None:
+def test_generated_password_is_in_one_secret_that_the_reconciler_mounts(render: Render) -> None:
     # `secretKeys` only describe an existing Secret.
     renamed = {"secretKeys": {"password": "other"}}
     release = render({"broker": {"auth": renamed}, "users": {"shop": {}}})
@@ -146,7 +146,7 @@ def test_existing_secret_gives_the_reconciler_its_logins_and_the_broker_only_the
         ("http://u:p@one/", False),
     ],
 )
-def test_the_chart_lets_through_the_addresses_that_workers_can_use(
+def test_chart_accepts_exactly_the_urls_that_workers_can_parse(
     render: Render, url: str, usable: bool
 ) -> None:
     values = {"broker": {"enabled": False}, "externalBroker": {"url": url}}
@@ -154,13 +154,13 @@ def test_the_chart_lets_through_the_addresses_that_workers_can_use(
         given = secret(render(values), "consumer")["MQ_URL"]
         assert len(parse_address(given).hosts) == 1 + given.count(",")
     else:
-        (fault,) = faults(render, values)
-        assert "externalBroker.url is not of the form" in fault
+        (refusal,) = refusals(render, values)
+        assert "externalBroker.url is not of the form" in refusal
         with pytest.raises(ValueError, match="expected amqp://"):
             parse_address(url)
 
 
-def test_the_user_and_password_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
+def test_external_brokers_login_can_come_from_a_secret(render: Render) -> None:
     external = {"url": "amqps://broker.example.com/v", "existingSecret": "theirs"}
     release = render({"broker": {"enabled": False}, "externalBroker": external})
     assert secret(release, "consumer") == {"MQ_URL": "amqps://broker.example.com/v"}
@@ -169,7 +169,7 @@ def test_the_user_and_password_of_an_external_broker_may_stand_in_a_secret(rende
     assert files["MQ_PASSWORD"] == ("theirs", "password")
 
 
-def test_a_secret_with_a_password_alone_leaves_the_user_in_the_address(render: Render) -> None:
+def test_secret_with_only_a_password_keeps_the_username_in_the_url(render: Render) -> None:
     external = {"url": "amqps://shop@broker.example.com/", "existingSecret": "theirs"}
     release = render({"broker": {"enabled": False}, "externalBroker": external})
     assert secret(release, "consumer") == {"MQ_URL": "amqps://shop@broker.example.com/"}
@@ -183,7 +183,7 @@ def test_a_secret_with_a_password_alone_leaves_the_user_in_the_address(render: R
     assert optional == {"MQ_URL": False, "MQ_USERNAME": True, "MQ_PASSWORD": False}
 
 
-def test_the_whole_address_of_an_external_broker_may_stand_in_a_secret(render: Render) -> None:
+def test_external_brokers_whole_url_can_come_from_a_secret(render: Render) -> None:
     external = {"existingSecret": "theirs", "secretKeys": {"url": "uri"}}
     release = render({"broker": {"enabled": False}, "externalBroker": external})
     assert release.of_kind("Secret") == []
@@ -205,7 +205,7 @@ def test_a_workers_own_secret_replaces_the_charts_for_all_its_containers(
 
 
 @pytest.mark.parametrize("worker", ["producer", "consumer"])
-def test_a_login_is_files_and_no_variable_so_that_a_running_worker_can_read_it_anew(
+def test_login_is_mounted_as_files_so_that_a_running_worker_can_reload_it(
     release: Release, worker: str
 ) -> None:
     pod = release.get("Deployment", worker).body["spec"]["template"]["spec"]
@@ -217,16 +217,16 @@ def test_a_login_is_files_and_no_variable_so_that_a_running_worker_can_read_it_a
         assert "subPath" not in mount
 
 
-def test_an_existing_secret_without_a_key_is_refused_with_those_it_has(render: Render) -> None:
+def test_existing_secret_without_a_key_is_refused_with_the_keys_it_has(render: Render) -> None:
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
     data = {"rabbitmq-password": "YQ==", "erlang-cookie": "YQ==", "worker-password": "YQ=="}
     options = RenderOptions(objects=(json.dumps({**secret, "data": data}),))
     auth: dict[str, object] = {"existingSecret": "mine"}
-    (fault,) = faults(render, {"broker": {"auth": auth}}, options=options)
+    (refusal,) = refusals(render, {"broker": {"auth": auth}}, options=options)
     assert (
-        "mine, which has no key password: add it, or set broker.auth.secretKeys.password" in fault
+        "mine, which has no key password: add it, or set broker.auth.secretKeys.password" in refusal
     )
-    assert "rabbitmq-password" in fault
+    assert "rabbitmq-password" in refusal
     auth["secretKeys"] = {"password": "rabbitmq-password"}
     assert render({"broker": {"auth": auth}}, options=options).manifests
 
@@ -236,7 +236,7 @@ ELSEWHERE = {"enabled": False}
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         (
             {"broker": {"tls": CERTIFICATE}},
@@ -263,19 +263,19 @@ ELSEWHERE = {"enabled": False}
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
-def test_pods_are_not_made_to_wait_for_a_key_that_a_secret_has_not_got(
-    render: Render, values: dict[str, Any], fault: str
+def test_tls_or_external_secret_without_a_needed_key_is_refused(
+    render: Render, values: dict[str, Any], refusal: str
 ) -> None:
-    """One of a public authority has no ca.crt."""
+    """The Secret has no ca.crt, like one with a certificate from a public CA."""
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
     data = {"tls.crt": "YQ==", "tls.key": "YQ==", "other-name": "YQ=="}
     options = RenderOptions(objects=(json.dumps({**secret, "data": data}),))
-    (found,) = faults(render, values, options=options)
-    assert fault in found
+    (found,) = refusals(render, values, options=options)
+    assert refusal in found
     assert "other-name" in found
 
 
-def test_nothing_that_others_may_read_is_made_from_a_secret(render: Render) -> None:
+def test_only_secrets_depend_on_the_cookie(render: Render) -> None:
     def public(cookie: str) -> list[object]:
         auth = {"password": "a", "workerPassword": "b", "erlangCookie": cookie}
         release = render({"broker": {"auth": auth}})
@@ -284,7 +284,7 @@ def test_nothing_that_others_may_read_is_made_from_a_secret(render: Render) -> N
     assert public("letmein") == public("other")
 
 
-def as_kept(manifest: Manifest) -> str:
+def as_stored(manifest: Manifest) -> str:
     """Return a Secret as the API server gives it back."""
     data = {
         key: b64encode(text.encode()).decode() for key, text in manifest.body["stringData"].items()
@@ -292,9 +292,9 @@ def as_kept(manifest: Manifest) -> str:
     return json.dumps({**manifest.body, "data": data})
 
 
-def test_an_upgrade_keeps_the_passwords_that_were_made(render: Render) -> None:
+def test_upgrade_keeps_the_generated_passwords(render: Render) -> None:
     first = render()
-    kept = as_kept(first.get("Secret", "broker"))
+    kept = as_stored(first.get("Secret", "broker"))
     again = render(options=RenderOptions(is_upgrade=True, objects=(kept,)))
     assert secret(again, "broker") == secret(first, "broker")
 
@@ -305,19 +305,19 @@ def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> Non
 
     running = render(values("old"))
     objects = (
-        as_kept(running.get("Secret", "broker")),
+        as_stored(running.get("Secret", "broker")),
         json.dumps(running.get("StatefulSet", "broker").body),
     )
     options = RenderOptions(is_upgrade=True, objects=objects)
     assert render(values("old"), options=options).manifests
-    (fault,) = faults(render, values("new"), options=options)
-    assert "broker.auth.erlangCookie differs" in fault
+    (refusal,) = refusals(render, values("new"), options=options)
+    assert "broker.auth.erlangCookie differs" in refusal
 
 
 def upgrade_from_generated(render: Render, name: str, **metadata: object) -> RenderOptions:
     """Describe three brokers with a generated Secret, and a Secret `name` with another cookie."""
     running = render({"broker": {"replicas": 3}})
-    generated = json.loads(as_kept(running.get("Secret", "broker")))
+    generated = json.loads(as_stored(running.get("Secret", "broker")))
     generated["metadata"].update(metadata)
     data = {**generated["data"], "erlang-cookie": "b3RoZXI="}
     other = {**generated, "metadata": {"name": name}, "data": data}
@@ -332,8 +332,8 @@ def test_switch_to_a_secret_that_would_stop_a_broker_is_refused(
     render: Render, name: str, message: str
 ) -> None:
     values = {"broker": {"auth": {"existingSecret": name}}}
-    (fault,) = faults(render, values, options=upgrade_from_generated(render, "mine"))
-    assert message in fault
+    (refusal,) = refusals(render, values, options=upgrade_from_generated(render, "mine"))
+    assert message in refusal
 
 
 @pytest.mark.parametrize(
@@ -358,8 +358,8 @@ def test_switch_to_a_missing_secret_passes_only_if_extra_objects_bring_it(
     options = upgrade_from_generated(render, "mine")
     assert render(naming("release-name-new"), options).manifests
 
-    (fault,) = faults(render, naming("release-name"), options=options)
-    assert "there is no such Secret" in fault
+    (refusal,) = refusals(render, naming("release-name"), options=options)
+    assert "there is no such Secret" in refusal
 
 
 def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render: Render) -> None:
@@ -368,17 +368,15 @@ def test_naming_the_generated_secret_is_refused_until_helm_would_keep_it(render:
     annotations = {"meta.helm.sh/release-name": RenderOptions().release}
 
     options = upgrade_from_generated(render, "mine", annotations=annotations)
-    (fault,) = faults(render, values, options=options)
-    assert "runbooks.md#keep-the-generated-secret" in fault
+    (refusal,) = refusals(render, values, options=options)
+    assert "runbooks.md#keep-the-generated-secret" in refusal
 
     annotations["helm.sh/resource-policy"] = "keep"
     assert render(values, upgrade_from_generated(render, "mine", annotations=annotations)).manifests
 
 
 @pytest.mark.parametrize("pull_secret", ["regcred", {"name": "regcred"}], ids=str)
-def test_a_pull_secret_is_given_by_its_name_in_either_form(
-    render: Render, pull_secret: object
-) -> None:
+def test_pull_secret_can_be_a_name_or_a_map(render: Render, pull_secret: object) -> None:
     given = {"global": {"imagePullSecrets": [pull_secret]}, "imagePullSecrets": ["own"]}
     for _, pod in pod_specs(render(given)):
         assert pod["imagePullSecrets"] == [{"name": "regcred"}, {"name": "own"}]

@@ -1,4 +1,4 @@
-"""Queues are led by all brokers alike, on three real ones."""
+"""Queue leaders spread evenly over three real brokers."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ while True:
 
 @contextmanager
 def on_ipv6(release: Release, folder: Path) -> Iterator[None]:
-    """Run PODS, which know each other only by IPv6 addresses. The tests' Kubernetes has none."""
+    """Run PODS on a network with only IPv6 addresses, which the tests' Kubernetes lacks."""
     with NetworkNamespaces(list(PODS)) as network, ExitStack() as running:
         addresses = {pod: network.add_ipv6_address(pod) for pod in PODS}
         hosts = ["::1 localhost"]

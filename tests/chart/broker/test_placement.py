@@ -1,4 +1,4 @@
-"""Where brokers run, what they keep their data on, and what else is put into their pods."""
+"""The brokers' scheduling, volumes and Services, and what the values add to their pods."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 
 from chartproof import Release, RenderOptions
 from tests.chart.support.pods import container
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 Values = dict[str, Any]
@@ -39,20 +39,18 @@ def pod(release: Release) -> dict[str, Any]:
         ("hard", "requiredDuringSchedulingIgnoredDuringExecution"),
     ],
 )
-def test_brokers_keep_apart_as_strictly_as_they_are_told(
-    render: Render, preset: str, rule: str
-) -> None:
+def test_anti_affinity_follows_the_preset(render: Render, preset: str, rule: str) -> None:
     apart = {"preset": preset, "topologyKey": "topology.kubernetes.io/zone"}
     found = pod(render(broker(replicas=3, podAntiAffinity=apart)))["affinity"]["podAntiAffinity"]
     assert list(found) == [rule]
     assert '"topologyKey": "topology.kubernetes.io/zone"' in json.dumps(found)
 
 
-def test_brokers_that_may_share_a_node_have_no_affinity(render: Render) -> None:
+def test_anti_affinity_preset_none_sets_no_affinity(render: Render) -> None:
     assert "affinity" not in pod(render(broker(replicas=3, podAntiAffinity={"preset": "none"})))
 
 
-def test_a_spread_counts_the_brokers_unless_it_says_whom(render: Render) -> None:
+def test_spread_constraint_selects_the_brokers_by_default(render: Render) -> None:
     rule = {"maxSkew": 1, "topologyKey": "zone", "whenUnsatisfiable": "DoNotSchedule"}
     own = {**rule, "labelSelector": {"matchLabels": {"a": "b"}}}
     release = render(broker(topologySpreadConstraints=[rule, own]))
@@ -61,7 +59,7 @@ def test_a_spread_counts_the_brokers_unless_it_says_whom(render: Render) -> None
     assert second == own
 
 
-def test_what_a_pod_may_say_about_its_place_reaches_it(render: Render) -> None:
+def test_priority_class_host_aliases_and_dns_config_reach_the_pod(render: Render) -> None:
     said = {
         "priorityClassName": "messaging",
         "hostAliases": [{"ip": "10.0.0.1", "hostnames": ["ldap"]}],
@@ -70,38 +68,38 @@ def test_what_a_pod_may_say_about_its_place_reaches_it(render: Render) -> None:
     assert said.items() <= pod(render(broker(**said))).items()
 
 
-def test_a_budget_leaves_a_majority_and_can_be_left_out(render: Render) -> None:
+def test_disruption_budget_must_keep_a_majority_and_can_be_disabled(render: Render) -> None:
     budget = render(broker(replicas=5, podDisruptionBudget={"maxUnavailable": 2}))
     assert budget.get("PodDisruptionBudget", "broker").body["spec"]["maxUnavailable"] == 2
     none = render(broker(replicas=5, podDisruptionBudget={"enabled": False}))
     assert none.of_kind("PodDisruptionBudget") == []
-    (fault,) = faults(render, broker(replicas=5, podDisruptionBudget={"maxUnavailable": 3}))
+    (refusal,) = refusals(render, broker(replicas=5, podDisruptionBudget={"maxUnavailable": 3}))
     assert (
         "maxUnavailable is 3, but with broker.replicas 5 queues lose their quorum if more than 2"
-        in fault
+        in refusal
     )
 
 
-def test_services_are_reached_by_the_protocols_that_are_asked_for(render: Render) -> None:
+def test_ip_families_apply_to_both_services(render: Render) -> None:
     both = {"ipFamilyPolicy": "PreferDualStack", "ipFamilies": ["IPv6", "IPv4"]}
     release = render(broker(service=both))
     for name in ("broker", "broker-nodes"):
         assert both.items() <= release.get("Service", name).body["spec"].items()
 
 
-def test_a_claim_that_is_there_serves_one_broker(render: Render) -> None:
+def test_existing_claim_works_for_one_broker_only(render: Render) -> None:
     release = render(broker(persistence={"existingClaim": "mine"}))
     assert "volumeClaimTemplates" not in spec(release)
     (volume,) = (each for each in pod(release)["volumes"] if each["name"] == "data")
     assert volume["persistentVolumeClaim"] == {"claimName": "mine"}
-    (fault,) = faults(render, broker(replicas=3, persistence={"existingClaim": "mine"}))
-    assert "broker.persistence.existingClaim is set, but broker.replicas is 3" in fault
+    (refusal,) = refusals(render, broker(replicas=3, persistence={"existingClaim": "mine"}))
+    assert "broker.persistence.existingClaim is set, but broker.replicas is 3" in refusal
 
 
-def test_a_volume_whose_files_belong_to_the_broker_is_not_walked_through(render: Render) -> None:
+def test_volume_ownership_changes_only_on_root_mismatch(render: Render) -> None:
     pod = render().get("StatefulSet", "broker").body["spec"]["template"]["spec"]
     context = pod["securityContext"]
-    # Kubernetes else makes every file of the volume readable to the group, at each mount.
+    # Otherwise Kubernetes makes every file on the volume group-readable at each mount.
     assert context["fsGroupChangePolicy"] == "OnRootMismatch"
     assert context["fsGroup"] == context["runAsGroup"]
 
@@ -116,8 +114,8 @@ def test_claims_outlive_the_release_unless_told_otherwise(render: Render) -> Non
     assert spec(release)["persistentVolumeClaimRetentionPolicy"] == policy
 
 
-def present(release: Release) -> RenderOptions:
-    """Return an upgrade of a release, as Helm would see the cluster."""
+def upgrade_of(release: Release) -> RenderOptions:
+    """Return options for an upgrade in a cluster that has this release's StatefulSet."""
     body = release.get("StatefulSet", "broker").body
     # What the API server adds.
     body["spec"]["volumeClaimTemplates"][0]["spec"]["volumeMode"] = "Filesystem"
@@ -136,14 +134,14 @@ def present(release: Release) -> RenderOptions:
     ],
     ids=str,
 )
-def test_an_upgrade_that_kubernetes_would_refuse_says_the_way_out(
+def test_change_to_the_claim_template_is_refused_with_its_runbook(
     render: Render, persistence: Values, said: str
 ) -> None:
-    upgrade = present(render())
-    (fault,) = faults(render, broker(persistence=persistence), options=upgrade)
-    assert fault.startswith(f"broker.persistence{'' if said.startswith('pers') else '.'}")
-    assert said in fault
-    assert "runbooks.md#change-the-volumes" in fault
+    upgrade = upgrade_of(render())
+    (refusal,) = refusals(render, broker(persistence=persistence), options=upgrade)
+    assert refusal.startswith(f"broker.persistence{'' if said.startswith('pers') else '.'}")
+    assert said in refusal
+    assert "runbooks.md#change-the-volumes" in refusal
 
 
 @pytest.mark.parametrize(
@@ -156,12 +154,12 @@ def test_an_upgrade_that_kubernetes_would_refuse_says_the_way_out(
     ],
     ids=str,
 )
-def test_any_other_upgrade_goes_through(render: Render, values: Values) -> None:
-    assert render(values, options=present(render())).manifests
+def test_upgrade_that_keeps_the_claim_template_is_accepted(render: Render, values: Values) -> None:
+    assert render(values, options=upgrade_of(render())).manifests
 
 
 def claim(ordinal: int, size: str) -> str:
-    """Write the claim of a broker as the cluster has it."""
+    """Return a broker's PersistentVolumeClaim as JSON."""
     name = f"data-release-name-rabbitmq-workers-broker-{ordinal}"
     spec = {"resources": {"requests": {"storage": size}}}
     body = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}}
@@ -172,28 +170,28 @@ def test_larger_size_is_refused_until_claims_have_grown_and_the_statefulset_is_g
     render: Render,
 ) -> None:
     larger = broker(replicas=3, persistence={"size": "16Gi"})
-    (statefulset,) = present(render(broker(replicas=3))).objects
+    (statefulset,) = upgrade_of(render(broker(replicas=3))).objects
     small = tuple(claim(ordinal, "8Gi") for ordinal in range(3))
     large = tuple(claim(ordinal, "16Gi") for ordinal in range(3))
 
     for objects in ((statefulset, *small), (statefulset, *large), small):
-        (fault,) = faults(render, larger, RenderOptions(is_upgrade=True, objects=objects))
-        assert "size is 16Gi, but the volumes were created with 8Gi" in fault
-        assert fault.endswith("runbooks.md#grow-the-volumes")
+        (refusal,) = refusals(render, larger, RenderOptions(is_upgrade=True, objects=objects))
+        assert "size is 16Gi, but the volumes were created with 8Gi" in refusal
+        assert refusal.endswith("runbooks.md#grow-the-volumes")
 
     assert render(larger, RenderOptions(is_upgrade=True, objects=large)).manifests
 
 
 def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     half = broker(persistence={"size": "2.5Gi"})
-    options = present(render(broker(persistence={"size": "2560Mi"})))
+    options = upgrade_of(render(broker(persistence={"size": "2560Mi"})))
     assert render(half, options=options).manifests
-    (fault,) = faults(render, broker(persistence={"size": "2Gi"}), options=options)
-    assert "a volume cannot shrink; set it to 2560Mi" in fault
+    (refusal,) = refusals(render, broker(persistence={"size": "2Gi"}), options=options)
+    assert "a volume cannot shrink; set it to 2560Mi" in refusal
 
 
 @pytest.mark.parametrize(
-    ("values", "way_out"),
+    ("values", "advice"),
     [
         ({"fullnameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
         ({"nameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
@@ -201,21 +199,21 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     ids=str,
 )
 def test_an_upgrade_that_would_leave_the_messages_behind_is_refused(
-    render: Render, values: Values, way_out: str
+    render: Render, values: Values, advice: str
 ) -> None:
-    (fault,) = faults(render, values, options=present(render()))
-    assert way_out in fault
+    (refusal,) = refusals(render, values, options=upgrade_of(render()))
+    assert advice in refusal
 
 
-def test_labels_of_claims_stay_as_they_are_when_they_were_made_with_some(render: Render) -> None:
+def test_upgrade_with_unchanged_claim_labels_is_accepted(render: Render) -> None:
     labelled = broker(persistence={"labels": {"backup": "nightly"}, "storageClass": "fast"})
     release = render(labelled)
     (claim,) = spec(release)["volumeClaimTemplates"]
     assert claim["metadata"]["labels"]["backup"] == "nightly"
-    assert render(labelled, options=present(release)).manifests
+    assert render(labelled, options=upgrade_of(release)).manifests
 
 
-def test_more_of_a_pod_is_rendered_as_a_template(render: Render) -> None:
+def test_templates_in_extra_containers_and_volumes_are_evaluated(render: Render) -> None:
     name = "{{ .Release.Name }}-more"
     release = render(
         broker(
@@ -243,7 +241,7 @@ def test_extra_objects_are_maps_or_texts_with_templates(render: Render) -> None:
     assert {"release-name", "a-text"} <= names
 
 
-def test_plugins_and_advanced_settings_are_files_that_the_broker_is_told_of(
+def test_plugins_and_advanced_config_reach_the_broker_as_files(
     render: Render,
 ) -> None:
     release = render(broker(plugins=["rabbitmq_shovel"], advancedConfig="[{rabbit, []}]."))
@@ -279,11 +277,13 @@ def test_an_alias_is_a_second_name_for_the_brokers_service(render: Render) -> No
 
 
 def test_an_alias_cannot_take_the_name_of_the_brokers_service(render: Render) -> None:
-    (fault,) = faults(render, {**broker(service={"alias": "mq-broker"}), "fullnameOverride": "mq"})
-    assert fault.startswith("broker.service.alias is mq-broker, but the release already has")
+    (refusal,) = refusals(
+        render, {**broker(service={"alias": "mq-broker"}), "fullnameOverride": "mq"}
+    )
+    assert refusal.startswith("broker.service.alias is mq-broker, but the release already has")
 
 
-def test_a_service_says_what_its_type_allows(render: Render) -> None:
+def test_load_balancer_settings_reach_the_service(render: Render) -> None:
     service = {
         "type": "LoadBalancer",
         "loadBalancerClass": "example.com/internal",

@@ -9,7 +9,7 @@ import pytest
 
 from chartproof import Release, RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 BROKER = "release-name-rabbitmq-workers-broker"
@@ -70,16 +70,16 @@ def test_certificate_covers_external_service_and_alias(render: Render) -> None:
 def test_service_with_conflicting_ports_is_refused(
     render: Render, values: dict[str, Any], error: str
 ) -> None:
-    (fault,) = faults(render, service(values))
-    assert error in fault
+    (refusal,) = refusals(render, service(values))
+    assert error in refusal
 
 
 @pytest.mark.parametrize(("old", "new"), [(ALL_PORTS, ONLY_AMQP), (ONLY_AMQP, ALL_PORTS)])
 def test_upgrade_that_replaces_load_balancer_is_refused(
     render: Render, old: dict[str, Any], new: dict[str, Any]
 ) -> None:
-    (fault,) = faults(render, service(new), upgrade_from(render(service(old))))
-    assert "clients would lose its address" in fault
+    (refusal,) = refusals(render, service(new), upgrade_from(render(service(old))))
+    assert "clients would lose its address" in refusal
 
 
 @pytest.mark.parametrize(

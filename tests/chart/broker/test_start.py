@@ -1,4 +1,4 @@
-"""What the broker's container does before it becomes the broker."""
+"""What start.sh and join.sh do before RabbitMQ starts."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_each_start_writes_a_cookie_for_its_owner_alone(script: Path, tmp_path: 
             check=True,
         )
         assert (cookie.read_text(), cookie.stat().st_mode & 0o777) == (text, 0o400)
-        cookie.chmod(0o660)  # What a mount with fsGroup does to it.
+        cookie.chmod(0o660)  # A mount with fsGroup sets this mode.
 
 
 def test_broker_refuses_to_start_beside_another_nodes_data(script: Path, tmp_path: Path) -> None:
@@ -74,7 +74,7 @@ class BrokerOnContainerd2(ChartBroker):
 def test_broker_that_starts_with_1024_open_files_holds_1100_connections(release: Release) -> None:
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     with BrokerOnContainerd2(release) as broker, ExitStack() as stack:
-        # Each of pika's connections takes four files here.
+        # Each pika connection uses four file descriptors in this process.
         resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, 8192), hard))
         stack.callback(resource.setrlimit, resource.RLIMIT_NOFILE, (soft, hard))
 
@@ -128,10 +128,11 @@ def seed_of(
     members: int = 1,
     has_writers: bool = True,
 ) -> str:
-    """Run join.sh's decision, and return the last line: the seed's pod, or what it waits for.
+    """Run join.sh's choice of a seed node, and return its last line: the seed, or why it waits.
 
-    `states` has a letter for each broker: empty, running or silent. The running ones have the first
-    `members` brokers in their cluster, or are starting if that is 0. Cluster tests ask real peers.
+    `states` has a letter for each broker: e (empty), r (running) or s (silent). The running brokers
+    report the first `members` brokers as their cluster, or are still starting if `members` is 0.
+    The tests in tests/cluster use real peers instead.
     """
     home = script.parents[1]
     (script.parent / "replicas").write_text(str(len(states)))

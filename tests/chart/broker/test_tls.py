@@ -1,4 +1,4 @@
-"""With TLS on nothing of the broker is left in the clear, and whoever talks to it verifies it."""
+"""With TLS on, every listener of the broker is encrypted, and every client verifies it."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from chartproof import Release, RenderOptions, ValuesError, merge
 from rabbitmq_workers.settings import variables
 from tests.admin.pod import pod_spec
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.support.running import erlang
+from tests.chart.support.running import erlang_settings
 
 Values = dict[str, Any]
 
@@ -32,7 +32,7 @@ def tls(**values: Any) -> Values:
 
 
 def conf(release: Release) -> dict[str, str]:
-    """Return the lines of the broker's conf.d."""
+    """Return the settings in the broker's conf.d."""
     data = release.get("ConfigMap", "broker").body["data"]
     text = "\n".join(data[name] for name in sorted(data) if name.endswith(".conf"))
     return dict(re.findall(r"^([\w.]+) = (.*)$", text, re.MULTILINE))
@@ -86,8 +86,8 @@ def handshake(folder: Path, server: dict[str, str], client: dict[str, str], host
             continue
 
 
-def kept(release: Release, *names: str) -> tuple[str, ...]:
-    """Return Secrets of a release as the cluster would give them back."""
+def stored_secrets(release: Release, *names: str) -> tuple[str, ...]:
+    """Return the named Secrets of a release as JSON, in the form that the API server stores."""
     found = []
     for name in names:
         body = json.loads(json.dumps(release.get("Secret", name).body))
@@ -97,7 +97,7 @@ def kept(release: Release, *names: str) -> tuple[str, ...]:
     return tuple(found)
 
 
-def test_without_tls_nothing_of_it_is_there(release: Release) -> None:
+def test_defaults_render_nothing_about_tls(release: Release) -> None:
     assert service_ports(release) == PLAIN
     assert "ssl" not in str(conf(release))
     assert "tls" not in json.dumps(release.get("StatefulSet", "broker").body)
@@ -110,7 +110,7 @@ def test_every_listener_is_encrypted_and_the_plain_ones_are_gone(render: Render)
     assert ports == ENCRYPTED | {4369, 25672}
     lines = conf(release)
     assert lines["listeners.tcp"] == "none"
-    # Unlike management's, this one does not go by itself.
+    # Unlike the management plugin, Prometheus keeps its plaintext listener unless it is turned off.
     assert lines["prometheus.tcp.listener"] == "none"
     assert not [key for key in lines if key.startswith(("listeners.tcp.", "management.tcp"))]
     for prefix in ("ssl_options", "management.ssl", "prometheus.ssl"):
@@ -120,7 +120,7 @@ def test_every_listener_is_encrypted_and_the_plain_ones_are_gone(render: Render)
 
 
 @pytest.mark.parametrize("probe", ["startupProbe", "readinessProbe"])
-def test_probes_ask_the_listener_that_is_there(render: Render, probe: str) -> None:
+def test_probes_use_the_tls_listener(render: Render, probe: str) -> None:
     release = render(tls())
     get = broker(release)[probe]["httpGet"]
     assert (get["port"], get["scheme"]) == ("management-tls", "HTTPS")
@@ -143,13 +143,13 @@ def test_brokers_and_their_command_line_talk_over_tls(render: Render, tmp_path: 
     assert written.count("{versions, ['tlsv1.3']}") == 2
     assert "{fail_if_no_peer_cert, true}" in written
     for addresses, family in (("10.0.0.1,fd00::1", "inet"), ("fd00::1", "inet6")):
-        for arguments in erlang(release, tmp_path, addresses)[:2]:
+        for arguments in erlang_settings(release, tmp_path, addresses)[:2]:
             assert arguments.startswith(f"-proto_dist {family}_tls -ssl_dist_optfile {tmp_path}/")
             assert arguments.endswith(" own")
 
 
 def running(release: Release, replicas: int) -> RenderOptions:
-    """Return an upgrade of a release with so many brokers."""
+    """Return options for an upgrade in a cluster that runs this release with `replicas` brokers."""
     stateful = json.loads(json.dumps(release.get("StatefulSet", "broker").body))
     stateful["spec"]["replicas"] = replicas
     objects = (stateful, release.get("ConfigMap", "broker").body)
@@ -157,7 +157,7 @@ def running(release: Release, replicas: int) -> RenderOptions:
 
 
 @pytest.mark.parametrize(("before", "after"), [({}, tls()), (tls(), {})], ids=["on", "off"])
-def test_brokers_that_run_are_not_made_to_misunderstand_each_other(
+def test_switching_inter_node_tls_is_refused_while_several_brokers_run(
     render: Render, before: Values, after: Values
 ) -> None:
     three = {"broker": {"replicas": 3}}
@@ -186,11 +186,11 @@ def test_workers_verify_the_broker(render: Render, worker: str) -> None:
             assert env["MQ_TLS_CA"].startswith(mount["mountPath"])
         (volume,) = (each for each in pods[name]["volumes"] if each["name"] == "broker-tls")
         (source,) = volume["projected"]["sources"]
-        # The authority alone: no worker has the broker's key.
+        # Workers get only the CA certificate, never the broker's key.
         assert source["secret"]["items"] == [{"key": "ca.crt", "path": "ca.crt"}]
 
 
-def test_workers_show_a_certificate_where_one_is_asked_for(render: Render) -> None:
+def test_workers_present_a_certificate_if_clients_are_verified(render: Render) -> None:
     release = render(tls(verifyClients=True))
     assert conf(release)["ssl_options.verify"] == "verify_peer"
     assert conf(release)["ssl_options.fail_if_no_peer_cert"] == "true"
@@ -214,7 +214,7 @@ def test_workers_show_a_certificate_where_one_is_asked_for(render: Render) -> No
     }
 
 
-def test_what_is_asked_of_clients_is_not_asked_of_the_kubelet_and_of_browsers(
+def test_only_amqp_requires_client_certificates(
     render: Render,
 ) -> None:
     lines = conf(render(tls(verifyClients=True)))
@@ -234,7 +234,7 @@ def test_what_is_asked_of_clients_is_not_asked_of_the_kubelet_and_of_browsers(
         "fd00::1",
     ],
 )
-def test_a_generated_certificate_holds_under_every_name_and_for_both_sides(
+def test_generated_certificate_is_valid_for_every_name_as_server_and_client(
     render: Render, tmp_path: Path, host: str
 ) -> None:
     extra = ["rabbit.example.com", "10.0.0.1", "fd00::1"]
@@ -244,7 +244,7 @@ def test_a_generated_certificate_holds_under_every_name_and_for_both_sides(
     handshake(tmp_path, secret(release, "broker-tls"), secret(release, "broker-tls"), host)
 
 
-def test_a_generated_certificate_holds_under_no_other_name(render: Render, tmp_path: Path) -> None:
+def test_generated_certificate_is_valid_for_no_other_name(render: Render, tmp_path: Path) -> None:
     made = secret(render(tls()), "broker-tls")
     with pytest.raises(ssl.SSLCertVerificationError, match="not valid for"):
         handshake(tmp_path, made, made, "release-name-rabbitmq-workers-broker.other.svc")
@@ -253,21 +253,21 @@ def test_a_generated_certificate_holds_under_no_other_name(render: Render, tmp_p
 def test_an_upgrade_keeps_the_certificates(render: Render) -> None:
     first = render(tls(verifyClients=True))
     names = ("broker-ca", "broker-tls", "broker-client-tls")
-    options = RenderOptions(is_upgrade=True, objects=kept(first, *names))
+    options = RenderOptions(is_upgrade=True, objects=stored_secrets(first, *names))
     second = render(tls(verifyClients=True), options=options)
     assert [secret(second, name) for name in names] == [secret(first, name) for name in names]
 
 
-def test_a_new_name_brings_a_new_certificate_of_the_old_authority(
-    render: Render, tmp_path: Path
-) -> None:
+def test_new_name_gets_a_new_certificate_from_the_same_ca(render: Render, tmp_path: Path) -> None:
     first = render(tls())
-    options = RenderOptions(is_upgrade=True, objects=kept(first, "broker-ca", "broker-tls"))
+    options = RenderOptions(
+        is_upgrade=True, objects=stored_secrets(first, "broker-ca", "broker-tls")
+    )
     second = render(tls(extraNames=["rabbit.example.com"]), options=options)
     old, new = secret(first, "broker-tls"), secret(second, "broker-tls")
     assert new["tls.crt"] != old["tls.crt"]
     assert new["ca.crt"] == old["ca.crt"]
-    # While they restart one by one, brokers with the old and with the new one have to agree.
+    # During a rolling restart, brokers with the old and the new certificate must trust each other.
     host = release_host(second)
     handshake(tmp_path, new, old, host)
     handshake(tmp_path, old, new, host)
@@ -277,7 +277,9 @@ def test_deleting_the_brokers_secret_renews_the_ca_too_and_old_certificates_stil
     render: Render, tmp_path: Path
 ) -> None:
     first = render(tls(validityDays=10, verifyClients=True))
-    options = RenderOptions(is_upgrade=True, objects=kept(first, "broker-ca", "broker-client-tls"))
+    options = RenderOptions(
+        is_upgrade=True, objects=stored_secrets(first, "broker-ca", "broker-client-tls")
+    )
     second = render(tls(validityDays=365, verifyClients=True), options=options)
 
     for name in ("broker-tls", "broker-client-tls"):
@@ -294,14 +296,14 @@ def release_host(release: Release) -> str:
     return release.get("Service", "broker").name
 
 
-def test_a_generated_certificate_holds_for_as_long_as_it_was_asked_to(render: Render) -> None:
+def test_generated_certificate_lasts_for_validity_days(render: Render) -> None:
     made = secret(render(tls(validityDays=30)), "broker-tls")
     certificate = x509.load_pem_x509_certificate(made["tls.crt"].encode())
     lasts = certificate.not_valid_after_utc - certificate.not_valid_before_utc
     assert lasts.days == 30
 
 
-def test_the_authoritys_key_is_in_no_pod(render: Render) -> None:
+def test_no_pod_mounts_the_ca_key(render: Render) -> None:
     release = render(tls(verifyClients=True))
     authority = release.get("Secret", "broker-ca").name
     assert [name for name, pod in pod_specs(release) if authority in json.dumps(pod)] == []
@@ -336,11 +338,11 @@ def test_a_certificate_may_come_from_a_secret_with_keys_of_its_own(render: Rende
     items = {item["path"]: item["key"] for item in volume["secret"]["items"]}
     assert items == {"tls.crt": "cert.pem", "tls.key": "key.pem"}
     assert not [key for key in conf(release) if "cacertfile" in key]
-    # The system's authorities vouch for it.
+    # Without a CA in the Secret, workers use the system's CAs.
     assert "MQ_TLS_CA" not in json.dumps(release.get("Deployment", "producer").body)
 
 
-def test_whoever_verifies_the_broker_expects_the_name_of_its_certificate(render: Render) -> None:
+def test_every_client_verifies_the_configured_server_name(render: Render) -> None:
     mine = tls(source="existingSecret", existingSecret="mine", serverName="rabbit.example.com")
     values = merge(mine, {"monitoring": {"serviceMonitor": {"enabled": True}}})
     release = render(values, options=RenderOptions(is_upgrade=True))
@@ -356,19 +358,19 @@ def test_whoever_verifies_the_broker_expects_the_name_of_its_certificate(render:
     assert {each["tlsConfig"]["serverName"] for each in endpoints} == {"rabbit.example.com"}
 
 
-def test_a_name_for_the_certificate_is_for_tls_alone(render: Render) -> None:
+def test_server_name_is_ignored_without_tls(render: Render) -> None:
     release = render({"broker": {"tls": {"serverName": "rabbit.example.com"}}})
     assert "rabbit.example.com" not in str(release)
 
 
-def test_applications_are_told_the_encrypted_address(render: Render) -> None:
+def test_users_secret_has_the_amqps_url(render: Render) -> None:
     release = render(merge(tls(), {"users": {"shop": {"password": "p"}}}))
     bound = secret(release, "broker-user-shop")
     assert bound["port"] == "5671"
     assert bound["connection_string"].startswith("amqps://shop:p@")
 
 
-def test_keda_asks_over_tls_and_knows_whom_to_trust(render: Render) -> None:
+def test_keda_uses_https_and_gets_the_ca(render: Render) -> None:
     keda = {"consumer": {"autoscaling": {"type": "keda"}}}
     release = render(merge(tls(), keda))
     trigger = release.get("ScaledObject", "consumer").body["spec"]["triggers"][0]["metadata"]
@@ -384,7 +386,7 @@ def test_keda_asks_over_tls_and_knows_whom_to_trust(render: Render) -> None:
     assert "configMapTargetRef" not in str(render(keda))
 
 
-def test_workers_may_be_told_whom_to_trust_for_an_external_broker(render: Render) -> None:
+def test_workers_get_the_ca_and_server_name_of_an_external_broker(render: Render) -> None:
     external = {
         "url": "amqps://u:p@10.0.0.1/",
         "tls": {"existingSecret": "theirs", "serverName": "rabbit.example.com"},
@@ -403,7 +405,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         (
             tls(source="existingSecret", existingSecret="mine", secretKeys={"ca": ""}),
@@ -442,8 +444,6 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
     ],
     ids=str,
 )
-def test_certificates_that_nobody_has_fail_at_the_render(
-    render: Render, values: Values, fault: str
-) -> None:
-    (told,) = faults(render, values)
-    assert fault in told
+def test_conflicting_tls_values_are_refused(render: Render, values: Values, refusal: str) -> None:
+    (told,) = refusals(render, values)
+    assert refusal in told

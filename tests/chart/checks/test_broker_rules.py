@@ -1,4 +1,4 @@
-"""The few rules of RabbitMQ that the render copies. The broker judges everything else."""
+"""The few RabbitMQ rules that the chart checks itself. All others are left to the broker."""
 
 from __future__ import annotations
 

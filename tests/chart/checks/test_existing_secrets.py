@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof import RenderOptions, load_values
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 OTHER_BROKER = "amqp://anna:s3cret@elsewhere/"
@@ -32,7 +32,7 @@ def test_broker_secret_with_only_a_login_is_refused_with_the_keys_to_add(
     values: dict[str, Any] = {"broker": {"auth": {"existingSecret": "mine"}}}
     values["workerDefaults"] = {"enabled": has_workers}
 
-    assert faults(render, values, cluster_with({"username": "a", "password": "b"})) == [
+    assert refusals(render, values, cluster_with({"username": "a", "password": "b"})) == [
         f"broker.auth.existingSecret is mine, which has no key {key}: add it, with 32 random"
         " letters and digits"
         for key in ("worker-password", "erlang-cookie")
@@ -64,7 +64,7 @@ def test_broker_secret_with_only_a_login_is_refused_with_the_keys_to_add(
 def test_other_secret_without_a_key_is_refused_with_the_key_to_add(
     render: Render, path: str, key: str, more: list[str], data: dict[str, str]
 ) -> None:
-    found = faults(render, load_values(sets=[f"{path}=mine", *more]), cluster_with(data))
+    found = refusals(render, load_values(sets=[f"{path}=mine", *more]), cluster_with(data))
     assert found[-1].startswith(f"{path} is mine, which has no key {key}: add it")
 
 
@@ -82,10 +82,10 @@ def test_other_secret_without_a_key_is_refused_with_the_key_to_add(
 def test_url_of_another_broker_in_a_variable_is_refused_with_existing_secret_as_the_cure(
     render: Render, path: str, worker: dict[str, Any], kind: str, key: str
 ) -> None:
-    fault = faults(render, {path: worker}, cluster_with({key: OTHER_BROKER}, kind))[0]
-    assert "MQ_URL" in fault
-    assert ".existingSecret" in fault
-    assert "s3cret" not in fault
+    refusal = refusals(render, {path: worker}, cluster_with({key: OTHER_BROKER}, kind))[0]
+    assert "MQ_URL" in refusal
+    assert ".existingSecret" in refusal
+    assert "s3cret" not in refusal
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""An upgrade that forgets a values file takes nothing from the running brokers."""
+"""An upgrade that omits a values file removes no brokers, and keeps their Erlang cookie."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 KEPT = "broker.replicas is not set, so the release keeps its 3 brokers"
@@ -93,10 +93,10 @@ def test_forgotten_existing_secret_is_refused_while_several_brokers_run(render: 
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}, "data": data}
     options = upgrade_of(statefulset, secret)
 
-    (fault,) = faults(render, {}, options)
+    (refusal,) = refusals(render, {}, options)
 
-    assert fault.startswith("broker.auth.existingSecret is empty")
-    assert "Set it to mine" in fault
+    assert refusal.startswith("broker.auth.existingSecret is empty")
+    assert "Set it to mine" in refusal
     assert render({"broker": {"auth": {"erlangCookie": "cookie"}}}, options).manifests
     assert render({}, upgrade_of(scaled(statefulset, 1), secret)).manifests
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from chartproof import RenderOptions, ValuesError
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 BROKER = "demo-rabbitmq-workers-broker"
@@ -37,10 +37,10 @@ def left(*ordinals: int, is_upgrade: bool = False) -> RenderOptions:
 def test_fewer_brokers_than_old_claims_are_refused_without_advice_to_delete_one(
     render: Render, ordinals: tuple[int, ...], needed: int
 ) -> None:
-    (fault,) = faults(render, {"broker": {"replicas": 1}}, left(*ordinals))
-    assert f"{CLAIM}-{ordinals[-1]}:" in fault
-    assert f"Set broker.replicas to {needed}," in fault
-    assert "delete" not in fault
+    (refusal,) = refusals(render, {"broker": {"replicas": 1}}, left(*ordinals))
+    assert f"{CLAIM}-{ordinals[-1]}:" in refusal
+    assert f"Set broker.replicas to {needed}," in refusal
+    assert "delete" not in refusal
 
 
 def stored(replicas: int = 3, **persistence: object) -> dict[str, object]:
@@ -50,7 +50,7 @@ def stored(replicas: int = 3, **persistence: object) -> dict[str, object]:
 def installed(
     render: Render, values: dict[str, object], *phases: str, is_upgrade: bool = True
 ) -> RenderOptions:
-    """Describe a cluster with a claim in each of these phases. An upgrade finds the brokers too."""
+    """Describe a cluster with one claim in each phase, and for an upgrade the StatefulSet too."""
     brokers = render(values, RenderOptions(release="demo")).get("StatefulSet", "broker").body
     (template,) = brokers["spec"]["volumeClaimTemplates"]
     objects = [brokers] if is_upgrade else []
@@ -78,20 +78,20 @@ def test_corrected_persistence_links_to_the_runbook_for_unbound_claims(
     render: Render, wrong: dict[str, Any], right: dict[str, Any], is_upgrade: bool
 ) -> None:
     cluster = installed(render, stored(1, **wrong), "Pending", is_upgrade=is_upgrade)
-    (fault,) = faults(render, stored(1, **right), cluster)
-    assert fault.endswith("runbooks.md#pending-claim")
+    (refusal,) = refusals(render, stored(1, **right), cluster)
+    assert refusal.endswith("runbooks.md#pending-claim")
 
 
 def test_upgrade_from_a_wrong_class_to_the_default_links_to_the_runbook(render: Render) -> None:
     cluster = installed(render, stored(1, storageClass="fsat"), "Pending")
-    (fault,) = faults(render, stored(1), cluster)
-    assert fault.endswith("runbooks.md#pending-claim")
+    (refusal,) = refusals(render, stored(1), cluster)
+    assert refusal.endswith("runbooks.md#pending-claim")
 
 
 def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
     cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
-    (fault,) = faults(render, stored(storageClass="fast"), cluster)
-    assert f"the claim {CLAIM}-1, which never got a volume" in fault
+    (refusal,) = refusals(render, stored(storageClass="fast"), cluster)
+    assert f"the claim {CLAIM}-1, which never got a volume" in refusal
 
 
 @pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)
@@ -110,18 +110,18 @@ def test_unbound_claims_of_more_brokers_stop_no_install(render: Render) -> None:
 
 
 @pytest.mark.parametrize("replicas", [3, 5])
-def test_as_many_brokers_as_before_or_more_take_the_volumes_up(
+def test_install_with_as_many_brokers_or_more_accepts_the_old_claims(
     render: Render, replicas: int
 ) -> None:
     release = render({"broker": {"replicas": replicas}}, left(0, 1, 2))
     assert release.get("StatefulSet", "broker").body["spec"]["replicas"] == replicas
 
 
-def test_claims_of_brokers_that_left_a_running_release_are_no_matter(render: Render) -> None:
+def test_upgrade_ignores_the_claims_of_removed_brokers(render: Render) -> None:
     assert render({}, left(0, 1, 2, is_upgrade=True)).manifests
 
 
-def test_brokers_without_volumes_have_nothing_to_take_up(render: Render) -> None:
+def test_install_without_persistence_ignores_old_claims(render: Render) -> None:
     assert render({"broker": {"persistence": {"enabled": False}}}, left(0, 1, 2)).manifests
 
 
@@ -150,5 +150,5 @@ def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: b
 
 
 def test_restore_from_the_brokers_own_claim_is_not_told_to_delete_it(render: Render) -> None:
-    (fault,) = faults(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
-    assert fault.endswith("remove restoreFrom")
+    (refusal,) = refusals(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
+    assert refusal.endswith("remove restoreFrom")

@@ -10,7 +10,7 @@ import pytest
 
 from chartproof import Chart, RenderOptions, ValuesError
 from chartproof import render as render_chart
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.test_parent import with_aliases
 
@@ -40,9 +40,9 @@ def upgrade(*live: Any) -> RenderOptions:
     "live", [other(), other(chart="alias-16.0.14"), other(container="a"), other(claim="existing")]
 )
 def test_swap_from_other_rabbitmq_chart_is_refused(render: Render, live: dict[str, Any]) -> None:
-    (fault,) = faults(render, {}, upgrade(live))
-    assert "shop-rabbitmq" in fault
-    assert "docs/guides/chart/from-bitnami.md" in fault
+    (refusal,) = refusals(render, {}, upgrade(live))
+    assert "shop-rabbitmq" in refusal
+    assert "docs/guides/chart/from-bitnami.md" in refusal
 
 
 def test_swap_under_the_old_subcharts_name_is_refused(chart: Chart, tmp_path: Path) -> None:

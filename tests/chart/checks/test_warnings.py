@@ -1,4 +1,4 @@
-"""NOTES.txt warns of each risk that the values take, by the value's name, and of no other."""
+"""NOTES.txt has one warning for each risky value, which names that value, and no others."""
 
 from __future__ import annotations
 
@@ -12,18 +12,18 @@ from tests.chart.support.rendering import Render
 
 IMAGE = "workerDefaults.image.registry=registry.example.com"
 SAFE = ("broker.replicas=3", IMAGE)
-"""Values that take no risk."""
+"""Values that cause no warning."""
 OVERRIDING = ("policies.all.priority=1", "policies.all.definition.dead-letter-exchange=test.dead")
 EXPOSED = "broker.service.type=LoadBalancer,broker.tls.enabled=true,broker.tls.plainListeners=true"
 MQTT = ("broker.extraPorts[0].name=mqtt", "broker.extraPorts[0].port=8883")
 
 
 def warnings(release: Release) -> list[str]:
-    """Return what each warning begins with."""
+    """Return the text of each warning in the notes."""
     return re.findall(r"^WARNING: (.+)$", release.notes, re.MULTILINE)
 
 
-def test_values_that_take_no_risk_are_not_warned_of(render_with: Render) -> None:
+def test_safe_values_get_no_warning(render_with: Render) -> None:
     notes = render_with(*SAFE).notes
     assert "WARNING" not in notes
     assert "NOTE" not in notes.replace("NOTES", "")
@@ -103,7 +103,9 @@ def test_values_that_take_no_risk_are_not_warned_of(render_with: Render) -> None
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
-def test_each_risk_is_warned_of_alone(render_with: Render, sets: list[str], warned: str) -> None:
+def test_each_risky_value_gets_exactly_one_warning(
+    render_with: Render, sets: list[str], warned: str
+) -> None:
     (warning,) = warnings(render_with(*SAFE, *sets))
     assert warned in warning
 
@@ -112,7 +114,7 @@ def test_each_risk_is_warned_of_alone(render_with: Render, sets: list[str], warn
     "narrower",
     ["policies.all.priority=0", "policies.all.pattern=^mails", "policies.all.vhost=a,vhosts={a}"],
 )
-def test_a_policy_that_does_not_count_for_a_workers_queue_is_no_risk(
+def test_policy_that_does_not_apply_to_a_workers_queue_gets_no_warning(
     render_with: Render, narrower: str
 ) -> None:
     policy = ("policies.all.pattern=.*", "policies.all.priority=1")
@@ -120,7 +122,7 @@ def test_a_policy_that_does_not_count_for_a_workers_queue_is_no_risk(
     assert warnings(render_with(*SAFE, *policy, limits, narrower)) == []
 
 
-def test_a_plugin_that_listens_by_tls_is_no_risk(render_with: Render) -> None:
+def test_extra_port_with_a_tls_listener_gets_no_warning(render_with: Render) -> None:
     encrypted = "broker.extraConfig=mqtt.listeners.ssl.default = 8883"
     assert warnings(render_with(*SAFE, "broker.tls.enabled=true", *MQTT, encrypted)) == []
 
@@ -145,7 +147,7 @@ def test_notes_name_the_administrator_of_an_existing_secret(
     ("profile", "warned"),
     [("ha", []), ("external-broker", []), ("dev", ["broker.replicas is 1"])],
 )
-def test_a_profile_takes_no_risk_but_the_one_it_is_for(
+def test_only_the_dev_profile_gets_a_warning(
     render: Render, chart: Chart, profile: str, warned: list[str]
 ) -> None:
     values = load_values(files=[chart.path / "profiles" / f"{profile}.yaml"], sets=[IMAGE])

@@ -29,7 +29,7 @@ def run_hook(release: Release, folder: Path) -> CompletedProcess[str]:
     spec = job.body["spec"]["template"]["spec"]
     (volume,) = spec["volumes"]
     assert volume["configMap"]["name"] == code.name
-    # As the kubelet lays out a volume.
+    # Lay out the files with symlinks, as the kubelet does in a ConfigMap's volume.
     (folder / "..now").mkdir()
     (folder / "..data").symlink_to("..now")
     for item in volume["configMap"]["items"]:

@@ -34,7 +34,7 @@ def jobs(release: Release) -> list[Manifest]:
 
 @pytest.fixture
 def preflight(render: Render, tmp_path: Path) -> Preflight:
-    """Run the hook on the real RabbitMQ with some of `broker`. Returns its exit code and output."""
+    """Run the hook on a real RabbitMQ with `broker` values. Return its exit code and output."""
 
     def run(has_busybox: bool = False, **values: Any) -> tuple[int, str]:
         release = render({"broker": values})

@@ -1,4 +1,4 @@
-"""What keeps a release from harm: the guard of upgrades, the scale-down, the test."""
+"""The guard hooks of upgrades, rollbacks and scale-downs, and other safety settings."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ TLS = {"broker": {"tls": {"enabled": True}}}
 
 @pytest.fixture
 def running(render: Render) -> Callable[..., RenderOptions]:
-    """Give an upgrade of so many brokers that are there, by the image they have."""
+    """Return a function that describes an upgrade of `replicas` live brokers running `image`."""
     (there,) = render().of_kind("StatefulSet")
 
     def upgrade(replicas: int, image: str = IMAGE) -> RenderOptions:
@@ -48,7 +48,7 @@ def running(render: Render) -> Callable[..., RenderOptions]:
 
 
 def guard(release: Release, hook: str = "pre-upgrade") -> list[dict[str, Any]]:
-    """Return the pod of the upgrade guard or of another hook, or nothing."""
+    """Return the pod specs of the guard Jobs that run on a hook event."""
     jobs = (job for job in release.of_kind("Job") if job.annotations["helm.sh/hook"] == hook)
     return [job.body["spec"]["template"]["spec"] for job in jobs if "-guard-" in job.name]
 
@@ -101,7 +101,7 @@ def test_only_one_reconciler_runs_at_a_time(release: Release) -> None:
         ({"tag": "nightly"}, {"version": "4.4.1"}, "4.4.1"),
     ],
 )
-def test_the_guard_knows_the_version_that_is_to_be(
+def test_guard_gets_the_target_version(
     render: Render, image: dict[str, Any], upgrade_guard: dict[str, Any], version: str
 ) -> None:
     (pod,) = guard(render({"broker": {"image": image, "upgradeGuard": upgrade_guard}}))
@@ -190,7 +190,7 @@ def test_version_is_not_guarded_if_unknown_or_turned_off(
     assert "--version" not in str(guard(render({"broker": broker})))
 
 
-def test_an_external_broker_is_nobodys_to_guard(render: Render) -> None:
+def test_external_broker_gets_no_guard(render: Render) -> None:
     release = render(EXTERNAL)
     assert guard(release) == []
     assert "upgradeGuard" not in release.notes
@@ -201,10 +201,10 @@ def test_brokers_that_are_being_deleted_are_not_taken_over(
 ) -> None:
     there = json.loads(running(3).objects[0])
     there["metadata"]["deletionTimestamp"] = "2026-12-20T12:00:00Z"
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render(TLS, options=RenderOptions(objects=(json.dumps(there),)))
-    assert str(fault.value).count("\n- ") == 1
-    assert "is still being deleted" in str(fault.value)
+    assert str(refusal.value).count("\n- ") == 1
+    assert "is still being deleted" in str(refusal.value)
 
 
 @pytest.mark.parametrize(
@@ -275,13 +275,13 @@ def test_no_probe_kills_a_busy_broker(release: Release) -> None:
     assert {"startupProbe", "readinessProbe"} <= broker.keys()
 
 
-def test_nobody_is_let_in_without_a_name_and_a_password(release: Release) -> None:
+def test_broker_allows_no_anonymous_login(release: Release) -> None:
     conf = "\n".join(release.get("ConfigMap", "broker").body["data"].values())
     assert "anonymous_login_user = none" in conf
     assert re.findall(r"^auth_mechanisms\.\d = (\w+)$", conf, re.MULTILINE) == ["PLAIN", "AMQPLAIN"]
 
 
-def test_helm_tests_pod_is_none_of_those_that_spread(render: Render) -> None:
+def test_helm_test_pod_has_no_spread_constraints(render: Render) -> None:
     spread = [{"topologyKey": "zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}]
     release = render({"producer": {"topologySpreadConstraints": spread}})
     assert "topologySpreadConstraints" not in helm_test(release)

@@ -1,4 +1,4 @@
-"""Each alert fires for what it is about, and none of them fires on a release that is well."""
+"""Each alert fires on its own failure, and none fires on a healthy release."""
 
 from __future__ import annotations
 
@@ -54,12 +54,12 @@ BROKERS = ("b-0", "b-1", "b-2")
 
 
 def everywhere(metric: str, values: str, **labels: str) -> Series:
-    """Series of every broker."""
+    """Return a metric's series for every broker."""
     return {series(metric, job="broker", pod=pod, **labels): values for pod in BROKERS}
 
 
 def series(metric: str, **labels: str) -> str:
-    """Write a series as Prometheus does."""
+    """Format a series' name and labels in Prometheus's notation."""
     pairs = ",".join(f'{name}="{value}"' for name, value in labels.items())
     return f"{metric}{{{pairs}}}"
 
@@ -99,12 +99,12 @@ def holding(name: str, *, ready: int = 0, unacked: int = 0, others: int = 0) -> 
 
 
 def constant(value: float) -> str:
-    """A value that stays."""
+    """Return a constant series, in promtool's notation."""
     return f"{value}x{MINUTES}"
 
 
 def growing(by: float) -> str:
-    """A counter, and by how much it grows in a minute."""
+    """Return a counter that grows by `by` each minute, in promtool's notation."""
     return f"0+{by}x{MINUTES}"
 
 
@@ -350,7 +350,7 @@ def monitored(chart: Chart) -> Release:
 
 
 def firing(folder: Path, release: Release, given: Series) -> set[str]:
-    """Return the alerts that fire over these series after two hours, as promtool has it."""
+    """Return the alerts that fire after two hours of these series, according to promtool."""
     (rule,) = release.of_kind("PrometheusRule")
     groups = {"groups": rule.body["spec"]["groups"]}
     (folder / "rules.yaml").write_text(yaml.safe_dump(groups))
@@ -376,7 +376,8 @@ def firing(folder: Path, release: Release, given: Series) -> set[str]:
         text=True,
         check=False,
     )
-    # Not all of them can fire at once, so promtool always says what it got instead.
+    # The promtool test expects every alert at once, which is impossible. So it always fails, and
+    # prints the alerts that did fire.
     got = done.stderr.partition("got:")[2] if done.returncode else ""
     assert got, done.stdout + done.stderr
     return {name for name in names if f'alertname="{name}"' in got}

@@ -1,4 +1,4 @@
-"""Alerts and dashboards name only what the real broker and the real workers show."""
+"""Alerts and dashboards query only metrics and labels that a real broker and workers export."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ON = {"enabled": True}
 EVERYTHING = {"serviceMonitor": ON, "podMonitor": ON, "prometheusRule": ON, "dashboards": ON}
 # What the Prometheus operator and the PodMonitor add to every metric.
 SCRAPED = {"namespace", "service", "pod", "job", "worker"}
-# From its documentation, since the tests don't run it.
+# Copied from kube-state-metrics' documentation, because the tests don't run it.
 KUBE_STATE_METRICS = {
     "kube_cronjob_created": {"cronjob"},
     "kube_cronjob_next_schedule_time": {"cronjob"},
@@ -31,26 +31,30 @@ def watched() -> Release:
 
 
 @pytest.fixture(scope="module")
-def shown(watched: Release) -> metrics.Shown:
-    return {**metrics.shown(metrics.scraped_paths(watched)), **KUBE_STATE_METRICS}
+def exported(watched: Release) -> metrics.LabelsByMetric:
+    return {**metrics.exported_metrics(metrics.scraped_paths(watched)), **KUBE_STATE_METRICS}
 
 
 @pytest.mark.needs("broker")
-def test_every_queried_metric_is_exported(watched: Release, shown: metrics.Shown) -> None:
+def test_every_queried_metric_is_exported(
+    watched: Release, exported: metrics.LabelsByMetric
+) -> None:
     unknown = {
         place: missing
         for place, expression in metrics.expressions(watched)
-        if (missing := query(expression).metrics - shown.keys())
+        if (missing := query(expression).metrics - exported.keys())
     }
     assert unknown == {}
 
 
 @pytest.mark.needs("broker")
-def test_every_queried_label_exists_on_its_metric(watched: Release, shown: metrics.Shown) -> None:
+def test_every_queried_label_exists_on_its_metric(
+    watched: Release, exported: metrics.LabelsByMetric
+) -> None:
     unknown = {
         place: missing
         for place, expression in metrics.expressions(watched)
-        if (missing := query(expression).labels - SCRAPED - _labels(expression, shown))
+        if (missing := query(expression).labels - SCRAPED - _labels(expression, exported))
     }
     assert unknown == {}
 
@@ -61,5 +65,5 @@ def test_unknown_metric_is_detected() -> None:
     }
 
 
-def _labels(expression: str, shown: metrics.Shown) -> set[str]:
-    return set().union(*(shown.get(metric, set()) for metric in query(expression).metrics))
+def _labels(expression: str, exported: metrics.LabelsByMetric) -> set[str]:
+    return set().union(*(exported.get(metric, set()) for metric in query(expression).metrics))

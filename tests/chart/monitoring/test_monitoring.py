@@ -15,7 +15,7 @@ ON = {"enabled": True}
 
 
 def monitored(render: Render, **changes: Any) -> Release:
-    """Render with everything of monitoring on."""
+    """Render with the monitors, alerts and dashboards enabled."""
     kinds = ("serviceMonitor", "podMonitor", "prometheusRule", "dashboards")
     return render({"monitoring": dict.fromkeys(kinds, ON), **changes})
 
@@ -183,9 +183,9 @@ def test_dashboard_panels_are_described_and_do_not_overlap(render: Render) -> No
 def test_invalid_monitoring_values_are_refused(
     render: Render, monitoring: dict[str, Any], named_parts: list[str]
 ) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render({"monitoring": monitoring})
-    (line,) = (line for line in str(fault.value).splitlines() if line.startswith("- "))
+    (line,) = (line for line in str(refusal.value).splitlines() if line.startswith("- "))
     assert all(part in line for part in named_parts), line
 
 

@@ -48,9 +48,10 @@ def pods(release: Release) -> dict[str, Labels]:
 
 
 def ports_open(release: Release, way: str, pod: Labels, other: Labels | str) -> set[int]:
-    """Return the ports that policies open for a pod, `way` ingress or egress, and another.
+    """Return the ports that the policies open between a pod and another.
 
-    The other is the labels of a pod of the release, or the name of another's namespace.
+    `way` is ingress or egress. The other pod is given by its labels if it is in the release, or
+    else by the name of its namespace.
     """
     found: set[int] = set()
     for policy in release.of_kind("NetworkPolicy"):
@@ -66,7 +67,7 @@ def ports_open(release: Release, way: str, pod: Labels, other: Labels | str) -> 
 
 
 def reachable(release: Release, source: str, target: str) -> set[int]:
-    """Return the ports on which one component reaches another: both sides must let it."""
+    """Return the ports on which one component reaches another. Both sides must allow a port."""
     here, there = pods(release)[source], pods(release)[target]
     out, into = (
         ports_open(release, "egress", here, there),
@@ -309,14 +310,14 @@ def test_ingress_and_route_use_an_open_management_port(
 def test_values_that_the_policies_would_block_are_refused(
     render: Render, values: dict[str, Any], named: list[str]
 ) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render(values)
-    (line,) = (line for line in str(fault.value).splitlines() if line.startswith("- "))
+    (line,) = (line for line in str(refusal.value).splitlines() if line.startswith("- "))
     assert all(part in line for part in named), line
 
 
 def test_management_path_reaches_every_client_of_the_api(render: Render) -> None:
-    """Probe, guard, KEDA, `helm test` and the Ingress all follow."""
+    """The probes, the guard, KEDA, `helm test` and the Ingress all use broker.managementPath."""
     release = render(
         {
             "broker": {"managementPath": "/rabbitmq"},

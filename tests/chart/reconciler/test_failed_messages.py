@@ -22,16 +22,16 @@ def broker(topology_broker: ChartBroker) -> ChartBroker:
 
 
 def fail(broker: ChartBroker, queue: str, times: int) -> None:
-    """Have the message of a queue fail so often, as a worker's handler does."""
+    """Receive a queue's message and reject it with requeue, `times` times."""
     with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
         for _ in range(times):
-            tag, _, _ = taken(channel, queue)
+            tag, _, _ = receive(channel, queue)
             channel.basic_reject(tag, requeue=True)
 
 
-def taken(channel: Any, queue: str) -> tuple[int, dict[str, Any], bytes]:
-    """Take the message of a queue as soon as it is there: its delivery tag, headers and body."""
+def receive(channel: Any, queue: str) -> tuple[int, dict[str, Any], bytes]:
+    """Wait for a queue's next message, and return its delivery tag, headers and body."""
     method, properties, body = wait_until(
         lambda: got if (got := channel.basic_get(queue))[0] else None, within_s=10
     )
@@ -49,17 +49,17 @@ def publish(broker: ChartBroker, queue: str, body: bytes) -> None:
 def assert_that_a_dead_letter_outlives_its_readers(
     broker: ChartBroker, queue: str = "test", limit: int = 5
 ) -> None:
-    """Have a message fail so often that it is given up, and then a few times more."""
+    """Fail a message until it is dead-lettered, and check that it survives more redeliveries."""
     publish(broker, queue, b"poison")
     fail(broker, queue, limit + 1)
     dead = f"{queue}.dead"
     for _ in range(3):
-        # Whoever ends with a message in hand has failed with it.
+        # Closing a connection with an unacknowledged message counts as a failed delivery.
         with broker.connection("admin", "admin-password") as connection:
-            assert taken(connection.channel(), dead)[2] == b"poison"
+            assert receive(connection.channel(), dead)[2] == b"poison"
     with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
-        tag, headers, _ = taken(channel, dead)
+        tag, headers, _ = receive(channel, dead)
         assert headers["x-first-death-reason"] == "delivery_limit"
         channel.basic_ack(tag)
 
@@ -122,7 +122,7 @@ def test_workers_user_may_redrive_dead_letters(broker: ChartBroker) -> None:
     assert workers_dead(broker, "redrive") == "moved 1 from test.dead: 1 to test\n"
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
-        tag, _, body = taken(channel, "test")
+        tag, _, body = receive(channel, "test")
         channel.basic_ack(tag)
     assert body == b"mended"
 
@@ -134,12 +134,12 @@ def test_delayed_retry_arguments_make_a_message_wait_longer_after_each_failure(
     fail(broker, "orders", 2)
     with broker.connection("admin", "admin-password") as connection:
         channel = connection.channel()
-        first, _, _ = taken(channel, "orders")
+        first, _, _ = receive(channel, "orders")
         publish(broker, "orders", b"fails once")
-        second, _, _ = taken(channel, "orders")
+        second, _, _ = receive(channel, "orders")
         for tag in (first, second):
             channel.basic_reject(tag, requeue=True)
-        retried = [taken(channel, "orders")[2] for _ in range(2)]
+        retried = [receive(channel, "orders")[2] for _ in range(2)]
         channel.basic_ack(multiple=True)
     assert retried == [b"fails once", b"fails three times"]
 
@@ -149,7 +149,7 @@ def test_expired_message_moves_to_the_dead_letter_queue_of_the_values(broker: Ch
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
         assert channel.basic_get("test")[0] is None
-        tag, headers, body = taken(channel, "test")
+        tag, headers, body = receive(channel, "test")
         assert (headers["x-first-death-queue"], body) == ("pause", b"later")
         channel.basic_ack(tag)
 
@@ -160,7 +160,7 @@ def test_workers_user_may_park_a_message_and_gets_it_back(broker: ChartBroker) -
         channel.confirm_delivery()
         soon = pika.BasicProperties(expiration="50")
         channel.basic_publish("", "thumbnails.delay.5s", b"later", soon, mandatory=True)
-        tag, headers, body = taken(channel, "thumbnails")
+        tag, headers, body = receive(channel, "thumbnails")
         channel.basic_ack(tag)
     assert (headers["x-first-death-reason"], body) == ("expired", b"later")
 
@@ -169,7 +169,7 @@ def test_a_consumers_classic_queue_dead_letters_a_rejected_message(broker: Chart
     publish(broker, "thumbnails", b"broken")
     with broker.connection("worker", "worker-password") as connection:
         channel = connection.channel()
-        channel.basic_reject(taken(channel, "thumbnails")[0], requeue=False)
-        tag, _, body = taken(channel, "thumbnails.dead")
+        channel.basic_reject(receive(channel, "thumbnails")[0], requeue=False)
+        tag, _, body = receive(channel, "thumbnails.dead")
         channel.basic_ack(tag)
     assert body == b"broken"

@@ -11,7 +11,7 @@ import yaml
 
 from chartproof import Release, load_values
 from tests.admin.pod import desired
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings, settings
 
@@ -213,7 +213,7 @@ def test_retry_variable_in_a_workers_env_is_left_out_of_mq_queues(render: Render
 def test_invalid_queue_value_is_refused_with_its_path(
     render_with: Render, expression: str, error: str
 ) -> None:
-    (message,) = faults(render_with, expression)
+    (message,) = refusals(render_with, expression)
     assert error in message
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from chartproof import Release
 from tests.admin.pod import desired
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings
 
@@ -126,9 +126,9 @@ def test_delivery_limit_of_a_consumed_queue_is_literal_or_follows_the_version(
 def test_delivery_limit_that_was_meant_as_retries_is_refused(
     render: Render, values: Values, path: str
 ) -> None:
-    (fault,) = faults(render, values)
-    assert fault.startswith(path)
-    assert fault.endswith("queues.orders.retries")
+    (refusal,) = refusals(render, values)
+    assert refusal.startswith(path)
+    assert refusal.endswith("queues.orders.retries")
 
 
 def test_low_delivery_limit_is_allowed_for_a_consumer_without_our_framework(render: Render) -> None:
@@ -182,8 +182,8 @@ def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> 
     "values", [{"queues": {"test.delay.1m": {}}}, {"producer": {"queue": "test.delay.1m"}}], ids=str
 )
 def test_name_of_a_delay_queue_is_refused_for_anything_else(render: Render, values: Values) -> None:
-    (fault,) = faults(render, values)
-    assert fault.startswith("the queue test.delay.1m conflicts with a delay queue")
+    (refusal,) = refusals(render, values)
+    assert refusal.startswith("the queue test.delay.1m conflicts with a delay queue")
 
 
 @pytest.mark.parametrize("type_", ["quorum", "classic"])

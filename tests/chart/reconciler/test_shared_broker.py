@@ -1,4 +1,4 @@
-"""What the chart renders and refuses for a release that declares its queues on another's broker."""
+"""What the chart renders and refuses for a release that declares queues on a shared broker."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from chartproof import RenderOptions
 from chartproof.chart.values import merge
 from tests.admin.pod import described
 from tests.chart.support.pods import pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 Values = dict[str, Any]
@@ -60,7 +60,7 @@ def test_reconciler_and_keda_use_the_virtual_host_of_the_workers(
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         ({"vhosts": ["a"]}, "vhosts is set, but on an external broker a release has one"),
         ({"queues": {"a": {"vhost": "b"}}}, "queues.a.vhost is set"),
@@ -90,10 +90,10 @@ def test_reconciler_and_keda_use_the_virtual_host_of_the_workers(
     ],
 )
 def test_values_that_could_disturb_others_are_refused(
-    render: Render, values: Values, fault: str
+    render: Render, values: Values, refusal: str
 ) -> None:
-    (found,) = faults(render, merge(SHARED, values))
-    assert found.startswith(fault)
+    (found,) = refusals(render, merge(SHARED, values))
+    assert found.startswith(refusal)
 
 
 def test_topology_without_a_management_login_is_one_error_with_the_next_step(
@@ -101,7 +101,7 @@ def test_topology_without_a_management_login_is_one_error_with_the_next_step(
 ) -> None:
     topology = {"exchanges": {"a": {}}, "queues": {"test": {"bindings": {"a": [""]}}}}
     user = {"users": {"app": {}}, "consumer": {"user": "app"}}
-    (found,) = faults(render, external(management={"existingSecret": ""}) | topology | user)
+    (found,) = refusals(render, external(management={"existingSecret": ""}) | topology | user)
     assert found.startswith("exchanges, users, queues.test.bindings, consumer.user are set")
     assert "externalBroker.management.existingSecret" in found
 

@@ -12,7 +12,7 @@ import pytest
 from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, ValuesError, load_values, render
 from tests.admin.pod import desired
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 
@@ -94,7 +94,7 @@ def test_queue_without_limits_or_dead_letters_has_no_policy(render: Render) -> N
 
 
 def test_name_that_is_too_long_only_with_its_suffix_is_refused(render: Render) -> None:
-    (message,) = faults(render, {"producer": {"queue": "ü" * 126}})
+    (message,) = refusals(render, {"producer": {"queue": "ü" * 126}})
     assert "252 bytes, but RabbitMQ allows 255, including a suffix" in message
 
 
@@ -105,15 +105,15 @@ def test_only_a_policy_with_priority_above_0_overrides_queue_limits(render: Rend
     release = render({"policies": {**policies, "plain": plain}})
     priorities = {each["name"]: each["priority"] for each in desired(release)["policies"]}
     assert priorities["plain"] == priorities["zero"]
-    # RabbitMQ obeys one policy for a queue, and of two with one priority either.
+    # RabbitMQ applies one policy to a queue, and picks arbitrarily between equal priorities.
     assert priorities["last"] < priorities["zero"] < priorities["test"] < priorities["first"]
     assert priorities["test"] == priorities["test.dead"]
 
 
 def test_policy_named_like_a_workers_queue_is_refused(render: Render) -> None:
     policies = {"orders": {"pattern": "^orders$", "definition": {"max-length": 10}}}
-    (fault,) = faults(render, {"consumer": {"queues": ["orders"]}, "policies": policies})
-    assert fault.startswith("policies.orders conflicts with the chart's policy")
+    (refusal,) = refusals(render, {"consumer": {"queues": ["orders"]}, "policies": policies})
+    assert refusal.startswith("policies.orders conflicts with the chart's policy")
 
 
 @pytest.mark.parametrize(
@@ -129,8 +129,8 @@ def test_missing_dead_letter_or_alternate_exchange_is_refused(
     render_with: Render, path: str
 ) -> None:
     sets = ("policies.all.pattern=.*", "policies.all.definition.max-length=9", f"{path}=spare")
-    (fault,) = faults(render_with, *sets)
-    assert fault.startswith(f"{path} is spare, but there is no exchange of that name")
+    (refusal,) = refusals(render_with, *sets)
+    assert refusal.startswith(f"{path} is spare, but there is no exchange of that name")
     for way_out in ("exchanges.spare.type=fanout", "broker.definitions.existingSecret=theirs"):
         assert render_with(*sets, way_out).manifests
 
@@ -212,7 +212,8 @@ def test_consumed_dead_letter_queue_gets_no_defaults(render: Render) -> None:
     for dead in ("test.dead", "orders.dead"):
         assert named(release, "queues", dead)["arguments"]["x-delivery-limit"] == -1
         assert named(release, "policies", dead)["definition"] == {"delivery-limit": -1}
-    # Of one name in another virtual host, and so another queue.
+    # The consumed bills.dead is in another virtual host than bills, so it is an ordinary queue,
+    # with a dead-letter queue of its own.
     assert named(release, "queues", "bills.dead.dead")["vhost"] == "/"
 
 
@@ -342,7 +343,7 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         ({"queues": {"amq.mine": {}}}, "the queue amq.mine has a reserved name"),
         ({"users": {"administrator": {}}}, "users.administrator is reserved"),
@@ -407,10 +408,10 @@ def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: Char
     ids=str,
 )
 def test_invalid_topology_is_refused_with_its_path(
-    render: Render, values: Named, fault: str
+    render: Render, values: Named, refusal: str
 ) -> None:
-    (message,) = faults(render, values)
-    assert fault in message
+    (message,) = refusals(render, values)
+    assert refusal in message
 
 
 def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
@@ -439,9 +440,9 @@ def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
     ],
 )
 def test_malformed_topology_is_refused_by_the_schema(render_with: Render, expression: str) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render_with(expression)
-    assert expression.partition(".")[0] in str(fault.value)
+    assert expression.partition(".")[0] in str(refusal.value)
 
 
 def test_workers_queue_can_disable_inherited_dead_letters(render: Render) -> None:

@@ -1,4 +1,4 @@
-"""What a real broker and real workers show of themselves, and what the chart asks of that."""
+"""Collects the metrics that real brokers and workers export, and the chart's queries on them."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from tests.support.broker import Broker
 
 QUEUE = "watched"
 
-Shown = dict[str, set[str]]
+LabelsByMetric = dict[str, set[str]]
 
 
-class WatchedBroker(Broker):
-    """A broker that shows metrics."""
+class PrometheusBroker(Broker):
+    """A broker with the Prometheus plugin."""
 
     plugins = ("rabbitmq_management", "rabbitmq_prometheus")
 
@@ -39,12 +39,12 @@ class WatchedBroker(Broker):
         return super()._configuration() + port
 
 
-def shown(paths: list[str]) -> Shown:
-    """Return the labels of each metric that a broker, its workers and its reconciler show.
+def exported_metrics(paths: list[str]) -> LabelsByMetric:
+    """Return the label names of each metric that a broker, its workers and its reconciler export.
 
-    `paths` are those that the broker is asked for.
+    `paths` are the broker's endpoints to scrape.
     """
-    with WatchedBroker() as broker, ExitStack() as workers:
+    with PrometheusBroker() as broker, ExitStack() as workers:
         broker.declare(QUEUE, x_queue_type="quorum")
         running = [_worker(broker, workers, command) for command in ("produce", "run")]
         producer, consumer = running
@@ -56,7 +56,7 @@ def shown(paths: list[str]) -> Shown:
         texts = [worker.ask("/metrics")[1] for worker in running]
         texts += [ask(broker.metrics_port, path)[1] for path in paths]
     texts.append("".join(server.metrics(Loop(Reconciler(Settings(Path()))))))
-    found: Shown = {}
+    found: LabelsByMetric = {}
     for text in texts:
         for family in text_string_to_metric_families(text):
             for sample in family.samples:
@@ -65,7 +65,7 @@ def shown(paths: list[str]) -> Shown:
 
 
 def scraped_paths(release: Release) -> list[str]:
-    """Return what the ServiceMonitor has Prometheus ask the broker for."""
+    """Return the paths, with their query strings, that the broker's ServiceMonitor scrapes."""
     monitor = release.get("ServiceMonitor", "broker")
     return [
         "?".join(filter(None, [endpoint["path"], _parameters(endpoint.get("params", {}))]))
@@ -90,12 +90,12 @@ def dashboards(release: Release) -> dict[str, Any]:
 
 
 def panels(dashboard: dict[str, Any]) -> list[dict[str, Any]]:
-    """Return the panels that show something."""
+    """Return a dashboard's panels, without its row headers."""
     return [panel for panel in dashboard["panels"] if panel["type"] != "row"]
 
 
 def expressions(release: Release) -> Iterator[tuple[str, str]]:
-    """Give each expression of the alerts and the dashboards, and where it stands."""
+    """Yield the location and text of each PromQL expression in the alerts and dashboards."""
     for alert in alerts(release):
         yield alert["alert"], alert["expr"]
     for file, dashboard in dashboards(release).items():

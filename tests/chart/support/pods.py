@@ -9,7 +9,7 @@ from chartproof import Release
 from chartproof.chart.rendering.manifest import Manifest
 
 # https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
-VOLUMES = {
+ALLOWED_VOLUME_TYPES = {
     "configMap",
     "csi",
     "downwardAPI",
@@ -22,7 +22,7 @@ VOLUMES = {
 
 
 def pod_specs(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Give each pod's spec, and the name of the object that makes the pod."""
+    """Yield the name of each object that creates pods, and its pod spec."""
     for manifest in release.manifests:
         spec = manifest.body.get("spec", {})
         if manifest.kind == "Pod":
@@ -38,7 +38,7 @@ def helm_test_pod(release: Release) -> Manifest:
 
 
 def containers(pod: dict[str, Any]) -> list[dict[str, Any]]:
-    """All containers of a pod's spec, those that only prepare it included."""
+    """Return a pod's init containers and containers."""
     return [*pod.get("initContainers", []), *pod["containers"]]
 
 
@@ -48,7 +48,7 @@ def container(pod: dict[str, Any], name: str) -> dict[str, Any]:
 
 
 def violations(pod: dict[str, Any]) -> Iterator[str]:
-    """Say what PodSecurity "restricted" would refuse about a pod."""
+    """Yield each reason why PodSecurity "restricted" would refuse a pod."""
     context = pod.get("securityContext", {})
     for field in ("hostNetwork", "hostPID", "hostIPC"):
         if pod.get(field):
@@ -56,11 +56,11 @@ def violations(pod: dict[str, Any]) -> Iterator[str]:
     if context.get("sysctls"):
         yield "sysctls"
     for volume in pod.get("volumes", []):
-        if not VOLUMES & volume.keys():
+        if not ALLOWED_VOLUME_TYPES & volume.keys():
             yield f"volume {volume['name']}"
     for each in containers(pod):
-        for fault in _container_violations({**context, **each.get("securityContext", {})}):
-            yield f"{each['name']}: {fault}"
+        for violation in _container_violations({**context, **each.get("securityContext", {})}):
+            yield f"{each['name']}: {violation}"
         if any("hostPort" in port for port in each.get("ports", [])):
             yield f"{each['name']}: hostPort"
 

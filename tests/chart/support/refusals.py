@@ -1,4 +1,4 @@
-"""What the chart says of values that it does not render."""
+"""Reads the errors with which the chart refuses invalid values."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from chartproof import ValuesError
 from tests.chart.support.rendering import Render
 
 
-def faults(render: Render, *values: Any, **options: Any) -> list[str]:
-    """Render values that do not go together; return what is wrong with them, a line each."""
+def refusals(render: Render, *values: Any, **options: Any) -> list[str]:
+    """Render values that the chart must refuse, and return its error messages."""
     with pytest.raises(ValuesError) as caught:
         render(*values, **options)
     return [line[2:] for line in str(caught.value).splitlines() if line.startswith("- ")]

@@ -1,4 +1,4 @@
-"""A real RabbitMQ that is started by the chart's own script, and filled by its reconciler."""
+"""A real RabbitMQ, started by the chart's start.sh and configured by the chart's reconciler."""
 
 from __future__ import annotations
 
@@ -20,54 +20,56 @@ from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted
 from tests.support.broker import Broker
 
 
-def erlang(release: Release, folder: Path, addresses: str) -> list[str]:
-    """Return what RabbitMQ is told in a pod with these addresses, after `own` arguments were given.
+def erlang_settings(release: Release, folder: Path, addresses: str) -> list[str]:
+    """Run the chart's environment.sh as in a pod with these IP addresses, and return what it sets.
 
-    That is a broker's arguments, its tools', where management listens, and the resolver's file.
+    The four results are the Erlang arguments of the broker and of its CLI tools, the address to
+    listen on, and the path of the inetrc file. Both argument variables start as "own", which stands
+    for a user's own arguments.
     """
     for name, text in release.get("ConfigMap", "broker").body["data"].items():
         (folder / name).write_text(text.replace("/etc/rabbitmq/conf.d", str(folder)))
     names = ("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_CTL_ERL_ARGS")
-    told = " ".join(f'"${name}"' for name in (*names, "ANY_ADDRESS", "ERL_INETRC"))
-    script = f"set -e; . {folder}/environment.sh; printf '%s\\n' {told}"
+    variables = " ".join(f'"${name}"' for name in (*names, "ANY_ADDRESS", "ERL_INETRC"))
+    script = f"set -e; . {folder}/environment.sh; printf '%s\\n' {variables}"
     env = {"POD_IPS": addresses, **dict.fromkeys(names, "own")}
     return subprocess.check_output(["/bin/sh", "-c", script], env=env, text=True).splitlines()
 
 
 class ChartBroker(Broker):
-    """The broker of a release, with its reconciler `pod`.
+    """The broker of a release. `pod` is its reconciler.
 
-    `others` are the Secrets that the release refers to and doesn't have.
+    `existing_secrets` are the Secrets that the release refers to, but doesn't create.
     """
 
-    def __init__(self, release: Release, others: Secrets | None = None) -> None:
-        self._release, self._others = release, others
+    def __init__(self, release: Release, existing_secrets: Secrets | None = None) -> None:
+        self._release, self._existing_secrets = release, existing_secrets
         super().__init__()
         self.pod = ReconcilerPod(self.management_port)
-        drift = Status("", self.upgrade(release, others)).drift
+        drift = Status("", self.upgrade(release, existing_secrets)).drift
         if drift:
             self.close()
         assert not drift, drift
 
-    def upgrade(self, release: Release, others: Secrets | None = None) -> list[Finding]:
-        """Deploy another revision, and return the findings of one pass in this process."""
-        self.deploy(release, others)
+    def upgrade(self, release: Release, existing_secrets: Secrets | None = None) -> list[Finding]:
+        """Deploy another revision, run one pass of the reconciler, and return its findings."""
+        self.deploy(release, existing_secrets)
         return self.pod.reconcile()
 
-    def deploy(self, release: Release, others: Secrets | None = None) -> None:
+    def deploy(self, release: Release, existing_secrets: Secrets | None = None) -> None:
         """Give the broker and its reconciler the files of another revision."""
-        self._release, self._others = release, others
+        self._release, self._existing_secrets = release, existing_secrets
         self._prepare()
-        self.pod.deploy(release, others)
+        self.pod.deploy(release, existing_secrets)
 
     def password(self, role: str) -> str:
         """Return the password of a user, by its key in the values."""
         (user,) = (each for each in desired(self._release)["users"] if each["role"] == role)
-        files = mounted(self._release, self._others)
+        files = mounted(self._release, self._existing_secrets)
         return str(user.get("password") or files[f"users/{role}/password"])
 
     def wipe(self) -> None:
-        """Restart it without its data, as after the loss of its volume."""
+        """Restart the broker without its data, as after the loss of its volume."""
         self.kill()
         shutil.rmtree(self._node.home / "mnesia")
         self.start()
@@ -79,7 +81,7 @@ class ChartBroker(Broker):
 
     @contextmanager
     def connection(self, user: str, password: str) -> Iterator[pika.BlockingConnection]:
-        """Give a connection of a user. Raises AMQPConnectionError when the login is refused."""
+        """Yield a connection as a user. Raises AMQPConnectionError if the login is refused."""
         connection = pika.BlockingConnection(pika.URLParameters(self.url(user, password)))
         yield connection
         connection.close()
@@ -95,13 +97,13 @@ class ChartBroker(Broker):
     def answer_to(
         self, user: str, password: str, path: str, method: str = "GET", body: object = None
     ) -> tuple[int, object]:
-        """Return the status and the answer of the management API to a user."""
+        """Call the management API as a user, and return the HTTP status and the parsed body."""
         status, text = self.ask(f"/api/{path}", method, body, f"{user}:{password}")
         return status, json.loads(text or "null")
 
     def _prepare(self) -> None:
         files = self._release.get("ConfigMap", "broker").body["data"]
-        cookie = mounted(self._release, self._others, "broker")["erlang-cookie"]
+        cookie = mounted(self._release, self._existing_secrets, "broker")["erlang-cookie"]
         settings = self._node.settings
         self.command = ("bash", str(settings / "start.sh"))
         (settings / "start.sh").write_text(files["start.sh"].replace(SECRETS, str(settings)))

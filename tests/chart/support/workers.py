@@ -22,7 +22,7 @@ def settings(release: Release, worker: str) -> dict[str, str]:
 
 
 def queue_settings(release: Release, worker: str) -> dict[str, str]:
-    """Return a worker's variables, with those of its only queue in MQ_QUEUES over them."""
+    """Return a worker's variables, overridden by its only queue's entry in MQ_QUEUES."""
     variables = settings(release, worker)
     entry = json.loads(variables.get("MQ_QUEUES", "{}")).get(variables["MQ_QUEUE"], {})
     for name, value in entry.items():

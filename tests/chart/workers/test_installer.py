@@ -14,7 +14,7 @@ from chartproof import render as render_chart
 from devcluster import CHART
 from scripts.vendor import ARCHIVE
 from tests.chart.support.pods import container, pod_specs, violations
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod
 
@@ -158,9 +158,9 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
 def test_values_that_cannot_install_are_refused(
     render: Render, values: dict[str, Any], expected: str
 ) -> None:
-    (fault,) = faults(render, values)
-    assert expected in fault
-    assert "hunter2" not in fault
+    (refusal,) = refusals(render, values)
+    assert expected in refusal
+    assert "hunter2" not in refusal
 
 
 def test_workers_own_paths_come_first_and_keep_the_code_and_the_command(render: Render) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from chartproof import Release
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 SOURCE = {"kind": "Job", "source": "orders:read"}
@@ -46,5 +46,5 @@ def test_job_with_endless_source_autoscaler_or_budget_is_refused(render: Render)
         "autoscaling": {"type": "hpa"},
         "podDisruptionBudget": {"enabled": True},
     }
-    errors = faults(render, {"producer": producer})
+    errors = refusals(render, {"producer": producer})
     assert [line.partition(", but ")[0] for line in errors] == ["producer.kind is Job"] * 3

@@ -12,7 +12,7 @@ from tests.admin.pod import desired
 from tests.chart.broker.test_access import may
 from tests.chart.checks.test_existing_secrets import cluster_with
 from tests.chart.support.pods import containers, helm_test_pod, pod_specs, violations
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
 from tests.chart.support.workers import pod, settings
@@ -30,7 +30,7 @@ MONITORED = "monitoring.podMonitor.enabled=true,monitoring.prometheusRule.enable
 
 @pytest.fixture
 def own(render_with: Render) -> Render:
-    """Render two own images, with more `--set` expressions."""
+    """Render two workers with `framework: none`, and with more `--set` expressions."""
     return lambda *sets: render_with(*OWN_IMAGES, *sets)
 
 
@@ -129,9 +129,11 @@ def test_worker_with_an_existing_secret_gives_the_shared_user_no_permission(own:
 
 def test_user_secret_without_a_connection_string_is_refused(render: Render) -> None:
     values = load_values(sets=[*OWN_IMAGES, "users.app.existingSecret=mine"])
-    (fault,) = faults(render, values, cluster_with({"password": "a"}))
-    assert fault.startswith("users.app.existingSecret is mine, which has no key connection_string")
-    assert "amqp://***@HOST:5672/VHOST" in fault  # chartproof masks USER:PASSWORD.
+    (refusal,) = refusals(render, values, cluster_with({"password": "a"}))
+    assert refusal.startswith(
+        "users.app.existingSecret is mine, which has no key connection_string"
+    )
+    assert "amqp://***@HOST:5672/VHOST" in refusal  # chartproof masks USER:PASSWORD.
 
 
 @pytest.mark.parametrize(
@@ -293,7 +295,7 @@ def test_notes_of_own_images_on_an_external_broker_offer_no_helm_test(own: Rende
 def test_value_that_cannot_work_with_an_own_image_is_refused_with_advice(
     own: Render, sets: list[str], advice: str
 ) -> None:
-    assert advice in faults(own, *sets)[0]
+    assert advice in refusals(own, *sets)[0]
 
 
 def test_shared_option_is_accepted_if_one_of_our_workers_uses_it(own: Render) -> None:
@@ -304,8 +306,8 @@ def test_shared_option_is_accepted_if_one_of_our_workers_uses_it(own: Render) ->
 def test_command_without_framework_none_is_refused_with_what_to_set(
     render_with: Render, key: str
 ) -> None:
-    (fault,) = faults(render_with, f"producer.{key}={{/app}}")
-    assert "set producer.framework to none" in fault
+    (refusal,) = refusals(render_with, f"producer.{key}={{/app}}")
+    assert "set producer.framework to none" in refusal
 
 
 def test_image_without_a_source_or_framework_none_gets_a_note(render_with: Render) -> None:

@@ -10,7 +10,7 @@ import pytest
 from chartproof import Release, ValuesError
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod
 
@@ -120,17 +120,17 @@ def test_null_turns_a_schedule_off(render: Render) -> None:
 
 
 @pytest.mark.parametrize(
-    ("schedules", "fault"),
+    ("schedules", "refusal"),
     [
         ({"a": DAILY | {"queue": "tset"}}, "schedules.a.queue is tset, which no enabled consumer"),
         ({"a_b": DAILY, "a-b": DAILY}, "schedules.a_b and schedules.a-b would both be the CronJob"),
     ],
 )
 def test_schedule_that_could_not_run_is_refused(
-    render: Render, schedules: dict[str, Any], fault: str
+    render: Render, schedules: dict[str, Any], refusal: str
 ) -> None:
-    [found] = faults(render, {"schedules": schedules})
-    assert found.startswith(fault)
+    [found] = refusals(render, {"schedules": schedules})
+    assert found.startswith(refusal)
 
 
 @pytest.mark.parametrize("text", ["daily", "@every 1h", "TZ=UTC 0 3 * *", "0 0 3 * * *"])

@@ -8,7 +8,7 @@ import pytest
 
 from chartproof import Release, ValuesError
 from tests.chart.support.pods import container
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, settings
 
@@ -80,7 +80,7 @@ def test_extra_worker_that_would_fall_back_to_built_in_code_is_refused(
     render_with: Render, role: str, key: str, built_in: str
 ) -> None:
     sets = (f"{role}.{key}=shop:work", f"workers.more.role={role}")
-    (error,) = faults(render_with, *sets)
+    (error,) = refusals(render_with, *sets)
     assert error.endswith(f"set workers.more.{key} or workerDefaults.{key}")
 
     assert render_with(*sets, f"workers.more.{key}={built_in}").manifests
@@ -94,7 +94,7 @@ def test_extra_worker_that_would_fall_back_to_the_queue_test_is_refused(
     render_with: Render, role: str, key: str, value: str
 ) -> None:
     sets = (f"{role}.{key}={value}", f"workers.more.role={role}")
-    (error,) = faults(render_with, *sets)
+    (error,) = refusals(render_with, *sets)
     assert error.endswith(f"set workers.more.{key} or workerDefaults.{key}")
 
     assert render_with(*sets, f"workers.more.{key}={value}").manifests
@@ -191,7 +191,7 @@ def test_default_for_one_role_leaves_the_other_alone(render_with: Render) -> Non
 def test_key_on_the_wrong_worker_is_refused(
     render_with: Render, expression: str, expected: str
 ) -> None:
-    (error,) = faults(render_with, "workers.mails.role=consumer", expression)
+    (error,) = refusals(render_with, "workers.mails.role=consumer", expression)
     assert expected in error
 
 

@@ -10,7 +10,7 @@ import pytest
 from chartproof import Chart, Release, RenderOptions, load_values
 from chartproof import render as render_chart
 from tests.chart.support.pods import containers, pod_specs
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 ADVICE = "workerDefaults.image.registry is empty"
@@ -26,9 +26,9 @@ def images(release: Release) -> set[str]:
 def test_install_with_an_unpullable_image_fails_at_once(
     render: Render, install: RenderOptions
 ) -> None:
-    (fault,) = faults(render, load_values(sets=[TAG]), options=install)
-    assert fault.startswith(ADVICE)
-    assert "workerDefaults.image.pullPolicy to Never" in fault
+    (refusal,) = refusals(render, load_values(sets=[TAG]), options=install)
+    assert refusal.startswith(ADVICE)
+    assert "workerDefaults.image.pullPolicy to Never" in refusal
 
 
 def test_render_without_a_cluster_warns_about_an_unpullable_image(render_with: Render) -> None:

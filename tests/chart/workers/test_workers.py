@@ -18,7 +18,7 @@ from rabbitmq_workers.settings import (
 )
 from tests.admin.pod import desired
 from tests.chart.support.pods import container, helm_test_pod
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, queue_settings, settings
 from tests.support.charts import rendering_cases
@@ -35,13 +35,13 @@ LEFT_OUT = {
     "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
     "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",
 }
-"""Variables that the chart leaves to `env`, each with the reason why no value is for it."""
+"""Variables that users can set only through `env`, each with the reason why it has no value."""
 
 
 def worker_environments(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Give the workers of a release, each with the variables that it finds.
+    """Yield each worker of a release with its environment variables.
 
-    One that Kubernetes fills in, or that is a file of the login, has no text.
+    A variable that Kubernetes fills in, or that comes from a login file, has no text.
     """
     for deployment in release.of_kind("Deployment"):
         spec = deployment.body["spec"]["template"]["spec"]
@@ -78,7 +78,7 @@ def test_every_setting_has_a_value_or_a_reason_to_lack_one(
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_workers_accept_the_settings_of_every_case(case: Any, render: Render) -> None:
-    # The files of a pod are not there.
+    # Skip the variables that name files, which exist only in a pod.
     in_files = ("MQ_SECRETS_DIR", "MQ_TLS_")
     for _, given in worker_environments(render(case.values)):
         environ = {
@@ -210,7 +210,7 @@ def test_helm_test_uses_its_own_queue(release: Release) -> None:
     assert publish["env"] == consume["env"]
     env = {variable["name"]: variable.get("value") for variable in publish["env"]}
     assert env["MQ_COUNT"] == "1"
-    assert env["MQ_CH"] == ""  # One from a user's Secret would contradict MQ_QUEUE.
+    assert env["MQ_CH"] == ""  # An MQ_CH in a user's Secret would contradict MQ_QUEUE.
     assert env["MQ_QUEUE"] != settings(release, "consumer")["MQ_QUEUE"]
     topology = release.get("Secret", "reconciler").body["stringData"]["desired.json"]
     assert f'"{env["MQ_QUEUE"]}"' in topology
@@ -234,7 +234,7 @@ def test_disabled_tests_leave_no_pod_queue_or_note(render: Render) -> None:
 
 
 def test_worker_connects_to_the_vhost_of_its_queue(render: Render) -> None:
-    """The queue is there, the worker's user may use it, and KEDA looks for it there."""
+    """That virtual host has the queue, the worker's permissions and KEDA's trigger."""
     release = render(
         {
             "vhosts": ["shop/eu"],
@@ -269,7 +269,7 @@ def test_own_vhost_overrides_the_vhost_of_an_external_url(render: Render) -> Non
 
 
 @pytest.mark.parametrize(
-    ("values", "fault"),
+    ("values", "refusal"),
     [
         ({"consumer": {"vhost": "shop"}}, "consumer.vhost is shop, which is not in vhosts"),
         (
@@ -288,7 +288,7 @@ def test_own_vhost_overrides_the_vhost_of_an_external_url(render: Render) -> Non
     ids=str,
 )
 def test_vhost_without_the_workers_queue_is_refused(
-    render: Render, values: dict[str, Any], fault: str
+    render: Render, values: dict[str, Any], refusal: str
 ) -> None:
-    (error,) = faults(render, values)
-    assert fault in error
+    (error,) = refusals(render, values)
+    assert refusal in error

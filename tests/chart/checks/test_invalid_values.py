@@ -1,11 +1,11 @@
-"""Values that cannot work fail at render, each fault by the names of its values, all at once."""
+"""Invalid values fail the render. It lists all errors at once, and each names its values."""
 
 from __future__ import annotations
 
 import pytest
 
 from chartproof import ValuesError
-from tests.chart.support.refusals import faults
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 EXTERNAL = "broker.enabled=false"
@@ -216,8 +216,8 @@ BUDGET = "consumer.podDisruptionBudget.enabled=true"
     ],
     ids=lambda value: " ".join(value) if "=" in value[0] else "",
 )
-def test_a_fault_names_its_values(render_with: Render, sets: list[str], named: list[str]) -> None:
-    (found,) = faults(render_with, *sets)
+def test_error_names_its_values(render_with: Render, sets: list[str], named: list[str]) -> None:
+    (found,) = refusals(render_with, *sets)
     assert all(part in found for part in named), found
 
 
@@ -230,12 +230,12 @@ def test_a_fault_names_its_values(render_with: Render, sets: list[str], named: l
         "stomp.default_pass",
     ],
 )
-def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
+def test_password_in_extra_config_is_refused_without_printing_it(
     render_with: Render, key: str
 ) -> None:
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render_with(f"broker.extraConfig=heartbeat = 20\n{key} = hunter2")
-    text = str(fault.value)
+    text = str(refusal.value)
     assert f"broker.extraConfig has {key} in plain text" in text
     assert "broker.env" in text
     assert "hunter2" not in text
@@ -249,15 +249,15 @@ def test_a_password_among_the_brokers_lines_is_refused_and_not_repeated(
         ("workers.mails", "login", "/run/secrets/rabbitmq"),
     ],
 )
-def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
+def test_duplicate_volume_or_mount_is_refused_by_its_name(
     render_with: Render, component: str, volume: str, path: str
 ) -> None:
     volumes, mounts = f"{component}.extraVolumes", f"{component}.extraVolumeMounts"
     own = [f"{volumes}[0].name={volume}", f"{mounts}[0].name=x", f"{mounts}[0].mountPath={path}"]
     twice = [f"{mounts}[1].name=x", f"{mounts}[1].mountPath={path}"]
-    with pytest.raises(ValuesError) as fault:
+    with pytest.raises(ValuesError) as refusal:
         render_with(f"{MAILS}.role=consumer", *own, *twice)
-    text = str(fault.value)
+    text = str(refusal.value)
     assert f"\n- {volumes} has {volume}, " in text
     assert f"\n- {mounts} has {path}, " in text
 
@@ -270,35 +270,35 @@ def test_a_volume_or_mount_that_the_pod_has_already_is_refused_by_its_name(
         ("consumer", "/run/secrets/rabbitmq/extra", "in /run/secrets/rabbitmq"),
     ],
 )
-def test_a_mount_in_what_cannot_be_written_is_refused(
+def test_mount_inside_a_read_only_mount_is_refused(
     render_with: Render, component: str, path: str, named: str
 ) -> None:
     own = [f"{component}.extraVolumes[0].name=x", f"{component}.extraVolumeMounts[0].name=x"]
-    found = faults(render_with, *own, f"{component}.extraVolumeMounts[0].mountPath={path}")
+    found = refusals(render_with, *own, f"{component}.extraVolumeMounts[0].mountPath={path}")
     begins = f"{component}.extraVolumeMounts has {path}, "
     assert any(each.startswith(begins) and named in each for each in found), found
 
 
-def test_a_mount_of_a_volume_that_is_not_there_is_refused_with_those_that_are(
+def test_mount_of_an_unknown_volume_is_refused_with_the_known_ones(
     render_with: Render,
 ) -> None:
     mounts = "consumer.extraVolumeMounts[0]"
-    found = faults(render_with, f"{mounts}.name=orders", f"{mounts}.mountPath=/orders")
+    found = refusals(render_with, f"{mounts}.name=orders", f"{mounts}.mountPath=/orders")
     begins = "consumer.extraVolumeMounts has orders, but "
     assert any(
         each.startswith(begins) and "login, packages, temporary" in each for each in found
     ), found
 
 
-def test_all_faults_are_shown_at_once(render_with: Render) -> None:
-    with pytest.raises(ValuesError) as fault:
+def test_all_errors_are_shown_at_once(render_with: Render) -> None:
+    with pytest.raises(ValuesError) as refusal:
         render_with(
             "broker.auth.username=guest",
             "broker.persistence.size=512Mi",
             "consumer.prefetch=100,consumer.concurrency=200",
             "workerDefaults.packageIndex.url=https://user:secret@host/",
         )
-    text = str(fault.value)
+    text = str(refusal.value)
     assert text.count("\n- ") == 4
     assert "secret" not in text
 
@@ -374,12 +374,12 @@ def test_all_faults_are_shown_at_once(render_with: Render) -> None:
         [EXTERNAL, "externalBroker.url=amqp://u:p@one:65535/"],
         [f"{SCALED}.minReplicas=0"],
         [f"{SCALED}.type=keda", f"{SCALED}.minReplicas=0"],
-        # Nothing about a broker that is off is checked.
+        # The values of a disabled broker are not checked.
         ["broker.auth.username=guest", EXTERNAL, EXTERNAL_LOGIN],
     ],
     ids=" ".join,
 )
-def test_values_just_on_the_good_side_render(render_with: Render, sets: list[str]) -> None:
+def test_borderline_valid_values_render(render_with: Render, sets: list[str]) -> None:
     assert render_with(*sets).manifests
 
 
