@@ -4,6 +4,6 @@ from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
 CHART = REPOSITORY / "chart"
-# The docs install `demo` and `shop` beside it.
+# Not `demo` or `shop`: the docs install releases with those names in the same cluster.
 DEFAULT_RELEASE = "hello"
 DEFAULT_NAMESPACE = "rabbitmq-workers"

@@ -42,7 +42,7 @@ class Progress:
 
     @contextmanager
     def step(self, name: str) -> Iterator[Callable[[str], None]]:
-        """Show a step, and tick it unless the block raises. Yields a setter for its status."""
+        """Show a step, and mark it as done or failed. Yields a function that sets its status."""
         task = self._live.add_task(escape(sanitize(name)), total=None, status="")
         if self.console.is_terminal:
             self._live.start()

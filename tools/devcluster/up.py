@@ -42,7 +42,7 @@ from devcluster.release.ledger import auditing
 from devcluster.release.messages import check_messages, workloads
 from devcluster.release.watch import connect
 
-# Enough messages that a loss would show.
+# Publish fast enough that a loss would show during the short check.
 DEFAULT_VALUES = {"producer": {"rate": 100}}
 # The ledger reads the workers' audit lines.
 FIXED_VALUES = {"audit": True}

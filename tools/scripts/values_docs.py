@@ -61,7 +61,10 @@ def _helm_docs(chart: Path, template: Path) -> str:
 
 
 def _wanted_fields(chart: Path, root: yaml.Node) -> dict[tuple[yaml.Node, str], list[Any]]:
-    """Map each description and default of the schema to what its values say."""
+    """Return the wanted contents of each `description` and `default` field, by node and field.
+
+    A field gets several contents if several values share its definition.
+    """
     values = yaml.safe_load((chart / "values.yaml").read_text("utf-8"))
     descriptions = yaml.safe_load(_helm_docs(chart, DESCRIPTIONS_TEMPLATE))
 
@@ -109,7 +112,7 @@ def _fields(node: yaml.Node) -> dict[str, yaml.Node]:
 
 
 def _edit(text: str, node: yaml.Node, field: str, content: Any) -> tuple[int, int, str]:
-    """Return the start and end of the text to replace, and what sets the field there."""
+    """Return the edit that sets a field: the start and end of the old text, and the new text."""
     encoded = json.dumps(content, ensure_ascii=False)
     if old := _fields(node).get(field):
         return old.start_mark.index, old.end_mark.index, encoded

@@ -27,13 +27,13 @@ IMAGE_PINS = APPS / "image.lock"
 BUILD_PINS = APPS / "build.lock"
 RELEASE_PINS = REPOSITORY / ".github/release.lock"
 CONSTRAINTS = REPOSITORY / "constraints.lock"
-"""What `make` and the tests install. It has no hashes, and suits every system and Python."""
-LIKE_THE_PODS = (IMAGE_PINS, CONSTRAINTS)
-"""A worker has the same versions in a pod, in the image and in the tests."""
+"""The versions that `make` and the tests install. Without hashes, for every system and Python."""
+MUST_MATCH_POD_PINS = (IMAGE_PINS, CONSTRAINTS)
+"""These files repeat the versions in PINS, so that pods, the image and the tests all agree."""
 
 VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
-"""No pod runs it."""
-ONLY_FOR_LAPTOPS = {"packaging", "watchfiles"}
+"""The code of `workers values`. The archive leaves it out, because no pod runs that command."""
+NOT_NEEDED_IN_PODS = {"packaging", "watchfiles"}
 # Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(
     r"py3-none-any|(py3-none|cp3\d+-(abi3|cp31[1-4]))-(many|musl)linux.*_(x86_64|aarch64)"
@@ -53,7 +53,7 @@ def read_project() -> dict[str, Any]:
 def dependencies() -> list[str]:
     """Return the requirements of the workers in a pod."""
     declared = read_project()["dependencies"]
-    return [line for line in declared if Requirement(line).name not in ONLY_FOR_LAPTOPS]
+    return [line for line in declared if Requirement(line).name not in NOT_NEEDED_IN_PODS]
 
 
 def source_files() -> dict[str, bytes]:
@@ -94,7 +94,7 @@ def pack(files: dict[str, bytes]) -> bytes:
 
 
 def pinned_requirements() -> dict[Path, list[str]]:
-    """Return what each file of pins is resolved from. Those of the pods come first."""
+    """Return the requirements behind each file of pins. PINS is first, since others build on it."""
     workers, tools = (read_toml(folder) for folder in (APPS, REPOSITORY))
     backends = {*workers["build-system"]["requires"], *tools["build-system"]["requires"]}
     groups = tools["dependency-groups"].values()
@@ -129,7 +129,10 @@ def is_stale(file: Path, requirements: list[str]) -> bool:
     """Return whether pins are missing, are for other requirements, or contradict the pods'."""
     if not file.exists() or not file.read_text().startswith(pins_header(requirements)):
         return True
-    return file in LIKE_THE_PODS and not pinned_versions().items() <= pinned_versions(file).items()
+    return (
+        file in MUST_MATCH_POD_PINS
+        and not pinned_versions().items() <= pinned_versions(file).items()
+    )
 
 
 def compile_requirements(requirements: str, *options: str | Path) -> str:
@@ -140,7 +143,7 @@ def compile_requirements(requirements: str, *options: str | Path) -> str:
 
 def resolve_pins(file: Path, requirements: list[str], *, upgrade: bool) -> str:
     """Return a file's new pins. Without `upgrade`, each version stays if it still fits."""
-    if file in LIKE_THE_PODS:
+    if file in MUST_MATCH_POD_PINS:
         pods = [f"{name}=={version}" for name, version in pinned_versions().items()]
         requirements = [*requirements, *pods]
     wanted = "\n".join(requirements)

@@ -15,17 +15,17 @@ ENGINES: Mapping[str, Callable[[int], Engine]] = {
     "node": NodeEngine,
 }
 PROCESSES = "processes"
-"""As `--engine`, it rules out every cluster."""
+"""The `--engine` that runs the release as plain processes, without any cluster."""
 
 
 class NoClusterError(InputError):
-    """No engine can run here. It has a line for what each one lacks."""
+    """No engine can run here. The message has a line for what each engine lacks."""
 
 
 def candidates(context: str | None, engine: str | None, nodes: int = 1) -> list[Engine]:
     """Return the engine or context that the user named, or else the local engines.
 
-    We have never run k3d, so it is among those only if its cluster exists.
+    We have never tested k3d, so it is a default candidate only if its cluster already exists.
     """
     if context and engine:
         raise InputError("--context and --engine: use one or the other, not both")

@@ -50,7 +50,7 @@ class DockerCluster(Cluster):
 
 
 class DockerEngine:
-    """Our cluster, with a kubeconfig separate from the user's."""
+    """The base of engines that run in Docker. Their kubeconfig is separate from the user's."""
 
     name: str
 
@@ -211,7 +211,10 @@ class KindEngine(DockerEngine):
 
 
 def _default_kind_version() -> str | None:
-    """Return the Kubernetes that we test, or None for the user's kind: our image may not fit it."""
+    """Return the Kubernetes version that we test with.
+
+    Return None if the user has their own kind, which may not support that version's node image.
+    """
     return None if shutil.which("kind") else DEFAULT_KUBERNETES
 
 

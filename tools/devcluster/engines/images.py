@@ -65,7 +65,8 @@ def extend_worker_image(
         return image
 
     with progress.step(f"build the image in {context}"):
-        # The builder may have pruned the image, or know another one by its name.
+        # Load the worker image again: the builder may have pruned it, or have another image under
+        # its name.
         if builder == "docker":
             run(["docker", "load", "--input", worker.archive])
         else:
@@ -77,7 +78,10 @@ def extend_worker_image(
 
 
 def export_image(name: str, image: Image) -> None:
-    """Save what Docker, or else buildah, calls `name` as `image`. Raises ChartproofError."""
+    """Save the local image `name` to `image.archive`, from Docker or else from buildah.
+
+    Raises ChartproofError.
+    """
     if docker.unavailable_reason() is None:
         run(["docker", "save", "--output", image.archive, image.reference])
     else:

@@ -27,7 +27,7 @@ from devcluster.release.ledger import Ledger
 from devcluster.release.logs import FileFollower
 from devcluster.release.messages import check_messages, workloads
 
-# Where the chart's pods have these.
+# Paths in the chart's pods.
 SECRETS = "/run/secrets/rabbitmq"
 BROKER_SETTINGS = "/etc/rabbitmq/conf.d"
 BROKER_HOME = "/var/lib/rabbitmq"
@@ -46,7 +46,7 @@ def run_as_processes(release: Release, logs: Path, progress: Progress) -> str:
     with progress.step("set up RabbitMQ"):
         rabbitmq = install_newest()
 
-    # The reconciler would wait for the version in the values.
+    # Name the installed version in the values, or the reconciler would wait for another one.
     values = merge(release.values, {"broker": {"image": {"tag": rabbitmq.version}}})
     release = render(release.chart, values, release.options)
 
@@ -89,7 +89,10 @@ def _refuse_what_needs_kubernetes(release: Release) -> None:
 
 
 class _Processes:
-    """The first container of each workload. A folder under `folder` stands in for its root."""
+    """Runs the first container of each workload as a process.
+
+    A subfolder of `folder` stands in for each container's root file system.
+    """
 
     def __init__(self, release: Release, group: ProcessGroup, folder: Path, logs: Path) -> None:
         self._group = group

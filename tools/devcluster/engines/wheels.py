@@ -17,7 +17,7 @@ def download_wheels(python: str, *requirements: str) -> Path:
 
     `python` is a version such as 3.13. Raises DownloadError.
     """
-    # Without their hashes, or pip would want one for every requirement.
+    # Drop the pins' hashes, or pip would demand a hash for every other requirement too.
     pins = [line.split()[0] for line in PINS.read_text().splitlines() if line[:1].isalnum()]
     arguments = [f"--python-version={python}", "--only-binary=:all:", *pins, *requirements]
     key = hashlib.sha256(repr(arguments).encode()).hexdigest()[:12]

@@ -68,7 +68,8 @@ def _install_from_debian() -> Installation:
     version = home.name.removeprefix("rabbitmq_server-")
     installation = Installation(version, home / "sbin", ERLANG.prefix, standin.UPSTREAM_DEFAULTS)
 
-    # Debian testing moves on while our Erlang is pinned, so try each download once.
+    # Debian testing updates RabbitMQ while our Erlang is pinned, so check once per download that
+    # the two work together.
     def try_out(marker: Path) -> None:
         if not _can_start(installation):
             raise ChartproofError(f"{version} doesn't start on Erlang {ERLANG.version}")
@@ -135,7 +136,7 @@ class Node:
     def start(
         self, group: ProcessGroup, log: IO[bytes], command: Sequence[str] = ("rabbitmq-server",)
     ) -> subprocess.Popen[bytes]:
-        """Start it in a group, without waiting. SIGTERM stops the returned process gracefully."""
+        """Start the broker without waiting. SIGTERM stops the returned process gracefully."""
         group.start(["epmd"], self.environment, self.home, log)
         return group.start(command, self.environment, self.home, log)
 
@@ -155,7 +156,7 @@ class Node:
             "RABBITMQ_SCHEDULER_BIND_TYPE": "u",  # as in the chart
             # As in the official image, Erlang replaces the start script.
             "RUNNING_UNDER_SYSTEMD": "true",
-            # Each default would be a file of a RabbitMQ that is installed on this machine.
+            # Set every path, because the defaults belong to any RabbitMQ installed on this machine.
             "RABBITMQ_CONFIG_FILE": str(self.home / "rabbitmq.conf"),
             "RABBITMQ_CONFIG_FILES": str(self.settings / "*.conf"),
             "RABBITMQ_ADVANCED_CONFIG_FILE": str(self.settings / "advanced.config"),

@@ -49,7 +49,7 @@ class Root:
         return once(self.target, self._make)
 
     def archive(self) -> Path:
-        """Return it as a tar. Needs root, to preserve file owners."""
+        """Return the file system as a tar. Needs root, to preserve file owners."""
         folder = self.folder()
 
         def pack(part: Path) -> None:

@@ -12,7 +12,8 @@ class ProcessGroup:
     """Processes that end together. The terminal's Ctrl-C doesn't reach them."""
 
     def __init__(self) -> None:
-        # The leader's input ends when this process does. Then it kills its own group.
+        # The group's leader is a shell that waits on a pipe from this process. When this process
+        # ends, the pipe closes, and the shell kills the whole group.
         self._leader = subprocess.Popen(
             ["/bin/sh", "-c", "read line; kill -s KILL 0"], stdin=subprocess.PIPE, process_group=0
         )

@@ -37,7 +37,7 @@ class Program:
         return self.prefix / "bin" / self.command
 
     async def _install(self, prefix: Path) -> None:
-        import rattler  # It takes a tenth of a second, and most runs download nothing.
+        import rattler  # Imported late: that takes 0.1 s, and most runs download nothing.
         from rattler import exceptions
 
         downloads = cache_dir() / "conda"
@@ -56,7 +56,7 @@ class Program:
                 downloads / "packages",
                 client=client,
                 show_progress=False,
-                alternative_target_prefix=self.prefix,  # Files name the folder after its renaming.
+                alternative_target_prefix=self.prefix,  # The final path, after `once` renames it.
             )
         except exceptions.SolverError as error:
             message = f"{CHANNEL} has no {self.package} {self.version} for this machine"
@@ -70,7 +70,7 @@ class Program:
 
 
 HELM = Program("helm", "kubernetes-helm", "4.2.0")
-# Its release notes must list a node image of DEFAULT_KUBERNETES.
+# When you upgrade kind, check that its release notes list a node image for DEFAULT_KUBERNETES.
 KIND = Program("kind", "kubernetes-kind", "0.31.0")
 COREDNS = Program("coredns", "coredns", "1.8.4")
 

@@ -1,6 +1,7 @@
-"""The user, home and files of the official RabbitMQ image (docker-library/rabbitmq).
+"""What our stand-in copies from the official RabbitMQ image (docker-library/rabbitmq).
 
-README.md lists how it differs. Put no fix here: the tests would then hide that the chart lacks it.
+README.md lists how the stand-in differs. Don't work around a broker's problem here: the tests would
+then pass although the chart lacks the fix.
 """
 
 import re

@@ -1,4 +1,4 @@
-"""A `helm` and a `kubectl` that are set to one cluster and namespace."""
+"""Writes `helm` and `kubectl` wrapper scripts that are bound to one cluster and namespace."""
 
 import re
 import shlex

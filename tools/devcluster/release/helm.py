@@ -26,7 +26,7 @@ KUBECONFIG_OVERRIDES = (
     "HELM_KUBETLS_SERVER_NAME",
     "HELM_KUBETOKEN",
 )
-"""Variables that would lead Helm to another cluster or user than its options name."""
+"""Variables that would override the cluster or user in Helm's kubeconfig."""
 
 
 @dataclass(frozen=True)

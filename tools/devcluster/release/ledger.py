@@ -58,8 +58,8 @@ class Result:
 
 
 @dataclass
-class _Account:
-    """One producer process. Its messages after `base` and up to `through` count."""
+class _ProducerRecord:
+    """The messages of one producer process. Only numbers above `base` and up to `through` count."""
 
     base: int | None = None
     through: int = 0
@@ -73,7 +73,7 @@ class _Account:
         return len(self.handled) - earlier
 
     def unmarked_duplicates(self) -> int:
-        """Count the deliveries without a mark, except one of each message."""
+        """Count the repeated deliveries that were not marked as possible duplicates."""
         return sum(count - 1 for count in (self.handled - self.marked).values())
 
 
@@ -81,7 +81,7 @@ class Ledger:
     """Collects audit lines in any order, each exactly once. Thread-safe."""
 
     def __init__(self) -> None:
-        self._accounts: defaultdict[str, _Account] = defaultdict(_Account)
+        self._producers: defaultdict[str, _ProducerRecord] = defaultdict(_ProducerRecord)
         self._cut: set[str] = set()
         self._lock = threading.Lock()
 
@@ -99,20 +99,23 @@ class Ledger:
     def confirmed(self) -> int:
         """Return how many messages are confirmed so far."""
         with self._lock:
-            return sum(account.through - (account.base or 0) for account in self._accounts.values())
+            return sum(
+                producer.through - (producer.base or 0) for producer in self._producers.values()
+            )
 
     def handled(self) -> int:
         """Return how many different messages are handled so far, even before their confirm."""
         with self._lock:
-            return sum(account.handled_after_base() for account in self._accounts.values())
+            return sum(producer.handled_after_base() for producer in self._producers.values())
 
     def settle(self, timeout_s: float = 60) -> Result:
-        """Wait for the messages confirmed so far, until none is handled for `timeout_s` seconds.
+        """Wait until every message confirmed so far is handled, and return the counts.
 
-        On a busy machine, consumers and their logs can be minutes behind without losing anything.
+        Give up only after `timeout_s` seconds without progress. On a busy machine, consumers and
+        their logs can be minutes behind without losing anything.
         """
         with self._lock:
-            through = {instance: account.through for instance, account in self._accounts.items()}
+            through = {instance: producer.through for instance, producer in self._producers.items()}
 
         deadline = time.monotonic() + timeout_s
         result = self._result(through)
@@ -136,23 +139,23 @@ class Ledger:
             case {"event": "confirmed", "instance": str(instance), "through": int(through)}:
                 if line.early:
                     return
-                account = self._accounts[instance]
-                if account.base is None:
-                    account.base = 0 if line.whole else through
-                account.through = max(account.through, through)
+                producer = self._producers[instance]
+                if producer.base is None:
+                    producer.base = 0 if line.whole else through
+                producer.through = max(producer.through, through)
             case {"event": "handled", "ranges": dict(by_instance)}:
-                for account, numbers in self._expand(by_instance):
-                    account.handled.update(numbers)
-                for account, numbers in self._expand(entry.get("marked", {})):
-                    account.marked.update(numbers)
+                for producer, numbers in self._expand(by_instance):
+                    producer.handled.update(numbers)
+                for producer, numbers in self._expand(entry.get("marked", {})):
+                    producer.marked.update(numbers)
             case {"event": "dead_lettered", "ranges": dict(by_instance)}:
-                for account, numbers in self._expand(by_instance):
-                    account.dead_lettered.update(numbers)
+                for producer, numbers in self._expand(by_instance):
+                    producer.dead_lettered.update(numbers)
 
-    def _expand(self, by_instance: Mapping[str, Any]) -> Iterator[tuple[_Account, range]]:
+    def _expand(self, by_instance: Mapping[str, Any]) -> Iterator[tuple[_ProducerRecord, range]]:
         for instance, ranges in by_instance.items():
             for first, last in ranges:
-                yield self._accounts[instance], range(first, last + 1)
+                yield self._producers[instance], range(first, last + 1)
 
     def _result(self, through: Mapping[str, int]) -> Result:
         """Count each producer's messages up to its number in `through`."""
@@ -160,17 +163,17 @@ class Ledger:
         lost_ranges: list[str] = []
         with self._lock:
             for instance, last in through.items():
-                account = self._accounts[instance]
-                expected = range((account.base or 0) + 1, last + 1)
-                missing = [number for number in expected if number not in account.handled]
-                lost = [number for number in missing if number not in account.dead_lettered]
+                producer = self._producers[instance]
+                expected = range((producer.base or 0) + 1, last + 1)
+                missing = [number for number in expected if number not in producer.handled]
+                lost = [number for number in missing if number not in producer.dead_lettered]
 
                 unique = len(expected) - len(missing)
                 confirmed += len(expected)
                 handled += unique
-                duplicates += sum(account.handled[number] for number in expected) - unique
+                duplicates += sum(producer.handled[number] for number in expected) - unique
                 dead_lettered += len(missing) - len(lost)
-                unmarked += account.unmarked_duplicates()
+                unmarked += producer.unmarked_duplicates()
                 lost_ranges += _ranges(instance, lost)
             cut = sorted(self._cut)
         return Result(confirmed, handled, duplicates, dead_lettered, unmarked, lost_ranges, cut)

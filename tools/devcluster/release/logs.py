@@ -35,9 +35,9 @@ TIMESTAMP = "%Y-%m-%dT%H:%M:%S.%f000Z"
 class Line:
     """A line that `source`, a pod's container, logged.
 
-    `whole` means that the container's log is followed from its first line, and `early` that the
-    line predates the following. `cut` marks, without text, that the pod vanished before its log was
-    read to the end.
+    `whole` means that the container's log is read from its first line. `early` means that the line
+    was logged before the follower started. `cut` marks a Line without text, which says that the pod
+    vanished before its log was read to the end.
     """
 
     source: str
@@ -131,7 +131,8 @@ class PodFollower:
 class _Stream:
     """One container's log across reconnects and restarts, deduplicated by timestamp.
 
-    The kubelet's timestamps have a fixed width, so they sort as text. `since` is one, or empty.
+    The kubelet's timestamps have a fixed width, so they sort as text. `since` is such a timestamp,
+    or empty to read from the start.
     """
 
     def __init__(self, watch: Watch, pod: Object, container: str, since: str) -> None:

@@ -1,4 +1,4 @@
-"""The last step of `up`: messages flow, and none is lost."""
+"""The last step of `up`: checks that messages flow, and that none is lost."""
 
 import time
 from collections.abc import Callable

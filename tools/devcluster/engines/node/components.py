@@ -128,7 +128,7 @@ def _apiserver_flags(node: NodeLayout) -> dict[str, str]:
         "kubelet-certificate-authority": f"{PKI}/ca.crt",
         "kubelet-client-certificate": f"{PKI}/apiserver-kubelet.crt",
         "kubelet-client-key": f"{PKI}/apiserver-kubelet.key",
-        # Metrics APIs and the like are served by pods that trust this certificate.
+        # Pods that serve aggregated APIs, such as metrics, trust this certificate.
         "proxy-client-cert-file": f"{PKI}/front-proxy.crt",
         "proxy-client-key-file": f"{PKI}/front-proxy.key",
         "requestheader-client-ca-file": f"{PKI}/front-proxy-ca.crt",

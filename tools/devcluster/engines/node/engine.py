@@ -116,7 +116,7 @@ class NodeEngine:
         return self.connect()
 
     def connect(self) -> NodeCluster:
-        """Return the cluster, as it is."""
+        """Return the cluster without starting it."""
         return NodeCluster(cluster_layout())
 
     def stop(self) -> None:
@@ -192,7 +192,10 @@ def _start_nodes(cluster: ClusterLayout, nodes: Sequence[NodeLayout], software: 
 
 
 def _previous_port(cluster: ClusterLayout) -> int:
-    """Return the API server's port before a restart, so that its clients go on, or else 0."""
+    """Return the API server's port from before a restart, so that its clients keep working.
+
+    Return 0, which means any free port, for a new cluster.
+    """
     if not cluster.kubeconfig.exists():
         return 0
     with Api(cluster.kubeconfig) as api:

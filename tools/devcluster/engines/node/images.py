@@ -77,16 +77,16 @@ def python_image() -> Image:
 
 
 def offline_python_image(reference: str, requirements: Sequence[str] = ()) -> Image:
-    """Return that stand-in for pods, named `reference`. Raises DownloadError.
+    """Return a stand-in for the official Python image, named `reference`, for pods to run.
 
-    Pods can't reach a package index, so it has the wheels that the chart and the tutorial install,
-    and those of `requirements`.
+    Pods can't reach a package index, so the image has the wheels that the chart and the tutorial
+    install, and those of `requirements`. Raises DownloadError.
     """
     folder = download_wheels(PYTHON_VERSION, *TUTORIAL_REQUIREMENTS, *requirements)
     wheels = sorted(folder.iterdir())
     entries = [Entry("wheels")]
     entries += [Entry(f"wheels/{wheel.name}", wheel.read_bytes(), mode=0o644) for wheel in wheels]
-    # pip still asks the index once, because a release may name one inside the cluster.
+    # Don't turn the index off, because a release may name one inside the cluster. Just don't retry.
     return _python_image(reference, entries, ["PIP_FIND_LINKS=/wheels", "PIP_RETRIES=0"])
 
 

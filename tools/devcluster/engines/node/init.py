@@ -22,7 +22,7 @@ from devcluster.host.forward import connect, forward_in_background
 NAME = "devcluster-init"
 POLL_SECONDS = 0.1
 RESTART_AFTER_SECONDS = 1.0
-# Python ignores these, and containers would inherit that.
+# Python ignores these signals. Reset them for components, or containers would ignore them too.
 IGNORED_SIGNALS = (signal.SIGPIPE, signal.SIGXFSZ)
 
 Component = Mapping[str, Any]

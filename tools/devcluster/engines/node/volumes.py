@@ -17,7 +17,7 @@ from devcluster.host.cache import remove
 
 PROVISIONER = "devcluster/folder"
 POLL_SECONDS = 1.0
-# The annotations by which Kubernetes and an external provisioner talk.
+# The annotations through which Kubernetes and an external provisioner communicate.
 WANTED_PROVISIONER = "volume.kubernetes.io/storage-provisioner"
 SELECTED_NODE = "volume.kubernetes.io/selected-node"
 PROVISIONED_BY = "pv.kubernetes.io/provisioned-by"
@@ -43,7 +43,7 @@ def reconcile(api: Api, folder: Path) -> None:
 
 
 def needs_volume(claim: Object) -> bool:
-    """Return whether a claim of ours is unbound, and the scheduler has chosen its node."""
+    """Return whether a claim for this provisioner is unbound, and has a node selected."""
     annotations = claim["metadata"].get("annotations", {})
     if annotations.get(WANTED_PROVISIONER) != PROVISIONER:
         return False
@@ -51,7 +51,7 @@ def needs_volume(claim: Object) -> bool:
 
 
 def is_released(volume: Object) -> bool:
-    """Return whether a volume of ours has lost its claim and is not to be kept."""
+    """Return whether a volume from this provisioner has lost its claim, and should be deleted."""
     return bool(
         volume["metadata"].get("annotations", {}).get(PROVISIONED_BY) == PROVISIONER
         and volume["spec"]["persistentVolumeReclaimPolicy"] == "Delete"
