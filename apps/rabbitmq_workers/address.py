@@ -50,7 +50,7 @@ def parse_address(url: str) -> Address:
 
     try:
         parsed = MultiHostUrl(url)
-    except ValidationError as error:  # Its message would reveal the password.
+    except ValidationError as error:  # Raise a new error: this one quotes the password.
         reason = error.errors()[0]["msg"].rpartition(", ")[2]
         raise ValueError(f"{reason}; {ESCAPE_HINT}; expected {SHAPE}") from None
 

@@ -58,38 +58,41 @@ class Periodic(NamedTuple):
 
 @dataclass(frozen=True)
 class ConsumerSpec:
-    """What an app says about one queue."""
+    """One queue of an app, with its handlers and options."""
 
     queue: str
     handlers: tuple[HandlerSpec, ...]
     options: QueueOptions = field(default_factory=QueueOptions)
-    """Those that its decorators set for the whole queue; after `resolve`, all."""
+    """The queue-wide options that the decorators set. After `resolve`, every option is present."""
     exchange_types: Mapping[str, ExchangeType] = field(default_factory=dict)
-    """The app's own mapping, since it may declare an exchange after its handlers."""
+    """A reference to the app's mapping, not a copy: an exchange may be declared after a handler."""
 
     @property
     def takes_batches(self) -> bool:
-        """True if its valid handler takes batches. Such a handler has no siblings."""
+        """True if the handler takes batches. It is then the queue's only handler."""
         return self.handlers[0].signature.takes_batches
 
     @property
     def is_async(self) -> bool:
-        """True if its valid handlers are async. They all are, or none is."""
+        """True if the handlers are async. `check_app` refuses a mix of async and plain ones."""
         return handlers.is_async(self.handlers[0].function)
 
     @property
     def longest_timeout(self) -> float | None:
-        """The longest timeout of its resolved handlers in seconds, or None if none has one."""
+        """The longest handler timeout in seconds, or None. Call `resolve` first."""
         timeouts = [handler.options["timeout"] for handler in self.handlers]
         return max(filter(None, timeouts), default=None)
 
     @property
     def consumer_timeout(self) -> int | None:
-        """The seconds that its resolved options need, or None if RabbitMQ's default is enough."""
+        """The consumer timeout that the queue needs, in seconds. Call `resolve` first.
+
+        None means that RabbitMQ's default is enough.
+        """
         return consumer_timeout(self.options, self.longest_timeout)
 
     def create_table(self) -> HandlerTable:
-        """Return what chooses among its handlers. Raises ConfigError if they can't share it."""
+        """Return the table that picks a message's handler. Raises ConfigError if they conflict."""
         return HandlerTable(self.queue, self.handlers, self.exchange_types)
 
     def resolve(self, settings: ConsumerSettings | None = None) -> ConsumerSpec:
@@ -127,7 +130,7 @@ class ConsumerSpec:
         if options["single_active_consumer"] or self.takes_batches:
             return 1
         if self.handlers[0].is_periodic:
-            return len(self.handlers)  # A long run must not make the others miss theirs.
+            return len(self.handlers)  # One slot each, so that a long run can't delay the others.
         if self.is_async and options["pool"] == "threads":
             return ASYNC_CONCURRENCY
         return 1
@@ -220,7 +223,7 @@ class App:
             welcome.using(delay=60).send(8, lang="de")
             ```
         """
-        if callable(queue) or not queue:  # Celery's tasks need none.
+        if callable(queue) or not queue:  # Celery users may leave the queue out.
             raise ConfigError('@app.task has no queue; expected @app.task("mail")')
         if options.keys() & {"batch", "batch_wait"}:
             raise ConfigError("a task gets one message at a time; use @app.consumer for batches")
@@ -376,7 +379,11 @@ class App:
 
     @property
     def message_context(self) -> MessageContext | None:
-        """The handlers' default. Assigning it raises ConfigError: they already have theirs."""
+        """The handlers' default message context.
+
+        Assigning it raises ConfigError, since the handlers that are already registered wouldn't see
+        the change.
+        """
         return self._message_context
 
     @message_context.setter
@@ -506,7 +513,7 @@ def _check_consumer(spec: ConsumerSpec) -> None:
 
 
 def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
-    """The name becomes part of a CronJob's, which has only lower-case letters and dashes."""
+    """Raise ConfigError unless the name is valid and unique as part of a CronJob's name."""
     if not (isinstance(name, str) and re.fullmatch(r"[-_]*[A-Za-z0-9][-\w]*", name, re.ASCII)):
         raise ConfigError(
             f"periodic handler {name!r}: expected ASCII letters, digits, _ and -; pass such a name="
@@ -524,9 +531,10 @@ def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
 
 
 def _check_class_names(app: App) -> None:
-    """Refuse namesakes on different queues: one's message would pass for the other's.
+    """Raise ConfigError if two different payload classes have the same message type.
 
-    Two classes that were both given that name are two views of one message.
+    A message of one class would be accepted as the other. It is allowed if both classes set the
+    type with `@message_type`, since they then describe the same message on purpose.
     """
     by_name: dict[str, type] = {}
     for spec in app.consumers.values():

@@ -1,7 +1,8 @@
 """Delay queues, where a message waits on the broker for a retry or for `publish(delay=)`.
 
-Each queue has four. One holds a message for a fixed time, then dead-letters it to the tail of its
-queue. A message that comes back before it is due takes another hop, so any delay is possible.
+Each queue has four delay queues. Each holds a message for a fixed time, then dead-letters it to the
+tail of the queue. One such stay is a hop. A message that comes back before it is due takes another
+hop, so any delay is possible.
 
 Example:
     Declare those of `orders` with pika::
@@ -26,9 +27,12 @@ TTL_SECONDS = {"5s": 5, "1m": 60, "10m": 600, "6h": 21_600}
 """How long each delay queue holds a message, by the end of its name, shortest first."""
 SHORTEST = next(iter(TTL_SECONDS))
 SLACK_SECONDS = 1.0
-"""How late a hop may end. Without it, the second half of two minutes would take twelve hops."""
+"""How far a hop may overshoot the due time.
+
+Without it, a remainder of 59.9 seconds would take twelve short hops instead of one of a minute.
+"""
 LONGEST_DELAY = timedelta(days=3650)
-"""A longer one is probably a timestamp."""
+"""A longer delay is refused, since it is probably a timestamp passed by mistake."""
 
 
 class Hop(NamedTuple):
@@ -36,7 +40,7 @@ class Hop(NamedTuple):
 
     queue: str
     expiration: str | None = None
-    """The property of that name, in milliseconds, for less than the shortest queue's time."""
+    """The AMQP `expiration` in milliseconds, for a wait shorter than the shortest queue's TTL."""
 
 
 def delay_queue_name(queue: str, suffix: str) -> str:
@@ -47,7 +51,7 @@ def delay_queue_name(queue: str, suffix: str) -> str:
 def delay_queues(queue: str) -> dict[str, dict[str, Any]]:
     """Return the delay queues of `queue`: each name with the arguments to declare it with.
 
-    They are arguments because no policy can override those.
+    The settings are queue arguments, because no policy can override those.
     """
     return {
         delay_queue_name(queue, suffix): {
@@ -69,7 +73,7 @@ def find_owner(name: str) -> str | None:
 
 
 def next_hop(queue: str, seconds: float) -> Hop:
-    """Return the longest delay queue that fits into `seconds`, or `queue` if none are left."""
+    """Return the longest delay queue that fits into `seconds`, or `queue` if no time is left."""
     if seconds <= 0:
         return Hop(queue)
 
@@ -93,7 +97,7 @@ def to_seconds(delay: object) -> float:
 
 
 def seconds_left(delay: object) -> float:
-    """Like `to_seconds`, but a negative delay is none: `when - now()` can be a moment late."""
+    """Like `to_seconds`, but a negative delay counts as 0, since `when - now()` may be past."""
     if isinstance(delay, timedelta):
         delay = delay.total_seconds()
 
@@ -102,7 +106,7 @@ def seconds_left(delay: object) -> float:
 
 
 def encode_due_time(timestamp: float) -> int:
-    """Return the header's value for a time in seconds since 1970. It is never earlier."""
+    """Convert seconds since 1970 to the milliseconds of a header, rounding up."""
     return ceil(timestamp * 1000)
 
 

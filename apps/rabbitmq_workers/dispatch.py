@@ -24,9 +24,9 @@ from rabbitmq_workers.runtime import loader
 
 ANY_TYPE = "*"
 NO_HANDLER = ""
-"""The handler's name for a message that none takes."""
+"""Stands in for the handler's name when no handler takes a message."""
 MAX_LISTED = 5
-"""Names to list in an error."""
+"""The most names that an error message lists."""
 OWN_QUEUE = "give one of them its own queue"
 
 
@@ -59,7 +59,7 @@ class Keys:
         return any(key_matches(self.exchange_type, pattern, key) for pattern in self.patterns)
 
     def cover(self, other: Keys) -> bool:
-        """Return True if one of them matches one of the other's, as `order.*` does `order.paid`."""
+        """Return True if a pattern here matches one of `other`, as `order.*` does `order.paid`."""
         if other.exchange != self.exchange:
             return False
 
@@ -72,13 +72,13 @@ class Keys:
 
 @dataclass(frozen=True, eq=False)
 class Handler:
-    """A valid handler, as one of its queue's."""
+    """A validated handler, with the message types and routing keys that select it."""
 
     name: str
     """Unique on its queue. Logs, metrics and dead letters use it."""
     spec: HandlerSpec
     types: tuple[str, ...]
-    """Those of `type=`, or else of its annotation's classes; perhaps none."""
+    """The message types from `type=`, or else from the annotation's classes. May be empty."""
     keys: Keys | None
 
     def allows_type(self, kind: str | None) -> bool:
@@ -88,7 +88,7 @@ class Handler:
         return not self.types or kind in self.types
 
     def allows_key(self, message: Message) -> bool:
-        """Return True unless the key contradicts. A message sent straight to the queue has none."""
+        """Return True unless the message came through an exchange and misses the handler's keys."""
         return not self.keys or not message.original_exchange or self.keys.match(message)
 
     def __str__(self) -> str:
@@ -124,7 +124,8 @@ class HandlerTable:
             [owner] = self._by_type[kind]
             if owner.allows_key(message):
                 return owner
-            # One class may serve several events, and a sibling has asked for this one.
+            # The key doesn't match. One class may serve several events, so prefer another handler
+            # that is bound to this key.
             return self._find_by_key(message) or owner
 
         if self._has_keys and (handler := self._find_by_key(message)):
@@ -200,7 +201,10 @@ def key_matches(exchange_type: str, pattern: str, routing_key: str) -> bool:
 
 @cache
 def _compile_topic(pattern: str) -> re.Pattern[str]:
-    """`*` stands for one word, and `#` for any number. With a dot before each, that can be none."""
+    """Compile a topic pattern, in which `*` stands for one word and `#` for zero or more.
+
+    The regex expects a dot before every word, including the first, so that `#` can match no word.
+    """
     wildcards = {"*": r"\.[^.]*", "#": r"(\.[^.]*)*"}
     words = pattern.split(".") if pattern else []
     return re.compile("".join(wildcards.get(word) or re.escape(f".{word}") for word in words))
@@ -236,7 +240,8 @@ def _check_sibling(one: Handler, other: Handler) -> None:
     if is_async(one.spec.function) and not is_async(other.spec.function):
         raise ConfigError(f"{one} is async, but {other} is not; make them alike, or {OWN_QUEUE}")
 
-    # Once its sibling is removed, it would run on the messages that still wait for that.
+    # A handler without a type or key takes every message once it is alone. If the other handler
+    # were removed, it would get the messages still queued for that one.
     if not (one.types or one.keys):
         raise ConfigError(
             f"{one} has no type or key that tells it from {other}; annotate it with a model or"

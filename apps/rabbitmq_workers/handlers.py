@@ -1,4 +1,4 @@
-"""What handlers, lifespans and message contexts may look like, and what they ask for."""
+"""Reads and validates the signatures of handlers, lifespans and message contexts."""
 
 from __future__ import annotations
 
@@ -58,11 +58,11 @@ class Signature:
     """None if the payload is the Message itself."""
     takes_batches: bool = False
     takes_message: bool = False
-    """True if a second parameter gets the Message, or the list of them. A task's comes first."""
+    """True if the handler also takes the Message: after the payload, or first for a task."""
     takes_arguments: bool = False
     """True for a task: its payload is a dict of keyword arguments."""
     takes_nothing: bool = False
-    """True if it gets no argument: the message's type says it all."""
+    """True if the handler is called without arguments."""
 
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
@@ -90,11 +90,14 @@ class Signature:
 
 @dataclass(frozen=True)
 class HandlerSpec:
-    """What an app says about one handler."""
+    """One handler: its function, and the arguments of its decorator."""
 
     function: Callable[..., Any]
     options: QueueOptions = field(default_factory=QueueOptions)
-    """The HandlerOptions that its decorator sets; after `ConsumerSpec.resolve`, all."""
+    """The options that its decorator sets.
+
+    After `ConsumerSpec.resolve`, every option is present.
+    """
     context: MessageContext | None = None
     types: tuple[str, ...] = ()
     """What `type=` names. Without it, the annotation decides."""
@@ -110,7 +113,7 @@ class HandlerSpec:
 
     @cached_property
     def signature(self) -> Signature:
-        """What it asks for. Raises ConfigError, without a location."""
+        """The arguments that the function takes. Raises ConfigError, without a location."""
         has_no_parameter = self.types and loader.parameters(self.function) == []
         if has_no_parameter or (self.is_periodic and _needs_no_argument(self.function)):
             return Signature(takes_nothing=True)
@@ -183,7 +186,8 @@ def _check_callable(handler: Callable[..., Any]) -> None:
         raise ConfigError("it is a class; expected a function")
 
     function = loader.unwrap_callable(handler)
-    # Their messages would be acknowledged without being handled.
+    # Calling a generator function runs none of its code, so messages would be acknowledged
+    # unhandled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise ConfigError("it is a generator, so its body would never run")
 

@@ -12,13 +12,14 @@ RETRIES = "x-retries"
 DUE_AT = "x-due-at"
 """When a delayed message may be handled, in milliseconds since 1970."""
 STALE_AT = "x-stale-at"
-"""When the run after a tick is due, in milliseconds since 1970."""
+"""When a periodic handler's next run is due, in milliseconds since 1970. This run is then stale."""
 REDRIVES = "x-redrives"
 """How often `workers dead redrive` has sent the message back."""
 AUDIT_ID = "x-audit-id"
-"""The audit's id, for a message whose source set its own."""
+"""The sequential id for MQ_AUDIT, on a message to which MQ_SOURCE gave an id of its own."""
 
-# A copy keeps here what would be lost, or would expire or misroute it.
+# The copy for a retry or a dead letter has a new route, and must not expire or go to CC queues.
+# These headers keep the original's values.
 ORIGINAL_EXCHANGE = "x-original-exchange"
 ORIGINAL_ROUTING_KEY = "x-original-routing-key"
 ORIGINAL_EXPIRATION = "x-original-expiration"

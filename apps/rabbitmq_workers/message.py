@@ -121,7 +121,8 @@ class Message:
         return self._read_origin(ORIGINAL_ROUTING_KEY, self.routing_key)
 
     def _read_origin(self, header: str, delivered: str) -> str:
-        # Our copies come through the default exchange. Elsewhere the header is stale or forged.
+        # Retries and redrives arrive through the default exchange. On any other exchange, the
+        # header is stale or forged.
         claimed = None if self.exchange else read_text(self.headers, header)
         return delivered if claimed is None else claimed
 
@@ -159,7 +160,7 @@ class Result(Enum):
     INTERRUPTED = "interrupted"
     """It raised an exception during a shutdown, which costs no attempt."""
     SKIPPED = "skipped"
-    """It was a periodic run, and the next was due."""
+    """It didn't run, because the periodic handler's next run was already due."""
 
     @property
     def failed(self) -> bool:
@@ -266,5 +267,5 @@ class Outgoing(NamedTuple):
 
 
 def text_headers(headers: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return the text headers: propagators fail on other types."""
+    """Return only the headers that are text, since OpenTelemetry's propagators fail on others."""
     return {name: text for name, text in (headers or {}).items() if isinstance(text, str)}

@@ -29,7 +29,7 @@ LARGEST_PREFETCH = 65535
 DEFAULT_CONSUMER_TIMEOUT = 1800
 """Seconds after which RabbitMQ takes an unacknowledged message back."""
 SETTLE_SECONDS = 300
-"""Allowed for stopping an overdue handler, and for the confirm of a failed message's copy."""
+"""The part of the consumer timeout reserved for stopping an overdue handler and retrying it."""
 PERIODIC_TIMEOUT = DEFAULT_CONSUMER_TIMEOUT - SETTLE_SECONDS
 """Seconds for a periodic handler without a timeout: one hung run must not block all later ones."""
 
@@ -96,7 +96,7 @@ class ConsumerOptions(HandlerOptions, total=False):
 
 
 class QueueOptions(ConsumerOptions, total=False):
-    """All options of a queue. Only variables set these last ones."""
+    """All options of a queue. Those added here can be set by variables, but not by a decorator."""
 
     dead_letter_exchange: Annotated[str, Field(default="", max_length=255)]
     """Exchange for dead letters. Default: none, so they go to the queue QUEUE.dead."""
@@ -139,8 +139,8 @@ def parse_arguments(arguments: Mapping[str, Any]) -> tuple[QueueOptions, QueueOp
 def resolve(worker: QueueOptions, decorator: QueueOptions, entry: QueueOptions) -> QueueOptions:
     """Merge options. The more specific one wins.
 
-    That is a built-in default, then a worker-wide variable, then the decorator, and last the
-    queue's entry in MQ_QUEUES.
+    From weakest to strongest: the built-in default, the worker-wide variable, the decorator, and
+    the queue's entry in MQ_QUEUES.
     """
     general: QueueOptions = _adapter().validate_python(worker)
     specific = decorator | entry
@@ -190,7 +190,7 @@ def default_prefetch(options: QueueOptions, longest_timeout: float | None) -> in
 
 
 def consumer_timeout(options: QueueOptions, longest_timeout: float | None) -> int | None:
-    """Return the seconds that a message may be held, or None if RabbitMQ's default is enough.
+    """Return the consumer timeout that a queue needs in seconds, or None for RabbitMQ's default.
 
     The broker's clock starts at the delivery, so it includes the wait for a free slot.
     """
@@ -213,7 +213,7 @@ def explain(details: ErrorDetails) -> str:
 
 
 def suggest(name: str, known: Sequence[str]) -> str:
-    """Return the next step for an unknown name."""
+    """Return a hint for an unknown name: the closest known name, or else all of them."""
     nearest = difflib.get_close_matches(name, known, n=1)
     return f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
 

@@ -24,7 +24,7 @@ Decoder: TypeAlias = Callable[[Message], object]
 
 TYPE_ATTRIBUTE = "__message_type__"
 MAX_FIELDS = 5
-"""Invalid fields to name in an error."""
+"""The most invalid fields that an error message names."""
 
 
 def message_type(name: str) -> Callable[[Class], Class]:
@@ -128,7 +128,7 @@ def find_types(annotation: Any) -> dict[str, type]:
 
 
 def describe_namesakes(name: str, *records: type) -> str:
-    """Explain that these classes have one name."""
+    """Return the error message for classes that have the same message type."""
     classes = " and ".join(f"{record.__module__}.{record.__qualname__}" for record in records)
     return f"{classes} both have the type {name!r}; rename one, or name it with @message_type"
 
@@ -191,7 +191,7 @@ class JsonDecoder:
 
 
 class _UnionDecoder:
-    """Takes the member that the message's type names. A body could fit the wrong one."""
+    """Decodes a union by the message's type, since the body alone could fit the wrong member."""
 
     def __init__(self, annotation: Any) -> None:
         TypeAdapter(annotation)  # Refuses a member that can't be read from a body.
@@ -211,7 +211,10 @@ class _UnionDecoder:
 
 
 def _needs_type(members: dict[Any, Any]) -> bool:
-    """Return True if there is a choice. Members under one discriminator share their annotation."""
+    """Return True if only the message's type can select a member of the union.
+
+    Members under one pydantic discriminator share an annotation, and so count as one choice.
+    """
     choices = [annotation for member, annotation in members.items() if member is not NoneType]
     return any(choice is not choices[0] for choice in choices)
 

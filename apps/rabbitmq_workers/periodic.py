@@ -177,7 +177,7 @@ def create_manual_tick(name: str) -> Publishing:
 
 
 def is_stale(message: Message) -> bool:
-    """Return True for a tick whose successor is due, unless somebody has redriven it."""
+    """Return True if a periodic handler's next run is already due, unless this one was redriven."""
     headers = message.headers
     if STALE_AT not in headers or REDRIVES in headers:
         return False

@@ -24,7 +24,7 @@ from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS
 from rabbitmq_workers.telemetry.tracing import trace_publish
 
 TIMEOUT = 10.0
-"""Seconds; less than a web server's usual 30."""
+"""Seconds to wait for a confirm. It is below a web server's usual request timeout of 30."""
 
 replacements: list[Sender] = []
 """For `rabbitmq_workers.testing`: the last of these gets all messages of the process."""
@@ -161,7 +161,11 @@ class Publisher:
 
     @property
     def _background(self) -> BackgroundPublisher:
-        """This process's connection. A thread or lock from before a fork or gevent would hang."""
+        """The publisher of this process.
+
+        A new one is created after a fork or gevent's patching, since the old thread and locks would
+        hang.
+        """
         key = (os.getpid(), threading.Lock)
         if key not in self._by_process:
             created = BackgroundPublisher(self._settings, PUBLISH_METRICS)
@@ -229,7 +233,8 @@ class Publisher:
                 if confirm.error:
                     raise confirm.error
         except BaseException:
-            # Don't send after the caller has given up. Backwards, so that no message is skipped.
+            # Don't send after the caller has given up. Cancel from the end, so that the I/O thread
+            # can't skip one message and then send a later one.
             for publication in reversed(publications):
                 publication.confirm.cancel()
             raise
@@ -262,8 +267,9 @@ class Publisher:
 
 
 def _with_properties(body: Payload, properties: Properties) -> Body:
-    """Leave a bare payload as it is, which is much cheaper to encode."""
-    if properties or isinstance(body, Publishing):  # The encoder refuses one within another.
+    """Wrap a payload in a Publishing only if it has properties: a bare one encodes faster."""
+    # Wrap a Publishing too, so that the encoder refuses it with a helpful error.
+    if properties or isinstance(body, Publishing):
         return Publishing(body, **properties)
     return body
 

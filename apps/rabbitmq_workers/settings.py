@@ -258,7 +258,7 @@ def load_settings(
 def load_connection(
     url: str | None = None, environ: Mapping[str, str] = os.environ
 ) -> ConnectionSettings:
-    """Read the connection's variables and secret files, which win, and ignore other variables.
+    """Read the connection's settings from the variables, and from secret files that override them.
 
     `url` overrides MQ_URL and the files, and its login overrides any other. Raises ConfigError.
     """
@@ -390,7 +390,10 @@ def _find_conflicts(settings: ConnectionSettings) -> Iterator[str]:
 
 
 def _find_second_broker(environ: Mapping[str, str]) -> Iterator[str]:
-    """Find an MQ_URL that its file would silently override. Logins may differ: they rotate."""
+    """Yield an error if MQ_URL and its file in MQ_SECRETS_DIR name different brokers.
+
+    The file would silently win. The logins may differ, since passwords rotate.
+    """
     url = environ.get("MQ_URL")
     file = _read_secrets(environ.get(SECRETS_DIR)).get("url")
     if not url or not file:

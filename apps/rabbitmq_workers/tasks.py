@@ -45,11 +45,11 @@ SIMPLE_TYPES = (bool, int, float, str)
 
 
 class TaskSpec(HandlerSpec):
-    """What an app says about one task."""
+    """A handler that was registered with `@app.task`."""
 
     @cached_property
     def signature(self) -> Signature:
-        """What it asks for. Raises ConfigError, without a location."""
+        """The arguments that the function takes. Raises ConfigError, without a location."""
         fields = {}
         for parameter in self.sent.parameters.values():
             annotation = _find_type(self.function, parameter)
@@ -130,7 +130,7 @@ class TaskSender(Generic[Sent]):
         decode: Any = self._spec.signature.decode
         try:
             body = _encode_arguments(arguments)
-            decode(Message(body))  # A worker would retry a wrong type for 53 minutes.
+            decode(Message(body))  # Fail now, instead of in every retry on the worker.
         except (BadMessageError, InvalidPayloadError) as error:
             raise TypeError(f"can't send {name}: {error}") from None
         return body

@@ -95,7 +95,7 @@ class WorkerHarness:
         self.declare()
 
     def start(self, command: str, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
-        """Start a worker; `seconds` is for the handler `trial:slow`."""
+        """Start a worker. `seconds` is how long the handler `trial:slow` sleeps."""
         settings = {
             "url": self.broker.url(),
             "queue": self.queue,

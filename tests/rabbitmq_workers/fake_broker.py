@@ -13,17 +13,17 @@ from pika import frame, spec
 from pika.amqp_object import Method
 
 HEADER_BYTES = 8
-"""What a client begins with: the name and version of the protocol."""
+"""The length of the protocol header, which a client sends first."""
 CHUNK = 65536
 CHANNEL_MAX, FRAME_MAX = 2047, 131072
 QUIET = 60.0
-"""Seconds for which a script says nothing, unless the client hangs up before."""
+"""The longest that `stay_silent` waits for data from the client, in seconds."""
 
 M = TypeVar("M", bound=Method)
 
 
 class Conversation:
-    """One connection of a client. Every method raises EOFError or OSError when that has ended."""
+    """The server's side of one connection. Methods raise EOFError or OSError once it is closed."""
 
     def __init__(self, client: socket.socket) -> None:
         self.client = client
@@ -39,7 +39,7 @@ class Conversation:
         self.send(spec.Connection.OpenOk())
 
     def begin(self) -> None:
-        """Take the protocol's header and offer what RabbitMQ does."""
+        """Read the protocol header, and send `Connection.Start` with RabbitMQ's capabilities."""
         while len(self._data) < HEADER_BYTES:
             self._read()
         self._data = self._data[HEADER_BYTES:]
@@ -58,7 +58,7 @@ class Conversation:
         self.send(spec.Queue.DeclareOk(queue, 0, 0), 1)
 
     def be_a_broker(self) -> None:
-        """Go along up to where the client has a queue to work on."""
+        """Answer the login, the channel request and the queue lookup, as a broker would."""
         self.greet()
         self.open_channel()
         self.find_queue()
@@ -68,7 +68,7 @@ class Conversation:
         self.say(frame.Method(channel, method).marshal())
 
     def say(self, *data: bytes) -> None:
-        """Send bytes, whatever they mean."""
+        """Send raw bytes, which needn't be valid frames."""
         self.client.sendall(b"".join(data))
 
     def wait_for(self, *kinds: type[M]) -> M:
@@ -83,13 +83,13 @@ class Conversation:
                 return read.method
 
     def stay(self) -> None:
-        """Say nothing more and read nothing more, until the client hangs up."""
+        """Discard what the client sends, without answering, until it disconnects."""
         self.client.settimeout(QUIET)
         while self.client.recv(CHUNK):
             pass
 
     def pass_on(self, port: int) -> None:
-        """Be nothing but a cable to a port of loopback, which a real broker listens on."""
+        """Forward the connection to a real broker on this local port."""
         with socket.create_connection(("127.0.0.1", port)) as broker:
             back = Thread(target=_pump, args=(broker, self.client), daemon=True)
             back.start()
@@ -107,7 +107,7 @@ Script = Callable[[Conversation], None]
 
 
 class FakeBroker:
-    """Has a script for each connection in turn, and the last one for all that follow."""
+    """Runs the first script for the first connection, and so on. The last script repeats."""
 
     def __init__(self, *scripts: Script) -> None:
         self.scripts: Sequence[Script] = scripts
@@ -127,7 +127,7 @@ class FakeBroker:
 
     @property
     def met(self) -> int:
-        """How many connections there were."""
+        """How many connections it has accepted."""
         return len(self._clients)
 
     def __enter__(self) -> FakeBroker:

@@ -39,7 +39,7 @@ from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 TAG = "consumer"
 WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "throttle_rate": 0, "batch_wait": 0.1}
 TIMEOUT = 30.0
-"""Seconds without progress."""
+"""Seconds without progress after which `consume` raises TimeoutError."""
 
 
 TICK = 0.01
@@ -85,7 +85,7 @@ class FakeSession(Session):
         return (4, 3)
 
     def call_later(self, _seconds: float, _callback: Callable[[], None]) -> None:
-        """Leave it to the next tick."""
+        """Ignore the timer, and rely on the consumer's next tick instead."""
 
     def call_threadsafe(self, callback: Callable[[], None]) -> None:
         """Schedule a callback. This is the only thread-safe method."""
@@ -116,7 +116,7 @@ class FakeChannel:
         """The queue's name."""
         self.session = FakeSession(self)
         self.answers = 0
-        """How many messages the broker or the worker has answered."""
+        """How many deliveries have been settled. `serve` uses it to detect progress."""
 
     def connect(self) -> None:
         """Begin a session."""
@@ -135,7 +135,7 @@ class FakeChannel:
 def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
     """Run a role to completion. Raises TimeoutError after `timeout` seconds without progress."""
     answers, progressed_at = -1, monotonic()
-    idle_turns = 0  # They measure the time if a test has frozen the clock.
+    idle_turns = 0  # Counting idle iterations works even if a test has frozen the clock.
     while not channel.session.finished:
         channel.connect()
         session = channel.session
@@ -197,7 +197,7 @@ class Queue(FakeChannel):
         self._copied: set[int] = set()
         """The tags of messages that a retry or a dead letter has replaced."""
         self._unsent_acks: list[Stored] = []
-        """Acknowledged before the connection is lost. However fast that was, they come back."""
+        """Messages acked before the simulated connection loss. Their acks count as lost with it."""
         self._prefetch = 1
         self._on_message: Callable[..., None] | None = None
 

@@ -12,7 +12,7 @@ from time import sleep
 
 CHUNK = 65536
 RESET = struct.pack("ii", 1, 0)
-"""Of SO_LINGER: close tells the other end by a reset, as a firewall that forgot a connection."""
+"""The SO_LINGER value that makes `close` send a TCP reset."""
 
 
 @dataclass
@@ -20,12 +20,12 @@ class Way:
     """One direction of the network, for all connections."""
 
     open: Event = field(default_factory=Event)
-    """Cleared, it holds what comes, for ever or until it is set again: a black hole."""
+    """Traffic flows while this is set. While it is cleared, the proxy holds the data back."""
     bytes_per_second: float | None = None
     cut_after: int | None = None
-    """Bytes that each connection carries before it is cut, whatever they are in the midst of."""
+    """Cut each connection after this many bytes, even in the middle of a frame."""
     hold_after: int | None = None
-    """Bytes that a connection carries before `open` is cleared, once."""
+    """Clear `open` once, after a connection has carried this many bytes."""
     record: bytearray | None = None
     """If set, it collects every byte."""
 
@@ -34,7 +34,7 @@ class Way:
 
 
 class FaultProxy:
-    """Forwards connections to a port of loopback, without a fault until told otherwise."""
+    """Forwards connections to a local port. It injects no fault until a test asks for one."""
 
     def __init__(self, target: int) -> None:
         self._target = target
@@ -43,7 +43,7 @@ class FaultProxy:
         self._ends: list[socket.socket] = []
         self._lost: set[socket.socket] = set()
         self.hung_up = Event()
-        """A client has closed a connection that was silenced."""
+        """Set when a peer closes a connection that `silence` has affected."""
         self._server: socket.socket | None = None
         self.port = 0
         self.up()
@@ -54,32 +54,32 @@ class FaultProxy:
         return f"amqp://guest:guest@127.0.0.1:{self.port}"
 
     def up(self) -> None:
-        """Take connections, on the same port as before."""
+        """Accept connections, on the same port as before."""
         self._server = socket.create_server(("127.0.0.1", self.port))
         self.port = self._server.getsockname()[1]
         Thread(target=self._accept, args=(self._server,), daemon=True).start()
 
     def down(self) -> None:
-        """Refuse connections, and reset those there are."""
+        """Refuse new connections, and reset the open ones."""
         if self._server is not None:
             _close(self._server)
         self.cut()
 
     def cut(self) -> None:
-        """Reset every connection that there is."""
+        """Reset all open connections."""
         with self._lock:
             ends, self._ends = self._ends, []
         for end in ends:
             _reset(end)
 
     def silence(self) -> None:
-        """Swallow every byte of the connections there are; later ones are not touched."""
+        """Discard all traffic on the open connections. Later connections work normally."""
         with self._lock:
             self._lost |= set(self._ends)
 
     @contextmanager
     def black_hole(self, *ways: Way) -> Iterator[None]:
-        """Let nothing through these ways for a while; what was held arrives afterwards."""
+        """Hold back the traffic in these directions during the block, and deliver it afterwards."""
         for way in ways:
             way.open.clear()
         try:
@@ -89,7 +89,7 @@ class FaultProxy:
                 way.open.set()
 
     def close(self) -> None:
-        """End it and all its connections."""
+        """Stop the proxy, and reset its connections."""
         for way in (self.to_broker, self.from_broker):
             way.open.set()
         self.down()

@@ -17,9 +17,9 @@ from urllib.parse import urlsplit
 def serving(
     answers: dict[str, tuple[int, Any]], certificate: tuple[Path, Path] | None = None
 ) -> Iterator[str]:
-    """Answer these paths with a status and JSON, all others with 404; give the URL.
+    """Serve `answers`, a status and JSON for each path, and yield the URL. Other paths get 404.
 
-    With the files of a `certificate` and its key it speaks TLS, as localhost.
+    With `certificate`, a certificate file and its key file, it serves HTTPS as localhost.
     """
 
     class Handler(BaseHTTPRequestHandler):
@@ -34,7 +34,7 @@ def serving(
             self.do_GET()
 
         def log_message(self, *_arguments: object) -> None:
-            """Say nothing."""
+            """Don't log requests."""
 
     with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         url = f"http://127.0.0.1:{server.server_port}"
@@ -51,9 +51,10 @@ def serving(
 
 
 def answers_of(version: str, *flags: tuple[str, str, str], **nodes: bool) -> dict[str, Any]:
-    """Return what brokers of a release answer.
+    """Return the answers for `serving` of a cluster that runs this RabbitMQ version.
 
-    `flags` are names with state and stability, `nodes` say whether they run.
+    Each of `flags` is a feature flag's name, state and stability. `nodes` says for each node name
+    whether it is running.
     """
     application = [{"name": "rabbit", "version": version}]
     return {

@@ -1,6 +1,6 @@
-"""The program `workers`, forked from a process that has loaded it already.
+"""Runs the `workers` command in a fork of a process that has already imported it.
 
-A new interpreter would take a second of the processor to load it, hundreds of times.
+A new interpreter would spend a second of CPU time on imports, in each of hundreds of tests.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def run(*words: object, **variables: object) -> CompletedProcess[str]:
 
 
 def environment(**variables: object) -> dict[str, str]:
-    """Return this process's variables without those of workers, and the handlers on the path."""
+    """Return the environment without MQ_ variables, plus `variables` and the handlers' path."""
     kept = {name: text for name, text in os.environ.items() if not name.startswith("MQ_")}
     path = os.pathsep.join(filter(None, [str(HANDLERS), kept.get("PYTHONPATH")]))
     return {**kept, "PYTHONPATH": path, **{name: str(text) for name, text in variables.items()}}
@@ -49,9 +49,10 @@ def environment(**variables: object) -> dict[str, str]:
 def start(
     words: Sequence[str], variables: Mapping[str, str], count: int = 1, network: Path | None = None
 ) -> tuple[ForkServerProcess, list[TextIO]]:
-    """Start it; give standard output and standard error, or with a `count` of 1 both as one.
+    """Start the command, and return its process and output streams.
 
-    It runs in the network namespace `network`, by its file, if there is one.
+    A `count` of 2 gives standard output and standard error, and 1 merges them. `network` is the
+    path of a network namespace to run in.
     """
     pipes = [_forks.Pipe(duplex=False) for _ in range(count)]
     writers = [writer for _, writer in pipes]
@@ -75,7 +76,7 @@ def _work(
     os.dup2(outputs[-1].fileno(), 2)
     for output in outputs:
         output.close()
-    # Those there are know of the server's files that they can be sought in.
+    # Open new streams: the inherited ones may assume seekable files, but these are pipes.
     sys.stdout = os.fdopen(1, "w", closefd=False)
     sys.stderr = os.fdopen(2, "w", buffering=1, errors="backslashreplace", closefd=False)
     if network:

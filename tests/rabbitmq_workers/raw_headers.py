@@ -1,4 +1,4 @@
-"""Headers that pika would never write, as other clients do."""
+"""Encoded headers that other AMQP clients can send, but pika can't."""
 
 import struct
 
@@ -16,7 +16,7 @@ def timestamp(seconds: int) -> bytes:
 
 
 def nested(depth: int) -> bytes:
-    """Return the header `n`, tables in tables."""
+    """Return the header `n`, a table that nests `depth` levels deep."""
     table = b""
     for _ in range(depth):
         table = b"\x01nF" + struct.pack(">I", len(table)) + table

@@ -22,7 +22,7 @@ from tests.rabbitmq_workers import program
 
 WORKERS = program.WORKERS
 TIMEOUT_SECONDS = 120.0
-"""Seconds after which something that should happen has failed to."""
+"""How long to wait for an expected event before the test fails."""
 POLL_INTERVAL = 0.05
 
 Line = dict[str, Any]
@@ -30,9 +30,10 @@ Found = TypeVar("Found")
 
 
 class WorkerProcess:
-    """A worker process. `variables` are given without their MQ_.
+    """A worker process and its parsed log.
 
-    It runs in the network namespace `network`, by its file, if there is one.
+    `variables` are named without the MQ_ prefix. `network` is the path of a network namespace to
+    run in.
     """
 
     def __init__(
@@ -49,9 +50,9 @@ class WorkerProcess:
         self.handled: Counter[str] = Counter()
         """How often a consumer handled each id."""
         self.marked: Counter[str] = Counter()
-        """How often each of these was redelivered or republished."""
+        """How often each handled id was marked as a possible duplicate."""
         self.reached: dict[str, int] = {}
-        """The highest sequence of each instance that a consumer handled."""
+        """The highest sequence number that a consumer has handled, by producer instance."""
         self._network = network
         self._news = Condition()
         self._reader = Thread(target=self._read, daemon=True)
@@ -91,7 +92,7 @@ class WorkerProcess:
         port = self.wait_for("listening")["port"]
         if self._network is None:
             return ask(port, path)
-        # A thread can be in a network of its own, and so are the sockets that it makes.
+        # Joining a network namespace affects only the calling thread, so use a temporary one.
         with ThreadPoolExecutor(1, initializer=linux.join, initargs=(self._network,)) as inside:
             return inside.submit(ask, port, path).result()
 
@@ -117,7 +118,7 @@ class WorkerProcess:
         return int(self.metric("published_total") - self.metric("republished_total"))
 
     def stop(self) -> int:
-        """Ask it to end, as a pod is, and return its exit code."""
+        """Send SIGTERM, as Kubernetes does, and return the exit code."""
         self.signal(signal.SIGTERM)
         return self.exit_code()
 
@@ -127,7 +128,7 @@ class WorkerProcess:
             os.kill(self._process.pid or 0, number)
 
     def exit_code(self) -> int:
-        """Wait for its end and its last line, and return its exit code."""
+        """Wait until the process has exited and its log is read, and return the exit code."""
         self._process.join(TIMEOUT_SECONDS)
         assert self._process.exitcode is not None, f"it has not ended; its lines: {self.lines[-5:]}"
         self._reader.join(TIMEOUT_SECONDS)
@@ -135,11 +136,11 @@ class WorkerProcess:
 
     @property
     def ended(self) -> bool:
-        """It has ended, however."""
+        """True if the process has exited, for any reason."""
         return self._process.exitcode is not None
 
     def end(self) -> None:
-        """Leave nothing behind."""
+        """Kill the process, and close its output."""
         self._process.kill()
         self.exit_code()
         self._output.close()
@@ -165,7 +166,7 @@ class WorkerProcess:
 
 
 def ids(ranges: Mapping[str, list[list[int]]]) -> Iterator[str]:
-    """Give the ids of an audit line's runs."""
+    """Expand the `[first, last]` ranges of an audit line into message ids."""
     for instance, runs in ranges.items():
         for first, last in runs:
             yield from (f"{instance}-{n}" for n in range(first, last + 1))

@@ -26,7 +26,7 @@ MAX_BACKOFF = 2.0
 """Seconds between connection attempts. Short, because a caller is waiting."""
 MAX_UNCONFIRMED = 500
 MESSAGE_REASONS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
-"""Failures caused by one message. Its caller gets the error, and the others are resent at once."""
+"""Failures that one message causes. Its caller gets the error; the rest are resent at once."""
 SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
 
@@ -51,7 +51,7 @@ class PublisherRole(Role):
         """Queue messages. Each one's confirm gets the answer."""
         self._enqueue(publications)
 
-        # A wake-up is a system call, so one serves all callers.
+        # Waking the I/O thread costs a system call, so skip it if a wake-up is already pending.
         session = self._session
         if session is not None and not self._is_woken:
             self._is_woken = True
@@ -136,7 +136,7 @@ class BackgroundPublisher(PublisherRole):
             thread.join(2 * CLOSE_WITHIN)
 
     def _enqueue(self, publications: list[Publication]) -> None:
-        if threading.current_thread() is self._thread:  # It would wait for itself.
+        if threading.current_thread() is self._thread:  # It would deadlock.
             raise PublishError("a logging handler can't publish the publisher's own log records")
 
         with self._lock:

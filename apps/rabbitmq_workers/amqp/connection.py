@@ -78,7 +78,7 @@ class Disconnect(NamedTuple):
     broker: str | None
     """The last broker that was tried, as host:port/vhost."""
     lasted: float | None
-    """Seconds of work, or None if the role never began."""
+    """How many seconds the session lasted, or None if the role never began."""
     delay: float
     """Seconds to wait before the next session."""
 

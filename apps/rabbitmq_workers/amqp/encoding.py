@@ -26,7 +26,7 @@ from rabbitmq_workers.message import (
 from rabbitmq_workers.payloads import type_of
 
 ITERABLE_PAYLOADS = (str, bytes, Mapping, BaseModel)
-"""Payloads that are iterable, and so could be mistaken for several."""
+"""Payloads that are iterable, and so could be mistaken for a list of messages."""
 TEXT, JSON, BINARY = "text/plain", "application/json", "application/octet-stream"
 FRAME_RESERVE = 2048
 """Bytes of a frame to leave for the other properties, and for what the broker adds."""
@@ -49,7 +49,7 @@ SHORT_STRING_FIELDS = (
 )
 """The fields of Publishing that are short strings."""
 DEFAULTS = Publishing(b"")
-"""The properties of a bare payload."""
+"""The properties of a payload that isn't wrapped in a Publishing."""
 BINARY_PAYLOADS = (bytes, bytearray, memoryview)
 MASK = "**********"
 """What pydantic writes in place of a secret."""
@@ -84,7 +84,7 @@ def encode_message(item: object, default_id: str, app_id: str | None = None) -> 
 def _encode_headers(message: Publishing) -> dict[str, Any] | None:
     """Return the headers, with the due time if the message has a delay."""
     headers = dict(message.headers or {})
-    headers.pop(RETRIES, None)  # A handler may forward its message's headers to a new one.
+    headers.pop(RETRIES, None)  # Forwarded headers must not pass on a retry count.
     if message.delay is None:
         return headers or None
 
@@ -101,7 +101,8 @@ def _encode_headers(message: Publishing) -> dict[str, Any] | None:
     if not seconds:
         return headers or None
 
-    # With forwarded traces of an earlier delay, RabbitMQ 3.13 would see a cycle.
+    # Drop the broker's headers from an earlier delay, or RabbitMQ 3.13 would detect a dead-letter
+    # cycle.
     for name in (*DEATHS, *COUNTS):
         headers.pop(name, None)
     return headers | {DUE_AT: encode_due_time(time() + seconds)}
@@ -168,7 +169,7 @@ def _check_complete(payload: object) -> None:
 
 
 def encode_json(payload: object, name: str) -> bytes:
-    """Return what pydantic writes. Raises BadMessageError, which calls the payload `name`."""
+    """Serialize a payload with pydantic. Raises BadMessageError, which calls the payload `name`."""
     _check_complete(payload)
 
     try:
@@ -190,7 +191,7 @@ def encode_json(payload: object, name: str) -> bytes:
 
 
 def _find_masked(value: object, written: object, path: str) -> Iterator[str]:
-    """Yield the path of each secret, except where a serializer has `written` it out."""
+    """Yield the path of each secret in `value` that is masked in `written`, the parsed JSON."""
     if hasattr(value, "get_secret_value") and MASK in str(written):
         yield path
 

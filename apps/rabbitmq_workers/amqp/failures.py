@@ -33,7 +33,7 @@ class ConnectionFailure:
 
 
 MISCONFIGURED = "misconfigured"
-"""The reason if the settings could not be read again."""
+"""The `reason` of a failure to reload the settings before connecting."""
 
 # Reply codes of AMQP 0-9-1 and RabbitMQ's extensions to it.
 CHANNEL_REASONS = {

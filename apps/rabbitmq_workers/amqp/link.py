@@ -95,10 +95,11 @@ class Link:
         return frames[0].method
 
     def receive(self, queue: str, count: int) -> Iterator[Received]:
-        """Yield up to `count` messages. Settle them only after the last, or more would come.
+        """Yield up to `count` messages.
 
-        It subscribes, because a quorum queue with a single active consumer refuses `basic.get`.
-        The subscription lasts until the next one; `unsubscribe` before you settle.
+        It subscribes, because a quorum queue with a single active consumer refuses `basic.get`. The
+        subscription stays active until the next call. Call `unsubscribe` before you settle a
+        message, or the broker delivers more.
         """
         arrived: deque[Received] = deque()
         self.call(Channel.basic_qos, prefetch_count=count)

@@ -16,7 +16,7 @@ def hide_from_forks(descriptor: int) -> None:
 
 
 def release_sockets() -> None:
-    """Let go of the worker's sockets. Call this in a new fork."""
+    """Replace the worker's sockets with /dev/null. Call this in a newly forked child."""
     # If closed, the numbers could be reused for the child's files and then closed twice.
     null = os.open(os.devnull, os.O_RDWR)
     for descriptor in _sockets:
@@ -25,15 +25,15 @@ def release_sockets() -> None:
 
 
 class Forked(BaseException):
-    """Ends the copy of a loop in a fork. Threads don't survive a fork, but greenlets do."""
+    """Stops an I/O loop that a forked child has inherited, as happens with gevent's greenlets."""
 
 
 class SessionLoop(IOLoop):
-    """An I/O loop that shares its sockets with no fork, and writes without asking first.
+    """An I/O loop that hides its sockets from forks, and writes without polling first.
 
-    pika has the poller say that a socket is writable, which it nearly always is. That costs three
-    system calls and a turn of the loop per message. So this loop tries each write at the end of
-    the turn, and watches the socket only if data is left.
+    pika waits for the poller to report a socket as writable, which it nearly always is. That costs
+    three system calls and a loop iteration per message. This loop tries each write at the end of
+    the iteration, and polls the socket only if data is left.
     """
 
     def __init__(self) -> None:
@@ -42,7 +42,7 @@ class SessionLoop(IOLoop):
         self._socket_handlers: dict[int, Callable[[int, int], None]] = {}
         self._watched_events: dict[int, int] = {}
         self._wanted_events: dict[int, int] = {}
-        """What pika has asked for in this turn, by socket."""
+        """The events that pika has asked to watch in this iteration, by socket."""
 
     def add_handler(self, fd: int, handler: Callable[[int, int], None], events: int) -> None:
         """Watch a socket."""
@@ -58,7 +58,7 @@ class SessionLoop(IOLoop):
         super().add_handler(fd, handle, events)
 
     def update_handler(self, fd: int, events: int) -> None:
-        """Change a socket's events at the end of this turn."""
+        """Change the events to watch on a socket, at the end of this iteration."""
         self._wanted_events[fd] = events
 
     def remove_handler(self, fd: int) -> None:
@@ -70,7 +70,7 @@ class SessionLoop(IOLoop):
         super().remove_handler(fd)
 
     def process_timeouts(self) -> None:
-        """End a turn: run the callbacks that are due, and write."""
+        """End an iteration: run the callbacks that are due, and write."""
         if os.getpid() != self._process_id:
             raise Forked
         super().process_timeouts()

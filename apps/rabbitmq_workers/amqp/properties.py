@@ -22,7 +22,7 @@ FIXED_SIZES = {
     BasicProperties.FLAG_PRIORITY: 1,
     BasicProperties.FLAG_TIMESTAMP: 8,
 }
-"""Bytes. The other properties are short strings, except for the headers."""
+"""The sizes in bytes of the fixed-size properties. The rest are short strings, or the headers."""
 SIZED_TYPES = b"SxAF"
 """Strings, byte arrays, arrays and tables: their values start with a four-byte length."""
 
@@ -37,7 +37,7 @@ class ReceivedProperties(BasicProperties):
     """The names of headers that were left out because pika can't decode them."""
 
     def decode(self, encoded: bytes, offset: int = 0) -> Self:
-        """Decode everything that can be."""
+        """Decode the properties, leaving out the headers that nest too deeply for pika."""
         self.encoded = encoded[offset:]
         self.unreadable = []
         try:
@@ -62,7 +62,10 @@ def keep_raw_properties() -> Iterator[None]:
 
 
 class VerbatimProperties(BasicProperties):
-    """Properties that stay encoded. `headers` adds to them; `message_id` is only for reading."""
+    """Properties that keep their original bytes.
+
+    Entries in `headers` are added to the original headers. Changing `message_id` has no effect.
+    """
 
     def __init__(self, encoded: bytes) -> None:
         super().__init__()
@@ -78,7 +81,7 @@ class VerbatimProperties(BasicProperties):
         return sum(map(len, self.encode()))
 
     def encode(self) -> list[bytes]:
-        """Put the parts together again."""
+        """Return the original bytes, with the changes applied."""
         added = {name: _encode_value(value) for name, value in (self.headers or {}).items()}
         raw = dict(self._raw)
         if self.FLAG_HEADERS in raw or self.raw_headers or added:
@@ -94,7 +97,7 @@ class VerbatimProperties(BasicProperties):
         self.raw_headers.setdefault(name, _encode_value(value))
 
     def drop_headers(self, *names: str | bytes) -> None:
-        """Remove those of these headers that the message has."""
+        """Remove these headers, if the message has them."""
         for name in names:
             self.raw_headers.pop(name, None)
 
@@ -124,15 +127,18 @@ def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
 def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
     """Return the properties for a retry, a dead letter or a redrive, without earlier attempts.
 
-    A dead letter's cause stays, since a handler of dead letters needs it in its retries too.
-    The copy must not expire, and the broker refuses a `user_id` that isn't the publisher's.
+    The headers with a dead letter's cause stay, since a handler of dead letters needs them in its
+    own retries. Two properties move to headers: `expiration`, because the copy must not expire, and
+    `user_id`, because the broker refuses one that isn't the publisher's.
     """
     copy = copy_for_forwarding(encoded)
     copy.drop_headers(headers.RETRIES, *headers.DEATHS)
     copy.move_to_header(copy.FLAG_EXPIRATION, headers.ORIGINAL_EXPIRATION)
     copy.move_to_header(copy.FLAG_USER_ID, headers.ORIGINAL_USER_ID)
 
-    if method.exchange:  # The copy must reach the same handler, whatever these headers claimed.
+    # Record the real route, so that the copy reaches the same handler. Existing headers may be
+    # stale or forged.
+    if method.exchange:
         copy.set_header(headers.ORIGINAL_EXCHANGE, method.exchange)
         copy.set_header(headers.ORIGINAL_ROUTING_KEY, method.routing_key)
     return copy

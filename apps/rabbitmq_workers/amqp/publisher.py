@@ -27,7 +27,7 @@ Item = TypeVar("Item")
 
 
 class Confirm:
-    """Does the job of a `concurrent.futures.Future` in much less CPU time.
+    """The broker's answer to one publish: like `concurrent.futures.Future`, but much cheaper.
 
     It is thread-safe, and has one waiter.
     """
@@ -44,7 +44,7 @@ class Confirm:
         self._callback: Callable[[], object] | None = None
         self._lock = threading.Lock()
         self._gate = threading.Lock()
-        """Held until the answer."""
+        """Locked until the answer arrives, so that `wait` can block on it."""
         self._gate.acquire()
 
     def answer(self, error: Exception | None = None) -> None:
@@ -74,7 +74,7 @@ class Confirm:
         return self._gate.acquire(timeout=-1 if seconds is None else max(seconds, 0))
 
     def when_answered(self, callback: Callable[[], object]) -> None:
-        """Call back in the publisher's thread, or at once."""
+        """Run a callback in the publisher's thread on the answer, or now if that has arrived."""
         with self._lock:
             if not self.is_done:
                 self._callback = callback
@@ -92,12 +92,12 @@ class Publication:
     mandatory: bool = True
     """False lets the broker drop a message that reaches no queue."""
     confirm: Confirm = field(default_factory=Confirm)
-    """For the caller, in another thread. Once it is cancelled, the message isn't sent."""
+    """What the caller's thread waits on. If the caller cancels it, the message isn't sent."""
     sent_at: float = 0.0
     error: PublishError | None = None
     """Why the broker didn't take it; None after a confirm."""
     delay: delays.Duration | None = None
-    """As the caller gave it, for a MemoryBroker's own clock."""
+    """The delay that the caller asked for. Only MemoryBroker reads it, to use its own clock."""
 
 
 def route_to_queue(message: Outgoing, queue: str, mandatory: bool) -> Publication:
@@ -131,8 +131,8 @@ class Sender(Protocol):
 class ConfirmingPublisher:
     """Publishes in order, and keeps each message until the broker has answered.
 
-    It outlives its channels: what one leaves unconfirmed goes first on the next, marked as a
-    possible duplicate. `on_answered` gets the publications that each answer covers.
+    When a channel closes, its unconfirmed messages are sent first on the next channel, marked as
+    possible duplicates. `on_answered` gets the publications that each ack or nack covers.
     """
 
     def __init__(
@@ -178,7 +178,7 @@ class ConfirmingPublisher:
             self.waiting.appendleft(publication)
 
     def flush(self) -> None:
-        """Send the waiting messages that fit."""
+        """Send waiting messages, up to the limit of unconfirmed messages."""
         channel = self._channel
         if channel is None or not channel.is_open:
             return
@@ -288,7 +288,7 @@ def _explain_refusal(reply: str) -> str:
 
 
 def _is_blamed(publication: Publication, reply: str) -> bool:
-    """Return True if a channel error fits this message. It only names an exchange or a size."""
+    """Return True if the broker's error names this message's exchange or size."""
     exchange = publication.exchange or "amq.default"
     return f"exchange '{exchange}'" in reply or f"size {len(publication.message.body)} " in reply
 

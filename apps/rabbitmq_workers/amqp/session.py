@@ -54,7 +54,7 @@ class Role:
         """Finish in-flight messages, take no new ones, then close the session. Idempotent."""
 
     def hand_over(self) -> None:
-        """Give back what a drain has not finished, just before its time is up. Idempotent."""
+        """Give unfinished messages back to the queue, just before a drain times out. Idempotent."""
 
     def end(self) -> None:
         """Clean up after a session. Its in-flight messages are unsettled."""
@@ -78,7 +78,7 @@ class Session:
         """True while a memory or disk alarm blocks publishing."""
         self.unblocked_at = 0.0
         self.closes_abruptly = False
-        """Set by a role whose subscription must not be cancelled, as pika does before a close."""
+        """If True, `close` drops the socket, since pika's graceful close cancels subscriptions."""
 
         self._role = role
         self.queue = role.queue
@@ -249,7 +249,7 @@ def _abort(connection: SelectConnection) -> None:
     if connection._transport is None:  # noqa: SLF001
         return
 
-    # pika asserts that it knows why, which it doesn't unless `close` came first.
+    # pika asserts that a closing connection has an error, which only its `close` would have set.
     if connection._error is None:  # noqa: SLF001
         connection._error = ConnectionClosedByClient(200, "Normal shutdown")  # noqa: SLF001
     connection._transport.abort()  # noqa: SLF001

@@ -19,7 +19,7 @@ TICK_SECONDS = 30.0
 TRIGGER_SECONDS = 5.0
 """How long each command waits for the broker."""
 LONGEST_WAIT = timedelta(days=30)
-"""Longer than a Job's deadlines. A name with a time before that is a coincidence."""
+"""How old the time in a Job's name may be. Digits that give an older time aren't a timestamp."""
 CLOCK_SKEW = timedelta(minutes=10)
 
 
@@ -87,7 +87,7 @@ def trigger(arguments: argparse.Namespace) -> Exit:
 
 
 def _import_app(name: str) -> App:
-    """The app's .env file must not lead the message to another broker than `workers dev` uses."""
+    """Import an app and restore the environment, so that its .env file can't change the broker."""
     environment = dict(os.environ)
     app = inspect_app(name)
     os.environ.clear()

@@ -28,7 +28,7 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     if restart.inherited:
         health.resume(restart.inherited.listener)
 
-    # Last, so that a user's file can't hide a library.
+    # Append the project's folders to `sys.path`, so that a user's file can't shadow a library.
     with suppress(OSError):  # The folder may be gone.
         sys.path.extend(map(str, source_folders(Path.cwd())))
 
@@ -38,7 +38,7 @@ def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     except ConfigError as error:
         sys.stderr.writelines(f"{logs.printable(line)}\n" for line in str(error).split("\n"))
         code = Exit.MISCONFIGURED
-    except KeyboardInterrupt:  # Before a worker has begun to drain on it.
+    except KeyboardInterrupt:  # Ctrl-C came before the worker's signal handlers were set.
         code = Exit.FAILED
     except BrokenPipeError:  # The reader has gone, as after `| head`.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())

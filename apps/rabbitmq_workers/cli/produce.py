@@ -39,7 +39,10 @@ COUNTER = "counter"
 MAX_LAG = 1.0
 """Seconds of lag to catch up on. More would cause a burst."""
 WINDOWS_PER_LIST = 10
-"""The counter's lists fill MQ_MAX_UNCONFIRMED this often, since the broker idles between them."""
+"""The most that the `counter` source yields at once, as a multiple of MQ_MAX_UNCONFIRMED.
+
+The broker is idle between two lists, so longer lists are faster.
+"""
 CLOSE_WITHIN = 1.0
 """Seconds to wait for a source to close."""
 
@@ -120,7 +123,7 @@ class Feed:
         self._source = self._count() if settings.source == COUNTER else open_source(settings.source)
 
         self._lock = Lock()
-        """Once a shutdown has seen nothing in flight, nothing more is taken."""
+        """Keeps a message from being taken just after a shutdown has found nothing in flight."""
         self._taken = 0
         self._confirmed = 0
         self._audited = 0
@@ -176,7 +179,8 @@ class Feed:
 
             self._publish(taken)
 
-            # Even after its last list, an outbox continues, to mark those rows as sent.
+            # Resume the source after a fully published list, even the last one, so that an outbox
+            # can mark those rows as sent.
             is_whole_list = isinstance(item, list) and len(taken) == len(item)
             if not (self._wanted or is_whole_list):
                 return
@@ -202,7 +206,7 @@ class Feed:
         return most
 
     def _count(self) -> Iterator[list[str]]:
-        """Yield greetings only when they can be sent, so that a shutdown needn't wait for them."""
+        """The `counter` source. It yields only what can be sent now, so a shutdown needn't wait."""
         while self._wanted:
             count = self._wait_until_due(WINDOWS_PER_LIST * self._settings.max_unconfirmed)
             if self._status.unready:
@@ -224,7 +228,7 @@ class NumberingPublisher(Publisher):
         super().__init__()
         self.instance = secrets.token_hex(6)
         self.number = 1
-        """That of the next message."""
+        """The sequence number of the next message."""
         self._max_body = settings.max_body
         self._audits = settings.audit
         self._producer = sender
@@ -249,7 +253,7 @@ class NumberingPublisher(Publisher):
 
 
 class Producer(PublisherRole):
-    """The feed's connection. Nobody could handle an error, so it resends what is refused."""
+    """Publishes the feed's messages. It resends refused ones, since no caller could react."""
 
     def __init__(
         self,
@@ -301,7 +305,7 @@ class Producer(PublisherRole):
         super()._on_answered(confirmed)
 
     def _hold(self, refused: Publication) -> None:
-        """Back off, unless it already does."""
+        """Pause publishing after a refusal, unless it is already paused."""
         now = monotonic()
         if now < self._held_until:
             return

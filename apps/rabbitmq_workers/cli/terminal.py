@@ -71,7 +71,7 @@ def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
 
 
 def ignore_signals() -> None:
-    """Let a clean-up finish, whatever is typed or sent."""
+    """Ignore Ctrl-C and the other stop signals, so that a clean-up can finish."""
     for number in STOP_SIGNALS:
         signal.signal(number, signal.SIG_IGN)
 

@@ -39,7 +39,10 @@ class OpenTags:
         del self._open[tag]
 
     def take(self) -> tuple[int | None, list[int]]:
-        """Remove the handled tags. Returns one for a multiple ack, and those to ack singly."""
+        """Remove the handled tags.
+
+        Returns the tag for a multiple ack, and the tags to ack singly.
+        """
         through = list(takewhile(self._open.__getitem__, self._open))
         beyond = [tag for tag, handled in self._open.items() if handled][len(through) :]
         for tag in (*through, *beyond):
@@ -67,7 +70,7 @@ class Acks:
         self._audits = audits
         self._unaudited: list[Message] = []
         self.last_session: Session
-        """That of the latest `begin`, even if it is closing."""
+        """The most recent session, even if it is closing or closed."""
         self._has_session = False
         self._tags = OpenTags()
 
@@ -83,7 +86,7 @@ class Acks:
 
     @property
     def have_arrived(self) -> bool:
-        """True once the queue has had time to apply every answer."""
+        """True once all acks and nacks are sent, and the broker has had time to apply them."""
         return not self._tags.handled and monotonic() >= self.answered_at + LINGER
 
     def begin(self, session: Session) -> None:
@@ -103,7 +106,7 @@ class Acks:
         self.held_bytes += len(delivery.body)
 
     def audit(self, message: Message) -> None:
-        """Name a handled message in the next audit line, with MQ_AUDIT."""
+        """Add a handled message to the next audit line, if MQ_AUDIT is set."""
         if self._audits:
             self._unaudited.append(message)
 
@@ -118,13 +121,13 @@ class Acks:
         self.held_bytes -= len(delivery.body)
 
     def reject(self, delivery: Delivery, requeue: bool) -> None:
-        """Return a message as failed, or have the broker dead-letter it."""
+        """Requeue a message as a failed delivery, or else have the broker dead-letter it."""
         if delivery.session is self.session:
             self.last_session.channel.basic_reject(delivery.tag, requeue=requeue)
             self._forget(delivery)
 
     def requeue(self, deliveries: Iterable[Delivery]) -> None:
-        """Return messages that have not failed."""
+        """Nack messages that have not failed, so that the broker delivers them again."""
         for delivery in deliveries:
             if delivery.session is self.session:
                 self.last_session.channel.basic_nack(delivery.tag, requeue=True)

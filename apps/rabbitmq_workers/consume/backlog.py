@@ -14,7 +14,10 @@ from rabbitmq_workers.telemetry import logs
 
 FAILURES_IN_A_ROW = 10
 GRACE_SECONDS = 10.0
-"""How long further failures run at full speed, so that good messages behind them are reached."""
+"""How long failures may go on after FAILURES_IN_A_ROW before the throttle turns on.
+
+That lets the worker get past a run of bad messages at full speed.
+"""
 
 
 class Throttle:
@@ -30,11 +33,15 @@ class Throttle:
         self._rate = rate
         self._queue = queue
         self._failures = self._dead_letters = 0
-        """Both count from the last success."""
+        """Both counters restart at each success."""
         self._grace_ends_at = 0.0
 
     def count(self, result: Result, is_last_attempt: bool) -> None:
-        """Turn on if failures outlast the grace or keep making dead letters, and off on success."""
+        """Record a handler's result, and turn the throttle on or off.
+
+        It turns on when failures go on for GRACE_SECONDS or keep producing dead letters. Any
+        success turns it off.
+        """
         if result is Result.HANDLED:
             self._failures = self._dead_letters = 0
             if self.is_on:
@@ -50,7 +57,7 @@ class Throttle:
                 self._turn_on()
 
     def admits(self) -> bool:
-        """Return True, and count it, if an attempt may start now."""
+        """Return True if an attempt may start now. If so, the next attempt has to wait."""
         if not self.is_on:
             return True
 
@@ -71,7 +78,10 @@ class Throttle:
 
 
 class Backlog:
-    """Forms jobs of up to `batch` deliveries. A partial one waits for `batch_wait` seconds."""
+    """Holds deliveries back while the throttle is on, and groups them into jobs.
+
+    A job has up to `batch` deliveries. A partial batch waits `batch_wait` seconds for more.
+    """
 
     def __init__(self, batch: int, batch_wait: float, throttle: Throttle) -> None:
         self._batch = batch
@@ -82,7 +92,7 @@ class Backlog:
         self._has_alone = False
         """False if no ready delivery must run alone, which saves a search for each message."""
         self._partial_at = 0.0
-        """When the ready deliveries have waited long enough for more."""
+        """When a partial batch stops waiting for more deliveries."""
 
     def __len__(self) -> int:
         return len(self._throttled) + len(self._ready)
@@ -143,9 +153,9 @@ class Backlog:
 
 
 class Quota:
-    """MQ_COUNT and MQ_IDLE_EXIT, which end a whole process. No queue is left while others run.
+    """Decides when MQ_COUNT or MQ_IDLE_EXIT ends the process.
 
-    All consumers share one, each from its own thread.
+    Both apply to all queues together, so all consumers share one instance. It is thread-safe.
     """
 
     def __init__(self, settings: ConsumerSettings) -> None:

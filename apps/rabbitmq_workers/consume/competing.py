@@ -18,10 +18,11 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 
 class CompetingConsumer(Consumer):
-    """Cancels and renews its subscription to fit the prefetch, and to run suspects alone.
+    """Subscribes again whenever it has to change the prefetch or isolate a message.
 
-    When a worker dies, RabbitMQ counts a failure for every message that it held. So the
-    neighbours of a deadly message would reach the delivery limit with it.
+    When a worker dies, RabbitMQ counts a failed delivery for every message that it held. So a
+    possible poison message runs alone, or the messages prefetched with it would reach the delivery
+    limit too.
     """
 
     keeps_order = False
@@ -36,15 +37,15 @@ class CompetingConsumer(Consumer):
     ) -> None:
         super().__init__(settings, runner, metrics, sender, quota)
         self._suspects: deque[Delivery] = deque()
-        """They wait until everything else is settled."""
+        """Possible poison messages. Each runs alone, once all other messages are settled."""
         self._is_isolating = False
-        """True from a suspect's arrival until the last one has ended."""
+        """True from the arrival of a possible poison message until all of them have run."""
         self._prefetch = Prefetch(
             self._subscription, self._acks, self._options["prefetch"], settings.prefetch_bytes
         )
 
     def tick(self) -> None:
-        """Also run the next suspect, or let deliveries start again."""
+        """Also run the next isolated message, or resume a cancelled subscription."""
         super().tick()
         session = self._acks.session
         if session is None or self._draining:
@@ -62,7 +63,7 @@ class CompetingConsumer(Consumer):
             self._prefetch.start(session)
 
     def drain(self) -> None:
-        """Cancel first, or what is given back would return here."""
+        """Cancel the subscription first, or the broker would send requeued messages back here."""
         if session := self._acks.session:
             self._subscription.cancel(session)
         super().drain()
@@ -78,7 +79,8 @@ class CompetingConsumer(Consumer):
     def _wants_deliveries(self) -> bool:
         if self._subscription.is_active:
             return True
-        # What follows a suspect must stay if requeuing would count.
+        # Deliveries can still arrive after `_isolate` has cancelled. Keep them if the broker would
+        # count a nack as a failed delivery.
         return bool(self._suspects) and self._acks.last_session.version < FREE_NACKS_SINCE
 
     def _accept(self, delivery: Delivery) -> None:
@@ -101,7 +103,12 @@ class CompetingConsumer(Consumer):
         return self._prefetch.has_room
 
     def _make_room(self, session: Session) -> None:
-        """Subscribe again if stalled copies fill the prefetch: only consuming ends an alarm."""
+        """Get more deliveries if messages that wait in this worker have used up the prefetch.
+
+        A resource alarm blocks the copies of failed messages, so the originals stay unacknowledged.
+        A new subscription has a new prefetch allowance, which lets the worker keep emptying the
+        queue and so end the alarm.
+        """
         is_starved = self._runner.has_room and not self._backlog
         if is_starved and self.parking.claim_room():
             self._subscription.start(session, self._subscription.prefetch)

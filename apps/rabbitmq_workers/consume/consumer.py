@@ -25,7 +25,10 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 SUSPICIOUS_COUNT = 4
-"""Failed deliveries that make a suspect. Lost connections count too, and a few are ordinary."""
+"""The delivery count from which a message may be poison, that is, may be crashing workers.
+
+Lost connections raise the count too, so a lower one is normal.
+"""
 FREE_NACKS_SINCE = (4, 3)
 """Older brokers count a nack as a failed delivery."""
 CANCELLED = (
@@ -35,7 +38,7 @@ CANCELLED = (
 
 
 def is_suspect(message: Message) -> bool:
-    """Return True if workers have lost this message repeatedly. Only quorum queues count that."""
+    """Return True if the message's delivery count is high. Only quorum queues keep that count."""
     return message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= SUSPICIOUS_COUNT
 
 
@@ -70,7 +73,7 @@ class Consumer(Role, ABC):
         self._backlog = Backlog(options["batch"], options["batch_wait"], self._throttle)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
-        """The failed batches, by the tag of the message that runs alone now."""
+        """Failed batches that rerun one message at a time, by the running message's tag."""
 
         self._handled = 0
         self._draining = False
@@ -121,7 +124,8 @@ class Consumer(Role, ABC):
         self.parking.postpone(delivery, turn)
 
     def _accept(self, delivery: Delivery) -> None:
-        # Even a handler that hangs, so that its batch can't be split, then fails no other for good.
+        # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
+        # dead-letter its whole batch.
         if delivery.attempt > 1:
             policy = self._dispatcher.policy(self._dispatcher.find_name(delivery.message))
             delivery = delivery._replace(runs_alone=policy.is_last(delivery.attempt))
@@ -134,13 +138,13 @@ class Consumer(Role, ABC):
 
     @property
     def _needs_backlog(self) -> bool:
-        """False if nothing can make a message wait. That is usual, and the backlog costs time."""
+        """False if a delivery can go straight to the runner, which is the usual and faster path."""
         if self._options["batch"] > 1 or self._settings.count or self._splits:
             return True
         return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)
 
     def _run_alone(self, suspect: Delivery) -> None:
-        """Name a suspect before it runs: a crash leaves no other trace."""
+        """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
         count = read_count(suspect.message.headers, DELIVERY_COUNT)
         detail = (
             f"workers have ended or lost their connection {count} times while they held it, so it"
@@ -171,7 +175,8 @@ class Consumer(Role, ABC):
         delivery, result, seconds, failure, handler = outcome
         self._metrics.count(handler, result, seconds)
 
-        # The throttle saves retries. A handler that polls without a limit can't run out of them.
+        # The throttle keeps an outage from using up retries. A handler that polls by raising Retry
+        # with unlimited retries can't use them up, so it isn't throttled.
         policy = self._dispatcher.policy(handler)
         is_polling = result is Result.RETRY and policy.has_no_limit
         if not is_polling:
@@ -186,7 +191,7 @@ class Consumer(Role, ABC):
             if result is Result.HANDLED:
                 self._handled += 1
         elif result is Result.INTERRUPTED:
-            self.drain()  # First, or the message would come straight back.
+            self.drain()  # Drain first, or the broker would redeliver the message here.
             self._requeue([delivery])
         else:
             self._failures.settle(delivery, failure)
@@ -216,7 +221,8 @@ class Consumer(Role, ABC):
         self._runner.tick()
         if self._runner.is_retiring and not self._has_handed_over:
             self.drain()
-            self._requeue(self._runner.take_back())  # A stuck handler may strand others later.
+            # Repeat this on each tick: a stuck handler may block more jobs later.
+            self._requeue(self._runner.take_back())
 
         self._failures.tick()
         self._collect()
@@ -238,9 +244,10 @@ class Consumer(Role, ABC):
         self._requeue(self._take_back())
 
     def hand_over(self) -> None:
-        """Leave the running messages to the next worker, however their handlers end.
+        """Give the running messages back to the queue, and ignore their handlers' results.
 
-        A connection that closed on them would count towards the queue's delivery limit.
+        If the connection closed while they were unacknowledged, each would count as a failed
+        delivery towards the queue's delivery limit.
         """
         if self._has_handed_over:
             return
@@ -258,7 +265,7 @@ class Consumer(Role, ABC):
         self._timer_is_set = False
 
     def _claim(self, wanted: int) -> int:
-        """Return how many of `wanted` more messages handlers may get."""
+        """Return how many of `wanted` more messages MQ_COUNT allows this queue to start."""
         running = self._runner.in_flight
         for split in self._splits.values():
             running += len(split.waiting)
@@ -266,7 +273,7 @@ class Consumer(Role, ABC):
 
     @property
     def _is_settled(self) -> bool:
-        """True if no message is on its way here, to a handler or back to the queue."""
+        """True if no delivery, handler, copy or ack is still outstanding."""
         if self._runner.in_flight and not self._has_handed_over:
             return False
 
@@ -277,7 +284,7 @@ class Consumer(Role, ABC):
         session.close()
 
     def _note_activity(self) -> None:
-        """Keep MQ_IDLE_EXIT from ending the process. Time while disconnected doesn't count."""
+        """Report when this queue last had work, for MQ_IDLE_EXIT. Being disconnected isn't idle."""
         has_work = self.in_flight or self._backlog or self.parking.held
         is_idle = self._subscription.is_active and not has_work
         self._quota.note_activity(self._acks.answered_at if is_idle else monotonic())
@@ -310,11 +317,14 @@ class Consumer(Role, ABC):
             self._acks.flush()
 
     def _holds(self, delivery: Delivery) -> bool:
-        """Return True if a message that went to the runner is still ours to settle."""
+        """Return True unless the delivery's session has ended, or `hand_over` gave it back."""
         return delivery.session is self._acks.session and not self._has_handed_over
 
     def _split(self, batch: list[Outcome]) -> None:
-        """Look for the bad messages of a failed batch, unless no handler may start any more."""
+        """Rerun a failed batch one message at a time, to find the bad messages.
+
+        No handler may start during a drain, so the messages are requeued or retried instead.
+        """
         policy = self._dispatcher.policy(batch[0].handler)
         if not self._draining:
             self._advance(Split(self.queue, batch, policy, self.keeps_order))
@@ -324,7 +334,8 @@ class Consumer(Role, ABC):
             if outcome.result is not Result.TIMEOUT:
                 self._requeue([outcome.delivery])
             elif is_final(outcome, policy):
-                self._acks.reject(outcome.delivery, requeue=True)  # Counts, and so isolates it.
+                # A reject raises the delivery count, so a message that keeps hanging gets isolated.
+                self._acks.reject(outcome.delivery, requeue=True)
             else:
                 self.settle(outcome)
 
@@ -366,7 +377,11 @@ class Consumer(Role, ABC):
         return waiting + self._backlog.clear()
 
     def _on_channel_closed(self, _channel: object, error: Exception) -> None:
-        """Notice the consumer timeout of a replaced subscription, which the broker can't cancel."""
+        """Record a consumer timeout that the broker reports by closing the channel.
+
+        It does that when the message came from a subscription that has since been replaced, and so
+        can't be cancelled.
+        """
         if TIMED_OUT in str(error):
             self._take_back()
             self._failures.note_taken_back(self._runner.deliveries)
@@ -385,12 +400,12 @@ class Consumer(Role, ABC):
 
     @abstractmethod
     def _isolate(self, suspect: Delivery) -> None:
-        """Deal with a suspect that has arrived beside other messages."""
+        """Handle a possible poison message that can't run alone right away."""
 
     @abstractmethod
     def _requeue(self, deliveries: list[Delivery]) -> None:
-        """Give messages back that no handler is working on."""
+        """Give back to the queue messages that no handler is working on."""
 
     @abstractmethod
     def _give_back_running(self, deliveries: list[Delivery]) -> None:
-        """Give messages back whose handlers will not finish in time."""
+        """Give back to the queue messages whose handlers won't finish in time."""

@@ -59,7 +59,7 @@ def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
 
 
 def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> None:
-    # Arguments can never change, so whatever a policy can set goes there.
+    # A queue's arguments can never change, so use the policy for every setting that it supports.
     arguments: Entry = {"x-queue-type": "quorum"}
     policy: Entry = {
         "dead-letter-exchange": queue + DEAD_SUFFIX,
@@ -120,7 +120,8 @@ def _binding(exchange: str, routing_key: str, queue: str) -> Entry:
 
 
 def _policy(queue: str, definition: Entry) -> Entry:
-    escaped = REGEX_CHARACTER.sub(r"\\\g<0>", queue)  # As Helm does; `re.escape` escapes more.
+    # Like Helm's `regexQuoteMeta`. `re.escape` escapes more characters.
+    escaped = REGEX_CHARACTER.sub(r"\\\g<0>", queue)
     return {
         "name": queue,
         "pattern": f"^{escaped}$",

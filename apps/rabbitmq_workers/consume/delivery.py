@@ -14,7 +14,7 @@ class Delivery(NamedTuple):
     """A message as it arrived. Handlers may change `message`, so copies use the other fields."""
 
     session: object
-    """Only tells it from the deliveries of other sessions."""
+    """The session that it arrived on. Only compared by identity, to recognize stale deliveries."""
     method: Any
     properties: bytes
     body: bytes
@@ -35,7 +35,7 @@ class Delivery(NamedTuple):
 
 
 def identity(message: Message) -> str:
-    """Return what recognizes a message when it is redelivered, even without an id."""
+    """Return a key that identifies a message across redeliveries, even if it has no id."""
     return f"{message.id} {crc32(message.body)}"  # `hash` would differ after a restart.
 
 
@@ -53,7 +53,7 @@ class Failure(NamedTuple):
     retry_after: float | None = None
     """Seconds that the handler asked for with Retry."""
     is_shared: bool = False
-    """True if a whole batch failed with it, so that this message may be innocent."""
+    """True if a whole batch failed with this error, so another message may be the cause."""
     handler: str = NO_HANDLER
 
     @property

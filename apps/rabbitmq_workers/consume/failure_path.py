@@ -34,7 +34,10 @@ TAKEN_BACK = (
 
 
 class FailurePath:
-    """Settles failed messages. One is acknowledged only after its copy is confirmed."""
+    """Retries or dead-letters failed messages.
+
+    Both publish a copy. The original is acknowledged only after the broker has confirmed the copy.
+    """
 
     def __init__(
         self,
@@ -55,7 +58,7 @@ class FailurePath:
 
     @property
     def in_flight(self) -> int:
-        """How many copies should be confirmed in a moment."""
+        """How many copies await their confirm, not counting stalled ones."""
         return self._parking.in_flight + len(self._dead_letters.pending)
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
@@ -88,7 +91,7 @@ class FailurePath:
         self._parking.retry(delivery, turn)
 
     def note_taken_back(self, running: Iterable[Delivery]) -> None:
-        """Fail these messages when they return.
+        """Remember messages that hit the consumer timeout, to fail them when they are redelivered.
 
         RabbitMQ 4.3 doesn't count a consumer timeout as a failure, so they would loop forever.
         """
@@ -97,7 +100,7 @@ class FailurePath:
         self._taken_back.update(identity(delivery.as_received()) for delivery in running)
 
     def tick(self) -> None:
-        """Leave dead letters to the broker if their copies are blocked or late."""
+        """Check for stalled copies. If a dead letter's copy is stalled, stop waiting for it."""
         self._parking.tick()
 
         self._dead_letters.find_stalled()
@@ -110,7 +113,7 @@ class FailurePath:
         self._dead_letters.end()
 
     def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
-        """AMQP 0-9-1 can't annotate a reject, so publish an annotated copy if possible."""
+        """Publish a copy with the failure in its headers, which a plain reject can't add."""
         then = partial(self._finish_dead_letter, delivery, failure)
         if self._sender.blocked:
             then(self._sender.stall_reason)
@@ -141,7 +144,8 @@ class FailurePath:
             return
 
         if self._spec.queue.endswith(DEAD_SUFFIX):
-            # A dead-letter queue has no other behind it, so the broker would drop the message.
+            # A dead-letter queue has no dead-letter queue of its own, so a reject would drop the
+            # message.
             self._parking.retry(delivery, Turn(delivery.attempt + 1, time() + KEEP_SECONDS))
             logs.event("kept", logging.WARNING, **fields, retry=f"in {KEEP_SECONDS} s")
             return
@@ -174,7 +178,7 @@ def annotate(
     for name, text in texts.items():
         copy.set_header(name, _encode(text).decode())
 
-    copy.set_header(headers.EXCEPTION_STACKTRACE, "")  # Its name takes room too.
+    copy.set_header(headers.EXCEPTION_STACKTRACE, "")  # Count the header's name in the size.
     size = min(room_in_frame(frame_max, copy), LONGEST_TRACEBACK)
     if size > 0:
         end = _encode(failure.traceback)[-size:]

@@ -1,4 +1,4 @@
-"""Makes messages wait: as confirmed copies on the broker, or else in the worker."""
+"""Delays messages until their next attempt: in a delay queue, or else in the worker."""
 
 from __future__ import annotations
 
@@ -19,24 +19,24 @@ from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.telemetry import logs
 
 REMEMBERED = 10_000
-"""Messages whose turn the worker remembers, because no copy says it."""
+"""How many attempts the worker remembers for failed messages that have no confirmed copy."""
 INHERITED = 100
-"""How many of those survive a restart. They must fit into an environment variable."""
+"""How many remembered attempts survive a restart. They must fit into an environment variable."""
 PARK_AGAIN_SECONDS = 30.0
 """How often a message that waits in the worker tries its delay queue again."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
-"""How much a worker holds beyond its prefetch while copies are stalled."""
+"""Limits on the messages that a worker holds beyond its prefetch while their copies are stalled."""
 
 CONFIRM_WITHIN = 5.0
 """Seconds after which a copy counts as stalled."""
 
 OnCopied = Callable[[str | None], None]
-"""Gets None once a copy is confirmed, or else why it wasn't."""
+"""Called with None once a copy is confirmed, or else with the reason why it wasn't."""
 
 
 class Turn(NamedTuple):
-    """A message's next attempt."""
+    """A message's next attempt: its number, counted from 1, and when it is due."""
 
     attempt: int
     due_at: float
@@ -47,10 +47,11 @@ FIRST_TURN = Turn(attempt=1, due_at=0.0)
 
 
 class Parking:
-    """Copies a message with its turn into a delay queue, and acknowledges it after the confirm.
+    """Copies a message into a delay queue, and acknowledges the original after the confirm.
 
-    The copy returns at the tail of the queue, so it holds up no other message. With `keeps_order`,
-    a retry waits in the worker instead, and so keeps its place.
+    The copy's headers hold the attempt's number and due time. It returns at the tail of the queue,
+    so it holds up no other message. With `keeps_order`, a retry waits in the worker instead, and so
+    keeps its place.
     """
 
     def __init__(self, queue: str, acks: Acks, sender: Sender, keeps_order: bool) -> None:
@@ -67,12 +68,12 @@ class Parking:
 
     @property
     def in_flight(self) -> int:
-        """How many copies should be confirmed in a moment."""
+        """How many copies await their confirm, not counting stalled ones."""
         return len(self._copies.pending)
 
     @property
     def held(self) -> int:
-        """How many messages may stay here for long."""
+        """How many messages wait in the worker: for their due time, or for a stalled copy."""
         return len(self._waiting) + len(self._copies.stalled)
 
     def find_turn(self, message: Message) -> Turn:
@@ -90,11 +91,11 @@ class Parking:
         return turn
 
     def export_turns(self) -> dict[str, tuple[int, float]]:
-        """Return the latest turns that only this process knows, for after a restart."""
+        """Return the newest remembered attempts, so that they survive a restart."""
         return dict(list(self._turns.items())[-INHERITED:])
 
     def import_turns(self, turns: Mapping[str, tuple[int, float]]) -> None:
-        """Go on counting attempts where `export_turns` left off."""
+        """Restore the attempts that `export_attempts` returned before a restart."""
         self._turns.update((key, Turn(*turn)) for key, turn in turns.items())
 
     def retry(self, delivery: Delivery, turn: Turn) -> None:
@@ -103,9 +104,10 @@ class Parking:
         self.postpone(delivery, turn)
 
     def postpone(self, delivery: Delivery, turn: Turn) -> None:
-        """Make a message wait for its turn.
+        """Make a message wait until its attempt is due.
 
-        Only this worker's own retries may hold up a queue: any publisher can write the headers.
+        With `keeps_order`, it waits in the worker only if this worker scheduled the attempt. Any
+        publisher can set the due-time header, and must not be able to block the queue with it.
         """
         if self._keeps_order and self._turns.get(identity(delivery.as_received())) == turn:
             self._wait(delivery, turn, may_park=False)
@@ -113,7 +115,10 @@ class Parking:
             self._park(delivery, turn)
 
     def send_to_tail(self, delivery: Delivery) -> None:
-        """Replace an unfinished message with a copy, at no cost in attempts or deliveries."""
+        """Move an unfinished message to the tail of the queue, by publishing a copy.
+
+        This uses up no retry, and doesn't raise the broker's delivery count.
+        """
 
         def on_copied(error: str | None) -> None:
             if error is None:
@@ -126,7 +131,7 @@ class Parking:
         self._copies.publish(delivery, copy, "", self._queue, on_copied)
 
     def tick(self) -> None:
-        """Notice stalled copies. They go on waiting, since a second copy would be a duplicate."""
+        """Warn about stalled copies. They aren't sent again, since that could duplicate them."""
         was_stalled = bool(self._copies.stalled)
         if not self._copies.find_stalled():
             return
@@ -137,7 +142,11 @@ class Parking:
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def claim_room(self) -> bool:
-        """Return True, once, if stalled copies take up prefetch that should be given again."""
+        """Return True if more copies have stalled since the last call, within the limits.
+
+        Their originals use up the prefetch, so the consumer needs a new subscription to get more
+        messages.
+        """
         if not self._has_new_stalls:
             return False
         self._has_new_stalls = False
@@ -146,19 +155,19 @@ class Parking:
         return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
 
     def release(self) -> list[Delivery]:
-        """Remove and return the messages that are held."""
+        """Remove and return the messages that `held` counts."""
         stalled = [copy.delivery for copy in self._copies.cancel_stalled()]
         waiting = list(self._waiting.values())
         self._waiting.clear()
         return waiting + stalled
 
     def end(self) -> None:
-        """Forget what is unsettled, but not its turns: the broker redelivers it."""
+        """Forget the unsettled messages, which the broker redelivers. Remember their attempts."""
         self._copies.end()
         self._waiting.clear()
 
     def _park(self, delivery: Delivery, turn: Turn) -> None:
-        """Send a message on its next hop, which is to the queue itself if it is due."""
+        """Publish a copy to the delay queue that fits, or to the queue itself if it is due."""
         hop = delays.next_hop(self._queue, turn.due_at - time())
 
         copy = copy_for_turn(delivery, turn)
@@ -185,7 +194,10 @@ class Parking:
         self._wait(delivery, turn, may_park=True)
 
     def _wait(self, delivery: Delivery, turn: Turn, may_park: bool) -> None:
-        """Requeue a message once it is due, or try to park it before that."""
+        """Hold a message in the worker, and requeue it once it is due.
+
+        With `may_copy`, periodically try to move it to a delay queue instead.
+        """
         seconds = turn.due_at - time()
         if seconds <= 0:
             self._acks.requeue([delivery])
@@ -236,7 +248,7 @@ class Copies:
     def __init__(self, sender: Sender, acks: Acks) -> None:
         self.pending: dict[Confirm, Copy] = {}
         self.stalled: dict[Confirm, Copy] = {}
-        """Those that are late, or blocked by an alarm. They may still be confirmed."""
+        """Copies whose confirm is late, or blocked by an alarm. They may still be confirmed."""
         self._sender = sender
         self._acks = acks
 

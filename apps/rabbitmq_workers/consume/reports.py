@@ -30,8 +30,9 @@ MAX_CAUSES = 100
 class Reporter:
     """Logs a line per failed attempt. None of its methods raises.
 
-    A message's first failure is an error with a traceback. Its retries are warnings without one,
-    unless their cause is new to this worker. Retry and a shutdown are no errors.
+    A message's first failure is logged as an error with a traceback. Later failures are warnings
+    without one, unless their cause is new to this worker. `Retry` and interruptions by a shutdown
+    are logged as information.
     """
 
     def __init__(
@@ -62,7 +63,7 @@ class Reporter:
         return dict.fromkeys(messages, failure)
 
     def report_skipped(self, tick: Message) -> Failures:
-        """Return the result of a periodic run whose successor is due."""
+        """Log that a periodic run is skipped because the next one is due, and return its result."""
         detail = "the next run is due"
         fields = {**self._origin, **logs.message_fields(tick), "attempt": tick.attempt}
         logs.event("skipped", logging.WARNING, **fields, detail=detail)
@@ -75,13 +76,16 @@ class Reporter:
         self.causes.add((failure.type, failure.location))
 
     def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
-        """Retry is meant for the whole batch, unless that would make dead letters."""
+        """Return True if a failed batch must run again one message at a time.
+
+        `Retry` applies to the whole batch, unless it would dead-letter one of the messages.
+        """
         if failure.result is Result.RETRY:
             return any(self.policy.is_last(message.attempt) for message in batch)
         return failure.result is not Result.INTERRUPTED
 
     def _log_batch(self, size: int, failure: Failure) -> None:
-        """Only warn: the batch is split, and a message that fails alone gets the error."""
+        """Log a failed batch as a warning. The error is logged when a message fails alone."""
         if not self.is_muted:
             fields: dict[str, Any] = {**self._origin, "size": size, "detail": failure.detail}
             logs.event("batch_failed", logging.WARNING, error=failure.error, **fields)
@@ -90,7 +94,7 @@ class Reporter:
         if self.is_muted:
             return
         if failure.result is Result.REJECTED:
-            return  # Its dead letter gets the line.
+            return  # It is logged when it is dead-lettered.
 
         fields = dict(self._origin)
         with suppress(BaseException):  # The handler may have modified the message.
@@ -145,7 +149,8 @@ def _result(error: BaseException) -> Result:
         return Result.TIMEOUT
     if isinstance(error, Retry):
         return Result.RETRY
-    if is_shutting_down() and not isinstance(error, LifespanError):  # That causes the shutdown.
+    # A LifespanError is the cause of a shutdown, not its effect, so it counts as a failure.
+    if is_shutting_down() and not isinstance(error, LifespanError):
         return Result.INTERRUPTED
     return Result.FAILED
 

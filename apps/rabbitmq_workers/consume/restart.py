@@ -1,6 +1,6 @@
-"""Starts the worker again in the same process, which is the only way to end a stuck thread.
+"""Restarts the worker with `exec`, because Python can't kill a stuck thread.
 
-Exiting would do too, but Kubernetes waits longer and longer before it restarts a container.
+Exiting would work too, but repeated exits put the container into CrashLoopBackOff.
 """
 
 from __future__ import annotations
@@ -69,14 +69,14 @@ class RestartPlan:
 
 
 class Inheritance(NamedTuple):
-    """What a worker leaves to its next start."""
+    """The state that a worker passes to its replacement, in an environment variable."""
 
     listener: int
     """The health server's socket. It stays open, so that no probe is refused."""
     counts: dict[str, float]
     """The counters, whose last increase may not have been scraped."""
     turns: dict[str, dict[str, tuple[int, float]]]
-    """By queue, the next attempts of the messages that no delay queue has taken."""
+    """The result of `RetryScheduler.export_attempts`, by queue."""
 
 
 class Restart:
@@ -84,7 +84,7 @@ class Restart:
 
     def __init__(self) -> None:
         self.inherited: Inheritance | None = None
-        """What the previous start left, if there was one."""
+        """The state from before the restart, or None on the first start."""
         self._environment: dict[str, str] = {}
         self._folder: Path | None = None
         self._request: tuple[Inheritance, Drain, Server] | None = None
@@ -99,12 +99,13 @@ class Restart:
         with suppress(OSError):  # The folder may be gone.
             self._folder = Path.cwd()
 
-        # The first to register runs last, after Sentry and others have sent what they hold.
+        # atexit runs its handlers in reverse order, so Sentry and others flush before the restart.
         atexit.register(self.execute)
 
     def request(self, inheritance: Inheritance, drain: Drain, server: Server) -> None:
-        """Restart instead of exiting, unless `drain` gets a signal until then."""
-        if sys.platform != "win32":  # Its exec starts another process, which no supervisor knows.
+        """Restart instead of exiting, unless a signal asks the process to stop first."""
+        # On Windows, exec creates a new process, which the supervisor wouldn't know.
+        if sys.platform != "win32":
             self._request = inheritance, drain, server
 
     def execute(self) -> None:
@@ -120,7 +121,8 @@ class Restart:
             with suppress(OSError):
                 os.chdir(self._folder)
 
-        # PID 1 drops a signal that has no handler. A blocked one waits for `prepare`.
+        # PID 1 drops signals that have no handler, and exec resets the handlers. Blocked signals
+        # stay pending until `prepare` unblocks them.
         signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
         environment = self._environment | {VARIABLE: json.dumps(inheritance)}
         if not drain.was_signalled:
@@ -129,7 +131,7 @@ class Restart:
 
 
 def _release_resources() -> None:
-    """Do what an exit would, and exec doesn't."""
+    """Clean up as an exit would: flush the output, end child processes and close files."""
     with suppress(OSError, ValueError):
         sys.stdout.flush()
 
@@ -138,7 +140,8 @@ def _release_resources() -> None:
         while os.waitpid(-1, os.WNOHANG) != (0, 0):
             pass
 
-    # A C library's connection would stay open, with its locks.
+    # Have exec close all other descriptors. A connection that a C library opened would otherwise
+    # stay open, and keep its locks.
     for path in Path("/dev/fd").iterdir():
         if int(path.name) > 2:
             with suppress(OSError):

@@ -13,7 +13,10 @@ from rabbitmq_workers.telemetry import logs
 UNLIMITED = -1
 
 FAILURES_IN_A_ROW = 3
-"""Single failures that suggest an outage, in which each further call might take a timeout."""
+"""Consecutive failures after which a Split stops running messages one by one.
+
+They suggest an outage, in which each further call might last until its timeout.
+"""
 
 
 class RetryPolicy:
@@ -72,9 +75,9 @@ def _format_duration(seconds: float) -> str:
 class Split:
     """Runs the messages of a failed batch again, one after another, within the same attempt.
 
-    After FAILURES_IN_A_ROW, the rest fail with the batch's error. No message becomes a dead letter
-    that way: it runs alone first. Where the order matters, only those run, since the others would
-    overtake one that fails.
+    After FAILURES_IN_A_ROW, the remaining messages fail with the batch's error, without running.
+    The exception is a message that this would dead-letter: it always runs alone first. With
+    `keeps_order`, only such messages run, since any other could overtake one that fails.
     """
 
     def __init__(
@@ -87,7 +90,8 @@ class Split:
         self._failures = 0
 
         if not keeps_order:
-            # Bad messages at the front would otherwise hold up the same others in each attempt.
+            # Start further along in each attempt. Otherwise bad messages at the front would keep
+            # the same good ones from ever running.
             self.waiting.rotate(-FAILURES_IN_A_ROW * (outcomes[0].delivery.attempt - 1))
 
     def count(self, result: Result) -> None:
@@ -95,7 +99,7 @@ class Split:
         self._failures = self._failures + 1 if result.failed else 0
 
     def give_up(self) -> list[Outcome]:
-        """Remove and return the messages that fail with the batch, if it is time for that."""
+        """After too many failures in a row, remove and return the messages that won't run alone."""
         if self._failures < self._max_failures:
             return []
 

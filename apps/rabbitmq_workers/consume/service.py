@@ -35,9 +35,10 @@ LIFESPAN_SHARE = 0.2
 
 
 class Service:
-    """Runs an app's consumers. With a connection each, none can starve or disconnect another.
+    """Runs an app's consumers.
 
-    Creating it starts the runners, and raises ConfigError or LifespanError.
+    Each has its own connection, so none can starve or disconnect another. Creating the service
+    starts the runners, and raises ConfigError or LifespanError.
     """
 
     def __init__(
@@ -77,7 +78,7 @@ class Service:
     def _open(self) -> bool:
         """Start the lifespan. Returns False if a signal came first. Raises LifespanError."""
         if all(runner.spec.options["pool"] == "processes" for runner in self._runners.values()):
-            return True  # Each process has opened its own.
+            return True  # Each child process has opened its own lifespan.
 
         self._lifespan = RunningLifespan(self._app, self._loop)
         while not self._lifespan.wait_until_started(TICK):
@@ -135,7 +136,7 @@ class Service:
         return UserMetrics(processes)
 
     def _supervise(self, futures: list[Future[Exit]], quota: Quota) -> None:
-        """Wait for all workers. Drain them after a failure, or at the end of the quota."""
+        """Wait for all workers. Drain them after a failure, or once the stop condition is met."""
         running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)

@@ -10,23 +10,24 @@ from rabbitmq_workers.consume.delivery import Delivery
 class SingleActiveConsumer(Consumer):
     """Keeps one subscription, with its whole prefetch, until its connection closes.
 
-    A cancel would activate the next worker at once, which would overtake what is held here.
+    After a cancel the broker would activate another worker at once, and its messages would overtake
+    those that this worker still holds.
     """
 
     keeps_order = True
 
     def begin(self, session: Session) -> None:
-        """Also keep pika from cancelling before it closes."""
+        """Subscribe, and keep pika from cancelling the subscription when the session closes."""
         session.closes_abruptly = True
         self._unwanted: list[Delivery] = []
-        """What a drain gives back by closing the connection. After a nack it would return here."""
+        """Messages to give back by closing the connection. A nack would redeliver them here."""
         super().begin(session)
 
     def _subscribe(self, session: Session) -> None:
         self._subscription.start(session, self._options["prefetch"])
 
     def _isolate(self, suspect: Delivery) -> None:
-        self._accept(suspect)  # Only a cancel could stop the others.
+        self._accept(suspect)  # Isolating it would need a cancel, which gives up the order.
 
     def _dispatch(self) -> None:
         if not self._splits:  # Later messages would overtake the rest of a failed batch.
@@ -42,9 +43,10 @@ class SingleActiveConsumer(Consumer):
         self._requeue(deliveries)
 
     def _close(self, session: Session) -> None:
-        """Closing keeps the order, but counts as a failed delivery.
+        """Close the connection, which requeues messages in order but counts a failed delivery.
 
-        Near the delivery limit, cancel and nack first: to be overtaken is better than to be dead.
+        If a message is near the delivery limit, cancel and nack first. That may reorder messages,
+        but keeps the broker from dead-lettering it.
         """
         is_near_limit = any(is_suspect(delivery.as_received()) for delivery in self._unwanted)
         if not is_near_limit or session.version < FREE_NACKS_SINCE:

@@ -16,7 +16,7 @@ from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.telemetry import logs
 
 RECENT = 100
-"""About this many messages make up the average size."""
+"""The moving average of the body size covers about this many messages."""
 MIB = 1024 * 1024
 
 DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange"
@@ -28,7 +28,10 @@ CURRENT_ARGUMENT = re.compile(
 
 
 class Subscription:
-    """Subscribes to a session's queue. Renewing it hands over a single active consumer."""
+    """Subscribes to a session's queue.
+
+    Don't renew it on a queue with a single active consumer: the broker would activate another one.
+    """
 
     def __init__(self, on_delivery: Callable[..., None], on_started: Callable[[], None]) -> None:
         self.is_active = False
@@ -36,9 +39,10 @@ class Subscription:
         self.is_cancelling = False
         """True while deliveries may still follow a cancel."""
         self.is_replacing = False
-        """True until the previous subscription's cancel is sent, which pika does after the replies.
+        """True while a new subscription replaces the old one.
 
-        What the broker is delivering to it at that moment comes back later, as redelivered.
+        pika sends the old one's cancel only after the broker has answered the new `basic.qos` and
+        `basic.consume`. Messages on their way to the old one at that moment are redelivered later.
         """
         self._on_delivery = on_delivery
         self._on_started = on_started
@@ -80,10 +84,10 @@ class Subscription:
 
 
 class Prefetch:
-    """Starts at one message, and widens up to `limit` while the bodies fit into `max_bytes`.
+    """Adapts the prefetch to the size of the messages, since RabbitMQ limits only their number.
 
-    RabbitMQ limits only their number. This aims at half of `max_bytes`, since sizes vary. If they
-    grow beyond that room, it stops the deliveries, and starts again at one.
+    It starts at 1 and grows up to `limit`, aiming at half of `max_bytes` because sizes vary. If the
+    unsettled bodies exceed `max_bytes`, it cancels the subscription, and later starts again at 1.
     """
 
     def __init__(self, subscription: Subscription, acks: Acks, limit: int, max_bytes: int) -> None:
@@ -101,7 +105,7 @@ class Prefetch:
         return self._acks.held_bytes <= self._max_bytes / 2
 
     def start(self, session: Session) -> None:
-        """Subscribe for one message, whose size and history are unknown."""
+        """Subscribe with a prefetch of 1, since the first message may be huge or poison."""
         self._samples = 0
         self._subscription.start(session, prefetch=1)
 
@@ -149,9 +153,10 @@ class Prefetch:
 def inspect_queue(session: Session) -> None:
     """Warn about a queue that loses messages, and refuse a stream.
 
-    AMQP can't read a queue's arguments, but the error for an inequivalent declare names them: the
-    dead-letter exchange first, then its routing key. Either argument alone creates nothing if the
-    queue is gone. Without the configure permission this check finds nothing.
+    AMQP can't read a queue's arguments. So this declares the queue with different ones, and reads
+    the real ones from the broker's error, which names the dead-letter exchange before its routing
+    key. If the queue is gone, a declare with only one of those two doesn't create it. Without the
+    configure permission this check finds nothing.
     """
     queue = session.queue
 
@@ -176,7 +181,8 @@ def inspect_queue(session: Session) -> None:
             )
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
         elif DEAD_LETTER_KEY in reply and "current is none" in reply:
-            # Our definitions lead there by a policy, which AMQP can't see.
+            # `workers definitions` routes dead letters to NAME.dead with a policy, which AMQP can't
+            # see. So only check that this queue exists.
             name = queue + DEAD_SUFFIX
             reason = (
                 f"it has no x-dead-letter-exchange, and {name!r} doesn't exist. Import the"

@@ -30,7 +30,7 @@ RESTART_SECONDS = 300.0
 
 
 class Probes(Protocol):
-    """Why each probe fails, or None."""
+    """The state behind the probes. Each property is the reason why its probe fails, or None."""
 
     @property
     def stuck(self) -> str | None:
@@ -51,7 +51,7 @@ class Restarting:
 
     @property
     def stuck(self) -> str | None:
-        """Why the process needs a restart from outside."""
+        """Why the liveness probe fails, or None while the app may still be loading."""
         if monotonic() < self._deadline:
             return None
         return f"the app has not started within {RESTART_SECONDS:g} s"

@@ -84,7 +84,7 @@ def _signature(function: Callable[..., Any]) -> inspect.Signature:
 
 
 def unwrap_callable(function: Callable[..., Any]) -> Any:
-    """Return what a call runs: the function itself, or an object's `__call__`."""
+    """Return the function itself, or for a callable object its `__call__` method."""
     is_plain = inspect.isroutine(function) or isinstance(function, partial)
     return function if is_plain else type(function).__call__
 
@@ -92,7 +92,8 @@ def unwrap_callable(function: Callable[..., Any]) -> Any:
 def resolve(function: Callable[..., Any], annotation: Any, fallbacks: Mapping[str, Any]) -> Any:
     """Evaluate one of a function's annotations, in its module or else with `fallbacks`.
 
-    Its others may name what only type checkers import. Raises whatever the evaluation raises.
+    The other annotations aren't evaluated, since they may use names that only type checkers import.
+    Raises whatever the evaluation raises.
     """
     while isinstance(function, partial):
         function = function.func
@@ -169,7 +170,8 @@ def _application_frames(frames: list[FrameType], package: str) -> list[FrameType
     if own:
         return own
 
-    # The app imports its handler from another installed package: the first that the worker called.
+    # All frames are in libraries, so the handler is in an installed package. Take the first package
+    # that the worker called, apart from the standard library.
     for called in map(_package, frames):
         if called not in sys.stdlib_module_names:
             return [frame for frame in frames if _package(frame) == called]

@@ -40,7 +40,7 @@ DUPLICATE_SIGNAL_SECONDS = 0.5
 HAND_OVER_SECONDS = 2.0
 """The end of the grace period, in which unfinished messages go back to their queues."""
 HAND_OVER_SHARE = 0.25
-"""The most that this may take of a short grace period."""
+"""The largest share of a short grace period that the hand-over may take."""
 
 
 _has_begun = False
@@ -97,9 +97,10 @@ class Drain:
 
     @property
     def is_about_to_expire(self) -> bool:
-        """True at the end of a signal's grace period.
+        """True when a signal's grace period is nearly over, so running messages must be given back.
 
-        Without a signal, a running message may be the cause, so the broker should count it.
+        It stays False in a drain without a signal. A running message may have caused that drain, so
+        the broker should count a failed delivery.
         """
         reserve = min(HAND_OVER_SECONDS, HAND_OVER_SHARE * self._grace)
         return self.was_signalled and self.remaining <= reserve
@@ -173,7 +174,7 @@ def _begin_fork() -> None:
 
 
 def end_fork() -> None:
-    """Exit if this process is a fork that returned from its handler."""
+    """Exit if a handler has forked, and this is the child returning into the worker's code."""
     if _forked:
         sys.stdout.flush()
         os._exit(0)

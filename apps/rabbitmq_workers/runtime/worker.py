@@ -113,7 +113,7 @@ class Worker:
             self._run_periodic_work()
 
     def _is_final(self, failure: ConnectionFailure, lasted: float) -> bool:
-        """Return True if a refusal is permanent. A stable session renews the grace."""
+        """Return True if reconnecting is pointless. A stable session restarts MQ_REFUSAL_GRACE."""
         if lasted >= Backoff.stable or failure.reconnect is not Reconnect.FOR_A_WHILE:
             self._refused_since = None
         if failure.reconnect is Reconnect.FOR_A_WHILE:

@@ -120,7 +120,7 @@ def _reaches_console(logger: logging.Logger | None, record: logging.LogRecord) -
 
 
 def lifespan_failed(error: LifespanError) -> None:
-    """Log the reason in one line. The traceback, which would bury it, needs MQ_LOG_LEVEL=debug."""
+    """Log a lifespan's failure in one line. The traceback appears only with MQ_LOG_LEVEL=debug."""
     event("lifespan_traceback", logging.DEBUG, error=error.__cause__)
     event("lifespan_failed", logging.ERROR, detail=str(error))
 
@@ -181,7 +181,7 @@ def _event_name(record: logging.LogRecord) -> str:
 
 def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
     """Return an event's fields, or else those of the handler's call and the user's `extra`."""
-    fields = _trace_fields()  # This runs in the thread that logs, so it is the right span.
+    fields = _trace_fields()  # Formatters run in the logging thread, which has the span.
     if _is_event(record):
         return fields | dict(vars(record)["fields"])
 

@@ -1,7 +1,7 @@
 """Hides the secrets that exceptions quote, before they reach a log or a dead letter.
 
-Any publisher can choose the text, so each pattern must take linear time: once one has begun to
-read a value, it can't fail.
+Any publisher can influence the text, so each pattern must run in linear time. Once a pattern has
+begun to match a value, it never backtracks.
 """
 
 from __future__ import annotations

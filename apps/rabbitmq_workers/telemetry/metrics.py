@@ -247,13 +247,13 @@ def _series(name: str, labels: Mapping[str, str]) -> str:
 
 
 class UserMetrics(Collector):
-    """The default registry, with the metrics of handlers' processes by their names."""
+    """The user's metrics: the default registry, merged with those of the child processes."""
 
     def __init__(self, processes: Mapping[str, Collector]) -> None:
         self._processes = processes
 
     def collect(self) -> Iterable[Metric]:
-        """Add up what counts. A gauge has no true sum, so it gets the label `process`."""
+        """Sum counters, histograms and summaries over processes. Label other metrics by process."""
         metrics = list(REGISTRY.collect())
         if not self._processes:
             return metrics
@@ -282,7 +282,7 @@ def add_up(metrics: Iterable[Metric]) -> list[Metric]:
 
 
 def only_cumulative(metrics: Iterable[Metric]) -> Iterator[Metric]:
-    """Yield the metrics that still hold after their process has ended."""
+    """Yield the counters, histograms and summaries, which stay valid after their process ends."""
     return (metric for metric in metrics if metric.type in CUMULATIVE_TYPES)
 
 

@@ -142,7 +142,8 @@ class MemoryBroker:
         opening = asyncio.ensure_future(asyncio.to_thread(self._open, BorrowedLoop()))
         try:
             await asyncio.shield(opening)
-        except asyncio.CancelledError:  # The thread goes on, and would capture forever.
+        # The thread can't be cancelled, so wait for it and undo `_open`.
+        except asyncio.CancelledError:
             with suppress(LifespanError):
                 await opening
                 await asyncio.to_thread(self._close)
@@ -282,7 +283,7 @@ class MemoryBroker:
             lifespan = self._context.run(RunningLifespan, self._app, loop)
             if not lifespan.wait_until_started(self._timeout):
                 with suppress(TimeoutError):
-                    lifespan.stop(0)  # It closes as soon as it opens.
+                    lifespan.stop(0)  # If it opens later, it then closes at once.
                 raise LifespanError(f"the lifespan did not start in {self._timeout:g} s")
             stack.callback(lifespan.stop, self._timeout)
 
@@ -292,7 +293,8 @@ class MemoryBroker:
         with self._require_running():
             self._stack = None
 
-            # Also if the block has failed: an assertion may only be the result of this error.
+            # Raise even if the `with` block has failed: the handler's error may be why an assertion
+            # failed.
             errors, self._eager_errors = self._eager_errors, []
             if errors:
                 raise errors[0]
@@ -321,7 +323,10 @@ class MemoryBroker:
 
     @property
     def _has_work(self) -> bool:
-        """True if there is something to wait for. A handler can't wait for itself."""
+        """True if handlers are running or messages are waiting.
+
+        Always False inside a handler, which would otherwise wait for itself.
+        """
         if is_in_handler.get():
             return False
         if self._busy.locked():
@@ -341,7 +346,7 @@ class MemoryBroker:
             self._eager_errors.append(error)
 
     def _run(self, work: Work) -> None:
-        """Lend this thread to the handlers until the work is done."""
+        """Do the work, running handlers in this thread."""
         self._require_running()
         if find_running_loop():
             raise RuntimeError(NEEDS_ASYNC)
@@ -351,7 +356,7 @@ class MemoryBroker:
             caller.run(partial(self._take_turn, work, caller), has_async_handlers)
 
     async def _run_async(self, work: Work) -> None:
-        """Lend this event loop to the handlers until the work is done."""
+        """Do the work, running async handlers on this event loop."""
         self._require_running()
         if not (isinstance(self._loop, BorrowedLoop) and self._loop.is_current):
             raise RuntimeError(NEEDS_ASYNC)
@@ -369,7 +374,9 @@ class MemoryBroker:
         with self._busy:
             try:
                 work(caller)
-            except BaseException:  # The end of the block must not run into it again.
+            # Drop the waiting messages, so that the final `join` doesn't raise the same error
+            # again.
+            except BaseException:
                 self._capture.routed.clear()
                 for consumer in self._consumers.values():
                     consumer.ready.clear()
@@ -398,7 +405,7 @@ class MemoryBroker:
         self._now = end
 
     def _join(self, caller: Caller) -> None:
-        """Give the queues turns until all are empty."""
+        """Consume from each queue in turn until all are empty."""
         rounds = 0
         self._accept_published()
         while any(consumer.ready for consumer in self._consumers.values()):

@@ -20,7 +20,7 @@ from rabbitmq_workers.errors import HandlerTimeout
 from rabbitmq_workers.message import Message, Result
 
 HANDLER_ERRORS = (Exception, SystemExit, asyncio.CancelledError, HandlerTimeout)
-"""Any other is meant for the test, such as Ctrl-C or pytest.fail()."""
+"""Exceptions that fail a message. Others, such as Ctrl-C or `pytest.fail()`, end the test."""
 
 is_in_handler = ContextVar("is_in_handler", default=False)
 
@@ -32,7 +32,7 @@ class BorrowedLoop(EventLoop):
         super().__init__()
         self._loop = asyncio.get_running_loop()
         self.turn = asyncio.Lock()
-        """Tasks wait for the broker here, and not in threads that a handler may need."""
+        """Concurrent tasks wait on this lock, so that they block no thread that a handler needs."""
 
     @property
     def is_current(self) -> bool:
@@ -44,7 +44,10 @@ class BorrowedLoop(EventLoop):
 
 
 class Caller:
-    """A block around one call of a broker's method. Each handler runs in a copy of `context`."""
+    """Runs the handlers for one call of a MemoryBroker method, each in a copy of `context`.
+
+    Use it as a context manager. Its exit raises the first error passed to `raise_later`.
+    """
 
     def __init__(
         self, loop: EventLoop, context: Context, timeout: float, *, raise_errors: bool
@@ -78,14 +81,14 @@ class Caller:
             work()
 
     async def run_async(self, work: Callable[[], None]) -> None:
-        """Run such code off the loop: with Django, in the thread of the test's transaction."""
+        """Like `run`, but off the event loop: with Django, in the test transaction's thread."""
         if self._bridge:
             await self._bridge.sync_to_async(work)()
         else:
             await asyncio.to_thread(work)
 
     def call(self, invocation: Invocation, messages: list[Message], is_async: bool) -> Failures:
-        """Block until a handler has ended. Raises TimeoutError, or what is meant for the test."""
+        """Run a handler to its end. Raises TimeoutError, or any error not in HANDLER_ERRORS."""
         context = self._context.copy()
         context.run(is_in_handler.set, True)
         run = self._run_on_loop if is_async else self._run_here
@@ -99,7 +102,7 @@ class Caller:
         return failures
 
     def raise_later(self, error: BaseException, note: str) -> None:
-        """Raise the first of the errors that this gets when the block ends, if the test asks to."""
+        """Keep the first error, to raise it on exit. Does nothing if `raise_errors` is False."""
         if self._raise_errors and self._error is None:
             error.add_note(
                 f"{note} If the test expects that, pass raise_errors=False to MemoryBroker."
@@ -112,7 +115,8 @@ class Caller:
         deadline = Deadline()
 
         def invoke(call: Call) -> object:
-            timer = Timer(seconds, deadline.enforce, [inf])  # It runs even if the clock is frozen.
+            # Pass `inf` as the time, so that the timeout works even if the test froze the clock.
+            timer = Timer(seconds, deadline.enforce, [inf])
             try:
                 timer.start()
                 return invocation.invoke(call)

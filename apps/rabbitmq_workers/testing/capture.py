@@ -28,7 +28,10 @@ class Routed(NamedTuple):
 
 
 class Capture:
-    """Within a `with` block, it answers every Publisher. Without a topology, it confirms all."""
+    """Stands in for the broker connection of every Publisher, within a `with` block.
+
+    Without a topology it confirms every message.
+    """
 
     stall_reason = ""
     blocked = False
@@ -38,7 +41,7 @@ class Capture:
         self.messages: list[Message] = []
         """In the order of publishing, each with its exchange and routing key."""
         self.routed: deque[Routed] = deque()
-        """The broker takes them from here."""
+        """The routed messages that MemoryBroker has not taken yet."""
         self.after_send: Callable[[], None] = lambda: None
         """Called in the publisher's thread, once its messages are routed."""
 
@@ -74,7 +77,8 @@ class Capture:
         if sent.headers:
             sent.headers = {name: value for name, value in sent.headers.items() if name != "BCC"}
 
-        # A delayed message is kept as it will leave its delay queue.
+        # Record a delayed message as it will arrive: addressed to its queue, not to the delay
+        # queue.
         routing_key = publication.routing_key
         owner = delays.find_owner(routing_key)
         if owner and not publication.exchange:

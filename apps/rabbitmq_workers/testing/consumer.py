@@ -25,7 +25,7 @@ from rabbitmq_workers.testing.caller import Caller
 from rabbitmq_workers.testing.capture import as_delivered, as_received
 
 MAX_ATTEMPTS = 1000
-"""Of a message whose retries have no limit."""
+"""The attempts after which a message with unlimited retries fails the test."""
 
 
 class Attempt(NamedTuple):
@@ -108,14 +108,14 @@ class MemoryConsumer:
         self.ready: deque[Delivery] = deque()
         self._tags = count(1)
         self._histories: dict[int, MessageResult] = {}
-        """Those of the unsettled deliveries, by tag."""
+        """The history of each unsettled delivery, by tag."""
 
     def add(self, history: MessageResult) -> None:
         """Put a new message at the tail."""
         self.ready.append(self._create_delivery(history.message, history))
 
     def consume(self, caller: Caller) -> list[MessageResult]:
-        """Run as many calls as messages are ready. Returns the histories of new dead letters."""
+        """Make at most one call per ready message. Returns the histories of new dead letters."""
         histories = [self._histories[delivery.tag] for delivery in self.ready]
         for _ in histories:
             if not self.ready:
@@ -173,7 +173,8 @@ class MemoryConsumer:
         if taken:
             failures = failures | caller.call(invocation, taken, self._is_async)
 
-        # A retry may succeed only because the failed attempt has marked the work as done.
+        # Report the error even if a retry succeeds. That success may hide a bug, such as a failed
+        # attempt that has marked the work as done.
         for message, failure in failures.items():
             if failure.error and not _is_intended(failure.error):
                 note = f"This failed attempt {message.attempt} of a message in {self._queue!r}."

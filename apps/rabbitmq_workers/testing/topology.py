@@ -14,10 +14,10 @@ from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError, Unr
 from rabbitmq_workers.message import MAX_BODY_BYTES
 
 OtherQueues: TypeAlias = Iterable[str] | Mapping[str, Mapping[str, Iterable[str]]]
-"""Names, or for each name its routing keys by exchange."""
+"""Other services' queues: a list of names, or `{queue: {exchange: [routing keys]}}`."""
 
 HEADERS_EXCHANGES = ("amq.headers", "amq.match")
-"""Every virtual host has them, but an app can't bind them."""
+"""The built-in headers exchanges. An app can publish to them, but can't bind them."""
 
 
 class Topology:

@@ -48,7 +48,7 @@ class AppHarness:
         shutil.rmtree(self.folder / "__pycache__", ignore_errors=True)
 
     def run(self, source: str, arguments: str = "", **variables: Any) -> WorkerProcess:
-        """Write shop.py and start `workers run shop:app`. Variables have no MQ_."""
+        """Write shop.py and start `workers run shop:app`. Name variables without the MQ_ prefix."""
         self.write(source)
         settings = {
             "url": self.first.broker.url(),

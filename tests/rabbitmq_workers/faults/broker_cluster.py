@@ -17,7 +17,7 @@ from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")
 COOKIE = "one cookie for all three"
-# Seconds; the default of 60 is how long a dead member may go unnoticed by the others.
+# Erlang's net_ticktime: about how long a dead node goes unnoticed. The default is 60 seconds.
 TICK_S = 8
 ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {TICK_S}"
 LOOK_S = 0.2
@@ -25,7 +25,7 @@ Made = TypeVar("Made")
 
 
 class Member(Broker):
-    """One of the three. It is not started by its constructor."""
+    """One broker of the cluster. Unlike Broker's, its constructor doesn't start it."""
 
     def __init__(self, name: str, cables: NetworkNamespaces) -> None:
         self.name = name
@@ -41,17 +41,17 @@ class Member(Broker):
         return self._node_name(self.name)
 
     def start(self) -> None:
-        """Start it, once there are all of them."""
+        """Start the broker in its namespace. The call from Broker's constructor does nothing."""
         if self._is_made:
             inside(self._cables.namespace(self.name), super().start)
 
     def leader(self, queue: str) -> str:
-        """Return the node that leads a queue, or nothing while there is none."""
+        """Return the name of a queue's leader node, or an empty string while it has none."""
         status, text = self.ask(f"/api/queues/{quote(self.vhost, safe='')}/{queue}")
         return str(json.loads(text).get("leader") or "") if status == 200 else ""
 
     def is_dispensable(self) -> bool:
-        """Tell whether every queue has enough other members that are up to date."""
+        """Return True if every queue would keep its quorum without this broker."""
         return self.ask("/api/health/checks/node-is-quorum-critical")[0] == 200
 
     def _inside(self, connect: Callable[[], Made]) -> Made:
@@ -85,7 +85,7 @@ cluster_formation.target_cluster_size_hint = {len(NAMES)}
 
 
 class BrokerCluster:
-    """The three, running as one cluster."""
+    """Starts the members, and waits until they have formed a cluster."""
 
     def __init__(self, cables: NetworkNamespaces, members: list[Member]) -> None:
         self.cables = cables
@@ -102,7 +102,7 @@ class BrokerCluster:
 
     @cached_property
     def url(self) -> str:
-        """The address of all three for MQ_URL."""
+        """An MQ_URL that lists all members."""
         hosts = ",".join(f"{member.address}:{member.amqp_port}" for member in self.members)
         return f"amqp://{LOGIN}:{LOGIN}@{hosts}/"
 
@@ -118,7 +118,7 @@ class BrokerCluster:
         return member
 
     def settle(self) -> None:
-        """Wait until each of the three may end without a queue losing its majority."""
+        """Wait until any one member can stop without a queue losing its quorum."""
         wait_until(
             lambda: all(member.is_dispensable() for member in self.members),
             START_TIMEOUT_SECONDS,
@@ -134,7 +134,7 @@ class BrokerCluster:
 
 @contextmanager
 def running() -> Iterator[BrokerCluster]:
-    """Give a cluster of three, and take it away again."""
+    """Run a cluster of three brokers during the block."""
     with ExitStack() as stack:
         cables = stack.enter_context(NetworkNamespaces(NAMES))
         members = [stack.enter_context(Member(name, cables)) for name in NAMES]

@@ -34,7 +34,7 @@ def flow(harness: WorkerHarness) -> Flow:
 
 @pytest.fixture
 def proxy(flow: Flow) -> Iterator[FaultProxy]:
-    """Provide a network that can fail, between the broker and all workers of the flow."""
+    """Put a FaultProxy between the broker and all workers of the flow."""
     proxy = FaultProxy(flow.harness.broker.amqp_port)
     flow.settings["url"] = proxy.url
     yield proxy

@@ -14,22 +14,22 @@ from tests.rabbitmq_workers.worker_process import TIMEOUT_SECONDS, WorkerProcess
 from tests.support.waiting import wait_until
 
 RATE = 300
-"""Messages a second, where a test does not say otherwise."""
+"""The producers' default rate, in messages per second."""
 PREFETCH = 100
 """On a busy machine, a consumer at the default of 4 never catches up with that rate."""
 FIRST = 200
 """Messages that are handled before anything is broken."""
 INTERNAL_ERROR = 541
-"""The code of AMQP 0-9-1 for what the broker could not do."""
+"""The AMQP 0-9-1 reply code for an internal error of the broker."""
 
 
 @dataclass
 class Flow:
-    """The workers of a test and their books."""
+    """A test's producers and consumers, and the checks of their audit logs."""
 
     harness: WorkerHarness
     settings: dict[str, Any] = field(default_factory=dict)
-    """Variables that all of them get."""
+    """The variables of every worker."""
     producers: list[WorkerProcess] = field(default_factory=list)
     consumers: list[WorkerProcess] = field(default_factory=list)
 
@@ -40,20 +40,20 @@ class Flow:
         return self.producers[-1]
 
     def consume(self, seconds: float = 0.0, **variables: Any) -> WorkerProcess:
-        """Start a consumer; `seconds` is for the handler `trial:slow`."""
+        """Start a consumer. `seconds` is how long the handler `trial:slow` sleeps."""
         given = {"prefetch": PREFETCH, **self.settings, **variables}
         self.consumers.append(self.harness.start("run", seconds, **given))
         return self.consumers[-1]
 
     def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
-        """Start one of each, and wait until messages flow."""
+        """Start a producer and a consumer, and wait until messages flow."""
         producer, consumer = self.produce(**variables), self.consume()
         producer.wait_for("confirmed")
         consumer.until(lambda: len(consumer.handled) >= FIRST, f"{FIRST} messages")
         return producer, consumer
 
     def recovers(self, within: float) -> None:
-        """Wait until a message is handled that is published from now on, in so many seconds."""
+        """Wait up to `within` seconds until a message published after this call is handled."""
         producer = self.producers[-1]
         instance = producer.wait_for("confirmed")["instance"]
         sent = producer.sent
@@ -64,13 +64,13 @@ class Flow:
         )
 
     def ends(self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()) -> None:
-        """Stop what runs, in good order, and hold the books to what is promised.
+        """Stop the workers, and assert that no message was lost or duplicated without a mark.
 
-        `killed` are workers that a test has ended itself, `poison` the ids that have to be the
-        dead letters.
+        `killed` are the workers that the test has ended itself. `poison` are the ids of the
+        expected dead letters.
         """
         for producer in self.producers:
-            # 0 says that nothing it took was left unconfirmed.
+            # Exit code 0 means that the broker confirmed all of the producer's messages.
             assert producer in killed or producer.stop() == 0
         confirmed = {id_ for each in self.producers for id_ in each.confirmed}
         alive = [each for each in self.consumers if each not in killed]
@@ -105,8 +105,8 @@ class Flow:
         try:
             letters = self.harness.fetch(self.harness.dead)
         except ConnectionClosedByBroker as error:
-            # A broker that led the queue when it was cut off takes itself for its leader until it
-            # is asked for a message: RabbitMQ 4.3 fails that one question, after 13 s.
+            # A broker that was cut off while it led the queue still believes that it is the leader.
+            # On RabbitMQ 4.3 the first `basic.get` then fails after 13 s, and the second works.
             if error.reply_code != INTERNAL_ERROR:
                 raise
             letters = self.harness.fetch(self.harness.dead)

@@ -1,6 +1,6 @@
-"""What no broker answers to a client that logs in, as scripts for an fake_broker.
+"""FakeBroker scripts that answer a client's login with invalid data.
 
-UNNOTICED are those in which a client may take what comes for nothing, and waits for more.
+UNNOTICED names the scripts whose data a client may ignore, so that it keeps waiting.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ def method(number: tuple[int, int], channel: int = 0, arguments: bytes = b"") ->
 
 
 def at_first(*data: bytes) -> Script:
-    """Say this in place of the offer to log in."""
+    """Return a script that sends this data instead of `Connection.Start`."""
     return lambda peer: peer.say(*data)
 
 
 def in_the_login(*methods: Method) -> Script:
-    """Begin the login, then send these."""
+    """Return a script that sends `Connection.Start`, and then these methods."""
 
     def script(peer: Conversation) -> None:
         peer.begin()
@@ -45,14 +45,14 @@ def in_the_login(*methods: Method) -> Script:
 
 
 def flood_login(peer: Conversation) -> None:
-    """Announce a frame of four gibibytes, and send on and on."""
+    """Announce a frame of 4 GiB, and send FLOOD mebibytes of it."""
     peer.say(struct.pack(">BHI", spec.FRAME_METHOD, 0, 2**32 - 1))
     for _ in range(FLOOD):
         peer.say(MEBIBYTE)
 
 
 def noise(seed: int) -> Script:
-    """Say what chance says, the same for a seed."""
+    """Return a script that sends random bytes, which the seed determines."""
     return at_first(random.Random(seed).randbytes(4096))  # noqa: S311 - no secret
 
 

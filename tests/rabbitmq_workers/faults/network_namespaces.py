@@ -1,4 +1,4 @@
-"""Network namespaces and the cables between them, which can be pulled one by one."""
+"""Network namespaces joined by veth pairs ("cables"), which a test can disconnect one by one."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from devcluster.host.debian import install_missing
 
 KEPT = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}
-"""What each member is in: one with the workers, one with the other members only."""
+"""The address prefixes of a member's two networks: one for workers, one for the other members."""
 FIRST = 11
 """The last part of the first member's addresses; the hub has 1."""
 Made = TypeVar("Made")
 
 
 class NetworkNamespaces:
-    """A hub, which workers are in, and a namespace for each member."""
+    """A namespace for each member, and a hub namespace for the bridges and the workers."""
 
     def __init__(self, members: Sequence[str]) -> None:
         install_missing("ip")
@@ -71,7 +71,7 @@ class NetworkNamespaces:
 
     @contextmanager
     def pulled(self, member: str, network: str) -> Iterator[None]:
-        """Pull a member's cable for a while; neither end is told, packets just go nowhere."""
+        """Disconnect a member from a network during the block. Its packets are silently dropped."""
         cable = ("-n", self._hub, "link", "set", self._cable(member, network))
         _ip(*cable, "nomaster")
         try:
@@ -95,8 +95,8 @@ class NetworkNamespaces:
 
 
 def inside(namespace: Path, connect: Callable[[], Made]) -> Made:
-    """Make a connection or start a process in another network; it can be used from here."""
-    # The namespace is a thread's own, and so is that of the sockets that it makes.
+    """Call `connect` in another network namespace, and return its connection or process."""
+    # Joining a namespace affects only the calling thread. Its sockets stay in that namespace.
     with ThreadPoolExecutor(1, initializer=linux.join, initargs=(namespace,)) as thread:
         return thread.submit(connect).result()
 

@@ -1,4 +1,4 @@
-"""Handlers that log what they get and do what its body says, for both kinds of broker."""
+"""Handlers that log each message and do what its body says, on a real or an in-memory broker."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def many(messages: list[Message]) -> None:
 
 
 def note(message: Message) -> None:
-    """Log all that a message says of itself; times differ, and are not compared."""
+    """Log a message's fields. Timestamps in headers get a placeholder, so runs compare equal."""
     headers = json.loads(json.dumps(dict(message.headers), default=lambda _time: "a time"))
     logs.event(
         "seen",

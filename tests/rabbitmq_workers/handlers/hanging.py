@@ -1,4 +1,4 @@
-"""An app whose dependency never answers, and the messages that show who waits for it."""
+"""An app with a handler that can hang, and messages that measure how long others wait."""
 
 from __future__ import annotations
 

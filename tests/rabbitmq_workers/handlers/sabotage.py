@@ -16,4 +16,4 @@ health.serve = broken
 
 
 def handle(_message: Message) -> None:
-    """Never get that far."""
+    """Never runs: the worker crashes first."""

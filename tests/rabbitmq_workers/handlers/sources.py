@@ -12,19 +12,19 @@ from rabbitmq_workers import Publishing
 
 
 def three() -> Iterator[str | bytes | Publishing]:
-    """Give one of each kind."""
+    """Yield a str, bytes and a Publishing."""
     yield "one"
     yield b"two"
     yield Publishing("three", id="own-3")
 
 
 def three_at_once() -> Iterator[list[str | bytes | Publishing]]:
-    """Give one list."""
+    """Yield three messages as one list."""
     yield list(three())
 
 
 def numbers() -> Iterator[str]:
-    """Count without an end."""
+    """Count up forever."""
     return map(str, count())
 
 
@@ -35,7 +35,7 @@ def blocks() -> Iterator[str]:
 
 
 def polls() -> Iterator[list[str]]:
-    """Find nothing after the first message."""
+    """Yield one message, then empty lists forever."""
     yield ["one"]
     while True:
         time.sleep(0.01)
@@ -43,22 +43,22 @@ def polls() -> Iterator[list[str]]:
 
 
 def needy(start: int, table: str) -> Iterator[str]:
-    """Need what no worker knows."""
+    """An invalid source: it has required parameters."""
     yield f"{start}{table}"
 
 
 async def later() -> AsyncIterator[str]:
-    """Be of the wrong kind."""
+    """An invalid source: it is async."""
     yield "late"
 
 
 def text() -> str:
-    """Give characters, which is never meant."""
+    """An invalid source: it returns a str."""
     return "text"
 
 
 def number() -> int:
-    """Give nothing that can be gone through."""
+    """An invalid source: its result isn't iterable."""
     return 3
 
 
@@ -74,7 +74,7 @@ def exits() -> Iterator[str]:
 
 
 def yields_a_number() -> Iterator[object]:
-    """Give something that is no message."""
+    """Yield a valid message, then an int, which can't be published."""
     yield "one"
     yield 2
 
@@ -87,18 +87,18 @@ def breaks_after_two_hundred() -> Iterator[str]:
 
 
 def rich() -> Iterator[Publishing]:
-    """Give all that a message can have."""
+    """Yield a message with an id, headers and a content type."""
     yield Publishing(b"{}", "order-1", {"x-shop": "north", "x-try": 2}, "application/json")
 
 
 def in_a_trace() -> Iterator[Publishing]:
-    """Give a message of a trace that somebody else has begun."""
+    """Yield a message that already has a trace context."""
     parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
     yield Publishing("one", headers={"traceparent": parent})
 
 
 def slow_and_tidy() -> Iterator[str]:
-    """Take longer than two heartbeats of a second for each message, and tidy up at the end."""
+    """Pause for longer than two 1 s heartbeats, and touch TRIAL_TIDIED when closed."""
     try:
         yield "first"
         time.sleep(4)
@@ -109,19 +109,19 @@ def slow_and_tidy() -> Iterator[str]:
 
 
 def outbox() -> Iterator[list[str]]:
-    """Give lists without an end, and note in a file how many messages are confirmed."""
+    """Yield lists forever, and write the number of confirmed messages to TRIAL_NOTED."""
     for first in count(1, 100):
         yield [str(number) for number in range(first, first + 100)]
         Path(os.environ["TRIAL_NOTED"]).write_text(str(first + 99))
 
 
 def large() -> Iterator[bytes]:
-    """Give one body that RabbitMQ does not take unless told to, after one that it takes."""
+    """Yield a small body, then one above RabbitMQ's default size limit."""
     yield b"small"
     yield b"x" * 17_000_000
 
 
 def photos() -> Iterator[bytes]:
-    """Give bodies as a browser uploads them."""
+    """Yield bodies of 5 MB forever."""
     while True:
         yield b"x" * 5_000_000

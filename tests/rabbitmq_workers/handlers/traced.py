@@ -1,4 +1,4 @@
-"""A source and handlers in a program that records spans, as a user's would: on standard output."""
+"""A source and a handler in a module that sets up OpenTelemetry to print its spans."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ trace.set_tracer_provider(provider)
 
 
 def orders() -> Iterator[str | Publishing]:
-    """Give one message of no trace and one that goes on with one."""
+    """Yield a message without a trace context, then one that continues a trace."""
     yield "new"
     yield Publishing("old", headers={"traceparent": f"00-{TRACE}-b7ad6b7169203331-01"})
 

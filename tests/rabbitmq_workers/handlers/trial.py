@@ -20,23 +20,23 @@ NOT_A_FUNCTION = 3
 
 
 def nothing(_message: Message) -> None:
-    """Handle at once."""
+    """Succeed at once."""
 
 
 def slow(_message: Message) -> None:
-    """Take TRIAL_SECONDS."""
+    """Sleep for TRIAL_SECONDS."""
     time.sleep(float(os.environ["TRIAL_SECONDS"]))
 
 
 def have_another_program_take_long(_message: Message) -> None:
-    """Log the process that this runs in and the one that it starts, and go on for a minute."""
+    """Start `sleep 60`, log both process ids, and wait for it."""
     program = subprocess.Popen(["sleep", "60"])
     logs.event("ran", processes=[os.getpid(), program.pid])
     program.wait()
 
 
 def fork(_message: Message) -> None:
-    """Use a pool of processes, and leave it; then fork by hand and exit in the child."""
+    """Use and close a multiprocessing pool, then fork a child that calls `sys.exit`."""
     with multiprocessing.get_context("fork").Pool(2) as pool:
         pool.map(abs, range(3))
         # A pool ends its processes with SIGTERM, and hangs if they catch it.
@@ -46,29 +46,29 @@ def fork(_message: Message) -> None:
 
 
 def hold_up_all(_message: Message) -> None:
-    """Take three seconds in C, and let no other thread run."""
+    """Hold the GIL for three seconds."""
     ctypes.PyDLL(None).sleep(3)
 
 
 def leave_a_thread(_message: Message) -> None:
-    """Start what never ends."""
+    """Start a non-daemon thread that outlives the worker's shutdown."""
     threading.Thread(target=time.sleep, args=(3600,), name="forever", daemon=False).start()
 
 
 def fail_on_poison(message: Message) -> None:
-    """Fail for bodies that end in 3!, whichever time they come."""
+    """Fail every attempt of a body that ends in `3!`."""
     if message.body.endswith(b"3!"):
         raise ValueError("cannot digest a 3")
 
 
 def reject_poison(message: Message) -> None:
-    """Refuse bodies that end in 3! for good."""
+    """Reject bodies that end in `3!`."""
     if message.body.endswith(b"3!"):
         raise Reject("no threes")
 
 
 def add_up(messages: list[Message]) -> None:
-    """Say how many came together."""
+    """Log the size of the batch."""
     logs.event("batch", size=len(messages))
 
 
@@ -82,30 +82,30 @@ def fail_poison_of_many(messages: list[Message]) -> None:
 
 
 def fail_all(_messages: list[Message]) -> None:
-    """Fail without a word about which."""
+    """Fail every batch."""
     raise ValueError("none of it")
 
 
 def wait_for_long(message: Message) -> None:
-    """Run for ever, in Python, for bodies that end in 3!."""
+    """Loop forever in Python code, for bodies that end in `3!`."""
     while message.body.endswith(b"3!"):
         pass
 
 
 def stuck_in_c(message: Message) -> None:
-    """Wait for a minute where no exception reaches."""
+    """Sleep a minute in C code, which no timeout interrupts, for bodies that end in `3!`."""
     if message.body.endswith(b"3!"):
         time.sleep(60)
 
 
 def die(message: Message) -> None:
-    """Take the process down for bodies that end in 3!."""
+    """Kill the process for bodies that end in `3!`."""
     if message.body.endswith(b"3!"):
         os.kill(os.getpid(), signal.SIGKILL)
 
 
 def die_beside_a_fork(message: Message) -> None:
-    """Take the process down for bodies that end in 3!, and leave one that it has started."""
+    """Like `die`, but first fork a child that outlives the process."""
     if message.body.endswith(b"3!") and os.fork() == 0:
         os.closerange(0, 3)
         time.sleep(20)
@@ -114,19 +114,19 @@ def die_beside_a_fork(message: Message) -> None:
 
 
 def say_where(message: Message) -> None:
-    """Log the process that this runs in, and take TRIAL_SECONDS."""
+    """Log the process id, and sleep for TRIAL_SECONDS."""
     logs.event("ran", process=os.getpid())
     slow(message)
 
 
 def fail_at_first(message: Message) -> None:
-    """Fail a message that has not been through the retry queue twice."""
+    """Fail the first two attempts of a message."""
     if message.headers.get("x-retries", 0) < 2:
         raise ValueError("not yet")
 
 
 def spoil(message: Message) -> None:
-    """Log what came, replace the body, and fail at first."""
+    """Log the message, overwrite its body, and fail the first two attempts."""
     logs.event("came", price=message.headers["price"], body=message.body.decode())
     message.body = None  # type: ignore[assignment]
     fail_at_first(message)
@@ -143,43 +143,43 @@ def generated(_message: Message) -> Iterator[None]:
 
 
 class Shop:
-    """Be a class, which is no handler."""
+    """An invalid handler: it is a class."""
 
 
 def takes_nothing() -> None:
-    """Take no message."""
+    """An invalid handler: it has no parameter."""
 
 
 def measure(message: Message) -> None:
-    """Say how many bytes it has."""
+    """Log the size of the body."""
     logs.event("measured", size=len(message.body))
 
 
 def tell_its_trace(message: Message) -> None:
-    """Log which trace the message is of, and a line that says nothing of it."""
+    """Log the message's trace id, then a plain line that doesn't pass it explicitly."""
     logs.event("traced", of_message=logs.message_fields(message).get("trace_id"))
     logging.getLogger("user").warning("plain")
 
 
 def reject(_message: Message) -> None:
-    """Refuse everything for good."""
+    """Reject every message."""
     raise Reject("nothing is wanted")
 
 
 def two_of_them(message: Message, count: int) -> None:
-    """Take more than there is."""
+    """An invalid handler: it has a second required parameter."""
 
 
 def named_only(*, message: Message) -> None:
-    """Take it by its name only."""
+    """An invalid handler: its parameter is keyword-only."""
 
 
 def takes_a_tuple(messages: tuple[Message, ...]) -> None:
-    """Take many in another way."""
+    """Take a tuple of messages, where a batch handler takes a list."""
 
 
 async def nothing_async(_message: Message) -> None:
-    """Handle at once, on the event loop."""
+    """Succeed at once, on the event loop."""
 
 
 def publish_twice(message: Message) -> None:

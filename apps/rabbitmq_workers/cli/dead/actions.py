@@ -31,7 +31,7 @@ Letters = Iterator[tuple[Received, DeadLetter]]
 
 
 class LetterReader:
-    """One pass over a dead-letter queue, and what it could not do."""
+    """Selects dead letters in one pass over their queue, and collects the problems to report."""
 
     def __init__(self, scan: Scan, arguments: argparse.Namespace, drain: Drain) -> None:
         self.scan = scan
@@ -42,7 +42,11 @@ class LetterReader:
         self._now = datetime.now(UTC)
 
     def batches(self, select: bool = True) -> Iterator[Batch]:
-        """Yield the selected letters. After a signal, only read on to keep the order."""
+        """Yield the selected letters in batches.
+
+        After a signal it yields no more, but reads as far as the scan needs to keep the queue's
+        order.
+        """
         for batch in self.scan.batches():
             if self.drain.requested:
                 self.scan.wanted = 0
@@ -120,7 +124,7 @@ def _escape_non_ascii(text: str) -> str:
 
 
 Action = Callable[[Callable[[], LetterReader]], Exit]
-"""It gets a function that starts a pass over the queue, because `purge` needs two."""
+"""An action takes a function that starts a pass over the queue, since `purge` needs two passes."""
 
 
 def list_letters(start_reading: Callable[[], LetterReader]) -> Exit:
@@ -237,7 +241,7 @@ def purge(start_reading: Callable[[], LetterReader]) -> Exit:
         if confirmed is None:
             print("nothing was purged", file=sys.stderr)
             return Exit.FAILED
-        if confirmed:  # The first pass has given them back, so that the question can wait.
+        if confirmed:  # The first pass requeued the letters before asking, so read them again.
             skipped = reader.skipped
             reader = start_reading()
             reader.skipped = skipped
@@ -251,7 +255,11 @@ def purge(start_reading: Callable[[], LetterReader]) -> Exit:
 
 
 def _has_failed(reader: LetterReader, letter: DeadLetter) -> bool:
-    """Spare what a live queue may hold, unless it is named: fresh messages and returned retries."""
+    """Return True if a message may be purged, or else count it as skipped.
+
+    A message without a recorded failure may be live, and so may an expired one with --exact, since
+    retries expire from delay queues. They are purged only if --id or --cause selects them.
+    """
     if reader.arguments.id or reader.arguments.cause:
         return True
     if reader.arguments.exact and letter.type in (UNKNOWN, "expired"):

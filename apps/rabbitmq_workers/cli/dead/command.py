@@ -50,7 +50,11 @@ Read = Callable[[str], LetterReader]
 ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add --exact"
 SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 RECHECK_SECONDS = 0.1
-"""A classic queue hides another scan while that settles a batch, so count its readers twice."""
+"""The pause between two counts of a queue's consumers.
+
+A classic queue doesn't count another scan while that scan settles a batch, so one count can miss
+it.
+"""
 
 
 class DeadLetterQueues(NamedTuple):
@@ -144,7 +148,10 @@ def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespac
 
 
 def _find_dead_letter_queues() -> DeadLetterQueues:
-    """Return them for the queues that `workers run` would consume. Raises ConfigError."""
+    """Return the dead-letter queues of the queues that `workers run` consumes.
+
+    Raises ConfigError.
+    """
     _, settings = load_settings(ConsumerSettings)
     names, problems = [], []
     for queue in _consumed_queues(settings):
@@ -187,7 +194,7 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
 
 
 def _check_not_auto_delete(link: Link, queue: str) -> None:
-    """Raise UnreadableQueueError for such a queue. `inspect_queue` explains the method."""
+    """Raise UnreadableQueueError for an auto-delete queue. See `inspect_queue` for the method."""
     try:
         link.call(Channel.queue_declare, queue, durable=True, arguments={DEAD_LETTER_KEY: queue})
     except ChannelClosedByBroker as error:
@@ -264,7 +271,7 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
     )
     action.set_defaults(act=act)
     queue: dict[str, Any] = {"help": "such as orders"}
-    if act is list_letters:  # What moves or deletes letters never guesses its queue.
+    if act is list_letters:  # Only `list` has a default queue: the other actions must not guess.
         queue = {"nargs": "?", "help": "such as orders; default: all of the worker's queues"}
     action.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, **queue)
     action.add_argument(

@@ -26,11 +26,11 @@ EXPLANATIONS = {
 
 Row = dict[str, Any]
 MAX_MESSAGE_CHARACTERS = 60
-"""Of an exception's message, in a table."""
+"""How much of an exception's message a table shows."""
 MAX_BODY_CHARACTERS = 10_000
-"""--json has the whole body."""
+"""How much of a body or traceback `show` prints. --json has all of it."""
 HIDDEN = (*headers.CAUSE, *headers.COUNTS, *headers.DEATHS)
-"""Headers that `show` leaves out, since it has their meaning."""
+"""Headers that `show` doesn't list, since its other fields already report the failure."""
 
 
 @dataclass(frozen=True)
@@ -70,7 +70,8 @@ class DeadLetter:
         table = message.headers
         redrives = read_count(table, headers.REDRIVES)
 
-        # A worker's copy has no x-death, so beside one any annotation is outdated or forged.
+        # Workers remove x-death from their copies. So if it is present, the broker dead-lettered
+        # the message, and any headers about an exception are outdated or forged.
         if death := _last_death(table):
             return cls(
                 id=message.id,
@@ -106,7 +107,8 @@ class DeadLetter:
 def _last_death(table: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the newest entry of x-death, which comes first (RabbitMQ's docs: dlx, "Effects").
 
-    A delay queue's entry is no cause: a handler of the dead letters has only retried this one.
+    An entry from a delay queue is ignored. It only shows that a handler of dead letters has retried
+    the message.
     """
     match table.get(headers.DEATH):
         case [dict(death), *_] if not find_owner(read_text(death, "queue") or ""):
@@ -230,7 +232,7 @@ def _text(value: object) -> str:
 
 
 def _with_text_keys(value: Any) -> Any:
-    """pika leaves a name that isn't UTF-8 as bytes, which JSON refuses as a key."""
+    """Convert all keys to str: pika leaves names that aren't UTF-8 as bytes, which JSON refuses."""
     if isinstance(value, dict):
         return {str(name): _with_text_keys(item) for name, item in value.items()}
     if isinstance(value, list):

@@ -1,4 +1,4 @@
-"""Reads a queue, and gives back in order what isn't removed."""
+"""Reads a queue's messages, and requeues in their order those that the caller doesn't remove."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ BATCH = 200
 FRAME_OVERHEAD = 20
 """Bytes of a content header frame beside its properties (AMQP 0-9-1, 4.2.3 and 4.2.6.1)."""
 AT_RISK_DELIVERIES = 2
-"""Failed deliveries. Every rejected message has one, and keeping those too would cost memory."""
+"""The delivery count from which a message is kept in memory, in case requeuing drops it.
+
+Every rejected message has a count of 1, and keeping all of those would take too much memory.
+"""
 RETURN_TIMEOUT_SECONDS = 3.0
 """How long the queue may take to count returned messages again."""
 POLL_SECONDS = 0.02
@@ -40,7 +43,7 @@ PROGRESS_SECONDS = 5.0
 
 
 def fingerprint(received: Received) -> Hashable:
-    """Return what recognizes a message in another pass."""
+    """Return a key that identifies a message across passes."""
     properties = VerbatimProperties(received.properties.encoded)
     properties.drop_headers(*COUNTS)
     return hash((received.body, *properties.encode()))
@@ -57,8 +60,11 @@ class Scan:
         counts = link.call(Channel.queue_declare, queue, passive=True)
         self.total: int = counts.message_count
         self.other_readers: int = counts.consumer_count
-        """What they hold is missing from `total`. A quorum queue counts everybody who holds a
-        message; a classic one only subscribers, so a scan stays subscribed."""
+        """The number of other consumers. The messages that they hold are missing from `total`.
+
+        A quorum queue counts everybody who holds a message. A classic queue counts only
+        subscribers, so a scan stays subscribed to be visible.
+        """
         self.wanted: float = inf
         """How many more messages the caller needs. At 0, `batches` stops as soon as it can."""
         self.seen = 0
@@ -117,8 +123,9 @@ class Scan:
     def _can_stop_after(self, last: Received) -> bool:
         """Return whether giving back now keeps the order.
 
-        A quorum queue puts returned messages behind those that an earlier pass returned. It
-        delivers those first, so none is left once a message comes for the first time.
+        A quorum queue delivers requeued messages first, in the order in which they were requeued.
+        So the scan must read past all that an earlier pass requeued. It has done so once a message
+        arrives that isn't marked as redelivered.
         """
         return not any(self._held) or not last.method.redelivered
 
@@ -164,20 +171,22 @@ class Scan:
         at_risk = list(self._at_risk.values())
         missing = self._nack_all()
         if at_risk and self.link.session.version >= (4, 3):
-            # New arrivals can hide a loss from the count. Before 4.3, this look would cause more.
+            # New arrivals can hide a loss from the count, so read the queue again. Not before 4.3,
+            # where each read counts as a failed delivery and could drop more messages.
             at_risk = self._find_dropped(at_risk)
             missing = max(missing, len(at_risk))
         if missing > 0:
             self._restore(at_risk, missing)
 
     def _nack_all(self) -> int:
-        """Give back what is held, and return how many fewer the queue has than it should."""
+        """Requeue the held messages, and return how many are missing from the queue afterwards."""
         ready = self._count_ready()
         expected = ready + sum(map(len, self._held))
 
         # One nack for all would mix up the batches.
         for number, tags in enumerate(filter(None, self._held), start=1):
-            if tags is self._held[-1]:  # Only now, so that other scans see this one to its end.
+            # Unsubscribe last, so that other scans can see this one until it ends.
+            if tags is self._held[-1]:
                 self.link.unsubscribe()
             self.link.channel().basic_nack(tags[-1], multiple=True, requeue=True)
             ready += len(tags)

@@ -46,7 +46,7 @@ class Launch(NamedTuple):
 
     name: str
     command: list[str]
-    """Runs until `remove`, or without one until its standard input closes."""
+    """Runs the broker until `remove` is run, or, if that is None, until standard input closes."""
     remove: list[str] | None = None
 
 
@@ -157,7 +157,9 @@ def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:
     if process.stdin:
         process.stdin.close()
     if launch.remove:
-        process.kill()  # First, or a client that is still pulling would start it afterwards.
+        # Kill the client first: if it is still pulling the image, it would start the container
+        # afterwards.
+        process.kill()
         subprocess.run(launch.remove, capture_output=True, check=False, start_new_session=True)
 
     try:

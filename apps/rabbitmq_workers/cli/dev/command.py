@@ -27,7 +27,7 @@ DEFAULTS = {
     "MQ_HEALTH_PORT": "0",
     "MQ_SHUTDOWN_TIMEOUT": "5",
     "MQ_RECONNECT_WAIT": "2",
-    # Python compares a file's size and second, so it would miss a quick second save.
+    # A .pyc file is validated by size and by mtime in seconds, so it can hide a quick second save.
     "PYTHONDONTWRITEBYTECODE": "1",
 }
 POLL_MS = 200
@@ -149,7 +149,7 @@ def _watch_files() -> Iterator[list[str]]:
     import watchfiles  # Workers don't need it.
 
     class OwnPythonFilter(watchfiles.PythonFilter):
-        # It knows a virtualenv only by the name .venv.
+        # watchfiles skips a virtualenv only if it is named .venv.
         ignore_dirs = (*watchfiles.PythonFilter.ignore_dirs, "site-packages")
 
     for changes in watchfiles.watch(

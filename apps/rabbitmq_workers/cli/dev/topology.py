@@ -76,8 +76,9 @@ class Management:
 def declare(link: Link, api: Management | None, definitions: Definitions, state: Path) -> None:
     """Create what is missing, and follow the app's changes since the last reload.
 
-    An import would do the same, but it would overwrite the policy of somebody else's queue, and
-    keep a binding that the app has dropped. So the folder `state` records what is ours.
+    Importing the definitions would overwrite the policy of somebody else's queue, and keep a
+    binding that the app has dropped. So the folder `state` records the queues and bindings that
+    this command has created.
 
     Raises like Link, or ManagementError.
     """
@@ -88,7 +89,8 @@ def declare(link: Link, api: Management | None, definitions: Definitions, state:
     ours = {*_read(state / "queues.json"), *(queue["name"] for queue in missing)}
     _write(state / "queues.json", sorted(ours))
 
-    # Policies first: the next `workers dev` would leave a queue without one as it is.
+    # Set policies first. If this run stopped after creating a queue, the next `workers dev` would
+    # treat the queue as somebody else's, and never give it a policy.
     _set_policies(api, [policy for policy in definitions["policies"] if policy["name"] in ours])
     for queue in missing:
         link.call(Channel.queue_declare, queue["name"], durable=True, arguments=queue["arguments"])
@@ -123,7 +125,7 @@ def _update_bindings(link: Link, bindings: list[Entry], record: Path) -> None:
     routes = [[each["destination"], each["source"], each["routing_key"]] for each in bindings]
     for route in _read(record):
         if route not in routes:
-            with suppress(ChannelClosedByBroker):  # Somebody has deleted one of its ends.
+            with suppress(ChannelClosedByBroker):  # Its queue or exchange was deleted.
                 link.call(Channel.queue_unbind, *route)
 
     _write(record, routes)

@@ -31,7 +31,7 @@ from rabbitmq_workers.telemetry import logs
 RETRY_DELAY = 0.1
 """Seconds before each retry."""
 UNLIMITED_RETRY_DELAY = 5
-"""The same for retries without a limit, which would otherwise flood the terminal."""
+"""Seconds before each retry if retries are unlimited. A shorter wait would flood the terminal."""
 MANAGEMENT_ADVICE = "check --management, and that the user has the policymaker tag"
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 POLL_SECONDS = 0.5
@@ -88,7 +88,8 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
 
 
 def _find_api(settings: ConnectionSettings, host: Host, url: str) -> Management | None:
-    # Beside a broker on an unusual port, the API's usual port may be another broker's.
+    # Guess the API's port only if the broker uses a default port. Otherwise the guess may reach
+    # another broker.
     if not url and host.port in PORTS.values():
         scheme = "https" if settings.broker.tls else "http"
         url = f"{scheme}://{Host(host.name, API_PORTS[scheme])}"

@@ -51,13 +51,16 @@ class Bundle:
 
     files: dict[str, str] = field(default_factory=dict)
     left_out: dict[str, str] = field(default_factory=dict)
-    """The reasons, empty if nothing selects a file. A skipped folder's path ends with a slash."""
+    """Why each path is left out; empty if it simply wasn't selected. Folders end with a slash."""
     warnings: list[str] = field(default_factory=list)
     is_from_pyproject: bool = False
     """Whether requirements.txt is generated."""
 
     def report(self) -> Iterator[str]:
-        """Yield lines that list both. A folder from which nothing ships takes one line."""
+        """List the shipped files, then those left out.
+
+        A folder that ships nothing takes one line.
+        """
         yield "Shipping:"
         for path in self.files:
             is_generated = path == REQUIREMENTS and self.is_from_pyproject
@@ -146,7 +149,8 @@ def _add_pyproject(bundle: Bundle, folder: Path) -> None:
     from rabbitmq_workers.cli.values import pyproject  # Keeps start-up short.
 
     if REQUIREMENTS in bundle.files:
-        with suppress(ConfigError):  # requirements.txt is the way around what we can't read.
+        # An unreadable pyproject.toml is no error when requirements.txt exists.
+        with suppress(ConfigError):
             # uv's export doesn't say which index a package came from.
             bundle.warnings += [warning for warning, _ in pyproject.find_indexes(folder)]
         return
@@ -205,7 +209,7 @@ def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
 
 
 def _walk(folder: Path) -> tuple[set[str], set[str]]:
-    """Return the paths of the visible files and links, and of what is hidden or a tool's."""
+    """Return the paths of visible files and links, and the hidden or tool paths to skip."""
     visible, skipped = set(), set()
     for parent, folders, files in os.walk(folder):
         for name in folders + files:

@@ -199,7 +199,10 @@ class Imports:
             )
 
     def _is_package(self, folder: Path) -> bool:
-        """With `import src.models`, src on PYTHONPATH would let src/email.py hide a library."""
+        """Return True if the app imports the folder itself as a package, as in `import src.models`.
+
+        It then stays off PYTHONPATH, where a file such as src/email.py would shadow a library.
+        """
         locations = getattr(sys.modules.get(folder.name), "__path__", [])
         return str(self._root / folder) in locations
 

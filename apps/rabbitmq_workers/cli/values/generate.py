@@ -12,7 +12,7 @@ from rabbitmq_workers.consume.definitions import is_dead_letter_queue
 from rabbitmq_workers.errors import ConfigError
 
 MAX_WORKER_NAME = 20
-"""Characters; with the release's name in front, Kubernetes allows 63."""
+"""The longest worker name. Kubernetes allows 63 characters, including the release's name."""
 
 Values = dict[str, Any]
 
@@ -81,7 +81,10 @@ def _queue_values(app: App, queue: str) -> Values:
 
 
 def _user_values(app: App) -> Values:
-    """The chart adds what a worker needs for its queues, and for publishing to any queue."""
+    """Return the values of the app's RabbitMQ user: write permission on the app's exchanges.
+
+    The chart adds the permissions for the worker's queues, and for publishing to any queue.
+    """
     if not app.exchanges:
         return {"tags": []}
     names = "|".join(map(re.escape, app.exchanges))

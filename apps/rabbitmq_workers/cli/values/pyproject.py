@@ -66,7 +66,7 @@ def copy_dependencies(folder: Path) -> tuple[str, list[str]]:
 
 
 def find_indexes(folder: Path) -> Iterator[tuple[str, str]]:
-    """Yield a warning for each setting that names an index, and how its tool exports."""
+    """Yield a warning for each setting that names an index, with its tool's export command."""
     for root in _find_roots(folder):
         for file, key, export in INDEX_SETTINGS:
             if _read(root, key, file=file):
@@ -106,7 +106,7 @@ def _find_roots(folder: Path) -> Iterator[Path]:
     """Yield the project's folder, and that of a uv workspace whose settings it inherits."""
     yield folder
     for parent in folder.parents:
-        with suppress(ConfigError):  # A broken file above the project is somebody else's.
+        with suppress(ConfigError):  # Ignore a broken file that is outside the project.
             if _read(parent, "tool.uv.workspace") is not None:
                 yield parent
 
@@ -125,7 +125,7 @@ def _read_dependencies(folder: Path) -> list[Requirement]:
 
 
 def _read_names(folder: Path, key: str) -> set[NormalizedName]:
-    """Return the packages in a table, without the one that every pod has."""
+    """Return the packages in a table, except rabbitmq-workers, which every pod has."""
     return {canonicalize_name(name) for name in _read(folder, key, {})} - {OUR_NAME}
 
 

@@ -62,7 +62,7 @@ CREDENTIALS = re.compile(
 
 
 def is_dependency_list(path: str) -> bool:
-    """Return whether a file has the usual name of one."""
+    """Return whether a file's name is that of a dependency list, such as requirements.txt."""
     return any(map(PurePosixPath(path).match, OTHER_LISTS))
 
 

@@ -18,7 +18,10 @@ CANCEL_WITHIN = 1.0
 
 
 class AsyncRunner(Runner):
-    """A task for each running job. Waiting jobs have none, so a drain can take them back."""
+    """Runs each job in a task.
+
+    A job gets its task only when it starts, so a drain can remove it.
+    """
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
         super().__init__(settings, spec, loop)
@@ -30,7 +33,8 @@ class AsyncRunner(Runner):
     def submit(self, job: Job) -> None:
         """Queue a job, and start it if a slot is free."""
         super().submit(job)
-        # Waking the loop costs a system call. If it is full, the next task to end starts the job.
+        # Waking the loop costs a system call. If all slots are busy, skip it: the next task to end
+        # starts the job.
         if not self._is_woken and len(self._tasks) < self.spec.options["concurrency"]:
             self._is_woken = True
             self._loop.call_soon(self._start_tasks)
@@ -56,7 +60,9 @@ class AsyncRunner(Runner):
         invocations = self.dispatcher.invocations.values()
         has_no_timeout = any(each.timeout is None for each in invocations)
         if has_no_timeout and self._loop.is_blocked():
-            return []  # One of them may be the reason, and nothing would end the wait.
+            # A handler without a timeout may be blocking the loop forever, so a restart must not
+            # wait for these jobs.
+            return []
         return super()._ages_of_live_jobs()
 
     def _cancel_tasks(self) -> None:
@@ -78,7 +84,7 @@ class AsyncRunner(Runner):
 
     def _on_done(self, job: Job, task: asyncio.Task[None]) -> None:
         self._tasks.remove(task)
-        if task in self._unstarted:  # Another handler has cancelled it.
+        if task in self._unstarted:  # Another handler cancelled the task before it started.
             self._unstarted.remove(task)
             self._waiting.put(job)
         self._start_tasks()

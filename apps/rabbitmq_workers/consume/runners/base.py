@@ -24,18 +24,21 @@ from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 
 Job = list[Delivery]
-"""The deliveries of one call."""
+"""The deliveries of one handler call: a single message, or a batch."""
 
 LOG_AFTER_SECONDS = 0.2
-"""A handler that ends this soon after its timeout needs no line but that of its failure."""
+"""How long after its timeout a running handler is logged as overdue."""
 STUCK_SECONDS = 10.0
 """How long an interrupted handler has to end, before it counts as stuck."""
 HOPELESS_SECONDS = 240.0
-"""How long it may be overdue beside free slots. The queue's consumer timeout allows for that."""
+"""How long a stuck handler is tolerated while other slots are free.
+
+The queue's consumer timeout includes this time: see `options.SETTLE_SECONDS`.
+"""
 LONG_JOB_SECONDS = 3.0
-"""While a restart waits for a job of this age, the other queues keep working."""
+"""The age from which a job counts as long. Other queues keep working while a restart awaits it."""
 PATIENCE_SECONDS = 1800.0
-"""How long a restart waits for a job, beyond its timeout. RabbitMQ would take its message back."""
+"""How long a restart waits for a job beyond its timeout: RabbitMQ's default consumer timeout."""
 STUCK = (
     "a handler did not end after its timeout, so the worker drains and starts again; give its"
     ' calls timeouts of their own, or set pool="processes", which stops only that handler'
@@ -53,7 +56,7 @@ class Runner(ABC):
         self.problem: str | None = None
         """Why the worker needs a restart."""
         self.is_retiring = False
-        """Set from any thread, to make the consumer drain and stuck jobs fail."""
+        """Set from any thread before a restart. The consumer then drains, and stuck jobs fail."""
 
         self._context = copy_context()
         """Each job runs in a copy of this."""
@@ -62,7 +65,7 @@ class Runner(ABC):
         self._longest_timeout = spec.longest_timeout
 
         self._jobs: dict[int, Job] = {}
-        """All jobs in flight, by identity."""
+        """All jobs in flight, by `id(job)`."""
         self._submitted_at: dict[int, float] = {}
         self._watches: dict[int, Watch] = {}
         self._waiting: SimpleQueue[Job] = SimpleQueue()
@@ -86,7 +89,7 @@ class Runner(ABC):
 
     @property
     def has_long_job(self) -> bool:
-        """True if such a job has been here for seconds. Thread-safe."""
+        """True if a job that may still end is older than LONG_JOB_SECONDS. Thread-safe."""
         return any(age > LONG_JOB_SECONDS for age in self._ages_of_live_jobs())
 
     @property
@@ -100,7 +103,10 @@ class Runner(ABC):
         return [delivery for job in self._jobs.values() for delivery in job]
 
     def start(self, on_finished: Callable[[], None], enough: int = 1) -> None:
-        """Call `on_finished` when idle or with `enough` finished jobs, once per `collect`."""
+        """Set the callback that tells the consumer to call `collect`.
+
+        It runs when `enough` jobs have finished or no job is waiting, at most once per `collect`.
+        """
         self._on_finished = on_finished
         self._enough = enough
 
@@ -112,7 +118,10 @@ class Runner(ABC):
         self._waiting.put(job)
 
     def take_back(self) -> list[Delivery]:
-        """Remove and return the deliveries that no handler has started, or can finish."""
+        """Remove and return the deliveries that no handler has started.
+
+        Before a restart, this includes those whose event loop is blocked by a stuck handler.
+        """
         taken: list[Delivery] = []
         with suppress(Empty):
             while job := self._waiting.get_nowait():
@@ -126,12 +135,12 @@ class Runner(ABC):
 
     def collect(self) -> list[Outcome]:
         """Remove and return the finished outcomes."""
-        self._announced = False  # First, so that an outcome added meanwhile is announced.
+        self._announced = False  # Reset first, so that no new outcome goes unannounced.
 
         collected: list[Outcome] = []
         while self._finished:
             job, outcomes = self._finished.popleft()
-            if self._jobs.get(id(job)) is job:  # Otherwise it has ended after it was given up.
+            if self._jobs.get(id(job)) is job:  # Ignore the late outcome of an abandoned job.
                 self._forget(job)
                 collected += outcomes
         return collected
@@ -153,13 +162,13 @@ class Runner(ABC):
 
     @abstractmethod
     def close(self) -> None:
-        """Begin to end threads, tasks and processes."""
+        """Tell the threads, tasks or processes to stop, without waiting for them."""
 
     def join(self, seconds: float) -> None:  # noqa: B027 (threads can't be made to end)
-        """Wait for what `close` began. Raises like `RunningLifespan.stop`."""
+        """Wait for the handlers to stop after `close`. Raises like `RunningLifespan.stop`."""
 
     def _begin(self, job: Job) -> Route:
-        """Choose the handler for the job of this context, and watch it if it has a timeout."""
+        """Choose a job's handler, and set `current_watch` if that handler has a timeout."""
         route = self.dispatcher.route([delivery.message for delivery in job])
 
         timeout = route.invocation.timeout
@@ -181,7 +190,8 @@ class Runner(ABC):
             return
 
         self.problem = STUCK
-        if self.is_retiring:  # Only in a drain, since the job still occupies its thread or task.
+        # Fail the job only during the drain for a restart, since it still occupies its slot.
+        if self.is_retiring:
             messages = [delivery.message for delivery in job]
             reporter = self.dispatcher.reporters[watch.handler]
             failures = reporter.report(messages, self._describe_overdue(watch))
@@ -189,7 +199,7 @@ class Runner(ABC):
             self._announce(job, watch.handler, failures, started)
 
     def _may_wait_for(self, stuck: Watch) -> bool:
-        """Return True if a stuck job holds up so little that a restart would cost more."""
+        """Return True if the worker can keep working beside a stuck job, without a restart yet."""
         if self.is_retiring or is_shutting_down() or stuck.overdue_seconds >= HOPELESS_SECONDS:
             return False
         if stuck.task and self._loop.is_blocked():

@@ -29,7 +29,7 @@ UNFINISHED = (
     filter,
     starmap,
 )
-"""Work that may still run, or that does nothing until somebody consumes it."""
+"""Types that a handler must not return: their work may still be running, or is lazy."""
 BLOCKED_SECONDS = 0.5
 """How long the loop may leave a callback waiting, before it counts as blocked."""
 CLEANUP_SECONDS = 3.0
@@ -45,7 +45,7 @@ async def finish(returned: object) -> None:
 
 
 def _check_finished(result: object) -> None:
-    """Raise TypeError if a handler's result is or holds work, which must not be acknowledged."""
+    """Raise TypeError if a handler returned unfinished work, so that its message isn't acked."""
     if isinstance(result, UNFINISHED):
         kind = type(result).__name__
         raise TypeError(
@@ -74,7 +74,7 @@ class EventLoop:
         return self._loop is not None
 
     def is_blocked(self) -> bool:
-        """Return True if the loop hasn't run since an earlier call. Call this periodically."""
+        """Ping the loop, and return True if an earlier ping is overdue. Call this periodically."""
         if self._loop is None or self._closed:
             return False
 
@@ -93,13 +93,13 @@ class EventLoop:
         return watch if watch and not watch.has_ended else None
 
     def locate(self, watch: Watch) -> TracebackType | None:
-        """Return where a job is, or what blocks the loop that it waits for. Thread-safe."""
+        """Return a job's stack, or that of the code that blocks its event loop. Thread-safe."""
         if watch.task and (self.is_blocked() or self.find_running_watch() is watch):
             return watch.locate(self._thread_id)
         return watch.locate()
 
     def assign(self, task: asyncio.Task[Any] | None) -> None:
-        """Note that a task belongs to the job of this context."""
+        """Link a task to `current_watch`, so that `find_running_watch` can name its job."""
         watch = current_watch.get()
         if task and watch:
             self._watches[task] = watch
@@ -135,7 +135,7 @@ class EventLoop:
 
         self._closed = True
         if self._loop:
-            with suppress(RuntimeError):  # It has just seen `_closed`.
+            with suppress(RuntimeError):  # The loop's thread may have just closed the loop.
                 self._loop.call_soon_threadsafe(self._loop.stop)
 
     async def _cancel_tasks(self) -> None:
@@ -212,7 +212,8 @@ class Awaiter:
                 await finish(returned)
         except BaseException as error:
             if limit.expired():
-                # The cancellation knows the handler's line. Before 3.11.3 it isn't the cause.
+                # The CancelledError's traceback shows where the handler was. Read `__context__`,
+                # since Python sets `__cause__` only from 3.11.3.
                 is_cancelled = isinstance(error.__context__, asyncio.CancelledError)
                 interrupt = error.__context__ if is_cancelled else error
                 raise timeout_error(self._timeout, interrupt) from None

@@ -31,13 +31,13 @@ NO_OP = nullcontext()
 
 
 class Route(NamedTuple):
-    """Where a job goes. It has one handler: only one without siblings takes batches."""
+    """The handler of a job. There is only one, since a batch handler can't share its queue."""
 
     invocation: Invocation
     messages: list[Message]
-    """Those that the handler takes; perhaps none."""
+    """The messages that the handler takes; may be empty."""
     refused: Failures
-    """Those that no handler takes."""
+    """The failures of the messages that no handler takes."""
 
 
 class Dispatcher:
@@ -51,14 +51,15 @@ class Dispatcher:
             awaiter = Awaiter(loop, handler.spec.options["timeout"])
             self.invocations[handler.name] = Invocation(settings, spec.queue, handler, awaiter)
 
-        # A handler's `retries=0` must not dead-letter a type that a rollout is about to add.
+        # Messages without a handler use the queue's retries, not any handler's: their handler may
+        # arrive with the next rollout.
         self._unclaimed = Reporter(settings, spec.queue, spec.options)
         own = {name: invocation.reporter for name, invocation in self.invocations.items()}
         self.reporters = {NO_HANDLER: self._unclaimed, **own}
         self._first = self.invocations[self._table.handlers[0].name]
 
     def policy(self, handler: str) -> RetryPolicy:
-        """Return the retries of the handler with this name."""
+        """Return the retry policy of the handler with this name."""
         return self.reporters[handler].policy
 
     def route(self, messages: list[Message]) -> Route:
@@ -94,7 +95,7 @@ class Call(NamedTuple):
 
 
 class Invocation:
-    """A handler with what each call needs, in the process that runs it."""
+    """Calls one handler: decodes its messages, enters its context, and reports its failures."""
 
     def __init__(
         self, settings: ConsumerSettings, queue: str, handler: Handler, awaiter: Awaiter
@@ -120,7 +121,8 @@ class Invocation:
                 return failures
 
             try:
-                with self._span(call):  # Outside the deadline, which must not interrupt its end.
+                # The span encloses the timeout, so that a timeout can't interrupt the span's end.
+                with self._span(call):
                     self._awaiter.wait_for(invoke(call))
             except BaseException as error:  # sys.exit() too
                 failures |= self.reporter.report(call.messages, error)
@@ -148,7 +150,8 @@ class Invocation:
         if watch := current_watch.get():
             watch.start()
 
-        if len(call.messages) == 1:  # A larger batch that fails is split, and makes no dead letter.
+        # In a larger batch no attempt is the last: if the batch fails, its messages run alone.
+        if len(call.messages) == 1:
             [message] = call.messages
             message.is_last_attempt = self.reporter.policy.is_last(message.attempt)
 
@@ -176,7 +179,7 @@ class Invocation:
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
         """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
-        # Only now, since a tick may have waited in this worker.
+        # Check this just before the call, since the message may have waited in this worker.
         if self._is_periodic and is_stale(messages[0]):
             return Call([], []), self.reporter.report_skipped(messages[0])
 
@@ -196,7 +199,7 @@ class Invocation:
         return call, failures
 
     def _one_or_all(self, items: list[Any]) -> Any:
-        """Return what user code gets. A batch is a copy, which it may change."""
+        """Return the single item, or for a batch handler a copy of the list."""
         return list(items) if self._signature.takes_batches else items[0]
 
     def _call_handler(self, call: Call) -> object:
@@ -238,7 +241,10 @@ class Invocation:
 
 
 class _ErrorGuard:
-    """Keeps a handler's exception: a context that suppressed it would lose the message."""
+    """Remembers a handler's exception, to raise it again if the message context suppresses it.
+
+    Otherwise the failed message would be acknowledged, and lost.
+    """
 
     def __init__(self) -> None:
         self._error: BaseException | None = None

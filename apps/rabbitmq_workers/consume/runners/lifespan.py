@@ -18,8 +18,8 @@ from rabbitmq_workers.handlers import ManagerFactory
 class RunningLifespan:
     """Holds a lifespan open from its creation until `stop`.
 
-    A plain one runs in a thread of its own, so that its caller can give up on it. An async one is a
-    single task on the handlers' loop, as task groups require.
+    A synchronous lifespan runs in its own thread, so that the caller can time out. An async
+    lifespan runs in a single task on the handlers' loop, as task groups require.
     """
 
     def __init__(self, app: App, loop: EventLoop) -> None:
@@ -27,13 +27,14 @@ class RunningLifespan:
         self._loop = loop
         self._started: Future[None] = Future()
         self._stopping: Future[None] = Future()
-        self._stopping.set_running_or_notify_cancel()  # A cancelled task must not cancel it.
+        # A running future can't be cancelled, even if the task that awaits it is.
+        self._stopping.set_running_or_notify_cancel()
         self._ended: Future[LifespanError | None] = Future()
         Thread(target=copy_context().run, args=[self._run], name="lifespan", daemon=True).start()
 
     @property
     def has_crashed(self) -> bool:
-        """True if it has failed after its start, as a task group does with one of its tasks."""
+        """True if the lifespan failed after it started, for example in a task of its task group."""
         return self._ended.done() and self._ended.result() is not None
 
     def wait_until_started(self, seconds: float | None = None) -> bool:

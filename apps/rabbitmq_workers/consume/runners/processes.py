@@ -46,7 +46,7 @@ ORPHAN_TIMEOUT = 0.5
 """Seconds that a process gets to exit cleanly once its worker is gone."""
 POLL_INTERVAL_MS = 100
 LIFESPAN_FAILED = 70
-"""A process's exit code."""
+"""The exit code of a child process whose lifespan has failed."""
 
 
 class ProcessCrashError(WorkersError):
@@ -148,7 +148,7 @@ class Process:
             self.announce_shutdown()
 
     def announce_shutdown(self) -> None:
-        """Signal the child, unless it is still starting and would die of it."""
+        """Send SIGTERM to the child, unless it is still starting and has no signal handler yet."""
         if self._is_ready:
             self._child.send_signal(signal.SIGTERM)
 
@@ -193,7 +193,8 @@ class Process:
 
     def _stop_overdue(self, timeout: float | None) -> HandlerTimeout:
         """Kill the child, and return an error that says where its handler was."""
-        backstop = Timer(EXIT_TIMEOUT, self._kill)  # It may stall halfway through its answer.
+        # The child may stall halfway through its answer, which would block `read_stack`.
+        backstop = Timer(EXIT_TIMEOUT, self._kill)
         backstop.start()
         stack = self.inspector.read_stack()
         backstop.cancel()
@@ -207,7 +208,7 @@ class Process:
         return error
 
     def _retire_if_due(self) -> None:
-        """Let a child that has had its share of messages close its lifespan and exit."""
+        """Stop the child gracefully if it has reached `max_messages_per_process`."""
         limit = self._spec.options["max_messages_per_process"]
         if not limit or self._message_count < limit:
             return
@@ -230,7 +231,8 @@ class Process:
 
         with child_socket, child_inspection:
             descriptors = (child_socket.fileno(), child_inspection.fileno())
-            # -P keeps the working directory from hiding our modules. It follows in sys.path.
+            # -P keeps files in the working directory from shadowing our modules. The child gets the
+            # worker's `sys.path` after it has imported them.
             script = f"from {__name__} import serve; serve{descriptors}"
             self._child = subprocess.Popen(
                 [sys.executable, "-P", "-c", script], pass_fds=descriptors, process_group=0
@@ -267,7 +269,8 @@ def _describe_exit(code: int) -> str:
 def serve(descriptor: int, inspection: int) -> None:
     """Handle messages from a connection until it closes. Runs in the child."""
     for number in SIGNALS:
-        # The parent lets the handler finish. Not SIG_IGN, which its programs would inherit.
+        # Let the handler finish: the parent decides when this process ends. Don't use SIG_IGN,
+        # which the handler's subprocesses would inherit.
         signal.signal(number, lambda *_: begin_shutdown())
 
     # A grandchild that kept the connection would hide this process's exit.
@@ -276,7 +279,7 @@ def serve(descriptor: int, inspection: int) -> None:
         hide_from_forks(each)
     guard_forks()
 
-    for collector in BUILT_IN_COLLECTORS:  # The worker reports its own.
+    for collector in BUILT_IN_COLLECTORS:  # The parent exports these metrics already.
         REGISTRY.unregister(collector)
 
     child = Child(Connection(descriptor), Connection(inspection))
@@ -287,13 +290,13 @@ def serve(descriptor: int, inspection: int) -> None:
 
 
 class Child:
-    """The other end of a Process."""
+    """The child's side of a `Process`: it loads the app, and runs the calls that it receives."""
 
     def __init__(self, connection: Connection[Any, Any], inspection: Connection[Any, Any]) -> None:
         self._connection = connection
         self._responder = Responder(inspection, self._locate)
         self._loop = EventLoop()
-        # The worker keeps the time. This only finds the stack.
+        # The parent enforces timeouts. This watch only serves to find the handler's stack.
         self._watch = Watch(math.inf, NO_HANDLER)
         self._invocations: dict[str, Invocation] = {}
         self._lifespan: RunningLifespan | None = None
@@ -322,7 +325,8 @@ class Child:
         while True:
             name, messages, causes = self._connection.recv()
             invocation = self._invocations[name]
-            # All children share what is known, or each would log a retry's traceback again.
+            # The parent tracks which errors were logged with a traceback, so that a retry in
+            # another child doesn't log it again.
             invocation.reporter.causes = causes
             failures = copy_context().run(invocation.run, invocation.invoke, messages)
 
@@ -349,7 +353,7 @@ class Child:
                 os._exit(LIFESPAN_FAILED)
 
             self._loop.close()
-            self._responder.respond()  # The final counts.
+            self._responder.respond()  # Send the final metrics.
 
     def end_with_worker(self) -> None:
         """Close the lifespan and kill this process group, once the worker or lifespan is gone."""

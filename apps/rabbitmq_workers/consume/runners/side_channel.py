@@ -22,7 +22,10 @@ MAX_UNANSWERED = 2
 
 
 class Inspector(Collector):
-    """The worker's end, for one process and those that replace it. Thread-safe."""
+    """The parent's end: asks a child, or its replacement, for metrics and its stack.
+
+    Thread-safe.
+    """
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -32,7 +35,7 @@ class Inspector(Collector):
         self._earlier_metrics: list[Metric] = []
 
     def connect(self, connection: Connection[Any, Any]) -> None:
-        """Turn to a new process."""
+        """Switch to a new child process."""
         with self._lock:
             self._connection = connection
             self._unanswered = 0
@@ -44,7 +47,7 @@ class Inspector(Collector):
                 return
 
             with suppress(EOFError, OSError):
-                while self._connection.poll():  # Its last words.
+                while self._connection.poll():  # Read the metrics that it sent before exiting.
                     self._metrics, _ = self._connection.recv()
             self._connection.close()
             self._connection = None
@@ -59,7 +62,7 @@ class Inspector(Collector):
             return self._earlier_metrics + self._metrics
 
     def read_stack(self) -> str:
-        """Return where the handler is; empty if that is unknown."""
+        """Return the handler's current stack, or an empty string if the child doesn't answer."""
         with self._lock:
             return self._ask()
 
@@ -81,7 +84,7 @@ class Inspector(Collector):
 
 
 class Responder:
-    """The process's end. `locate` returns where its handler is."""
+    """The child's end. `locate` returns the current stack of its handler."""
 
     def __init__(
         self, connection: Connection[Any, Any], locate: Callable[[], TracebackType | None]

@@ -1,4 +1,4 @@
-"""Handler timeouts: a Deadline interrupts a thread, and a Watch finds a job that runs on."""
+"""Handler timeouts: a Deadline interrupts a thread, and a Watch detects a job that won't stop."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ current_watch: ContextVar[Watch | None] = ContextVar("current_watch", default=No
 
 
 def timeout_error(seconds: float | None, interrupt: BaseException | None = None) -> HandlerTimeout:
-    """Return the error for a handler that exceeded `seconds`, with the place of the `interrupt`."""
+    """Return the error for a handler that exceeded `seconds`, with the traceback of `interrupt`."""
     error = HandlerTimeout(f"the handler ran longer than {seconds:g} s")
     if interrupt is not None:
         error.__traceback__ = interrupt.__traceback__
@@ -103,7 +103,7 @@ class Deadline:
 
 
 class Watch:
-    """The clock of one running job. The job starts it, and other threads read it."""
+    """Tracks whether a running job is overdue. The job starts it, and other threads read it."""
 
     def __init__(self, timeout: float, handler: str) -> None:
         self.timeout = timeout
@@ -130,7 +130,7 @@ class Watch:
         self._expires_at = monotonic() + self.timeout
 
     def renew_grace(self) -> None:
-        """Let an overdue job begin its grace now, because it had no chance to end."""
+        """Reset the overdue time to 0, for a job that can't end because another blocks the loop."""
         self._expires_at = max(self._expires_at, monotonic())
 
     def stop(self) -> None:
