@@ -545,7 +545,7 @@ def _check_class_names(app: App) -> None:
             for name, record in payloads.find_types(handler.signature.payload).items():
                 other = by_name.setdefault(name, record)
                 if other is not record and not all(map(payloads.is_named, (other, record))):
-                    raise ConfigError(payloads.describe_namesakes(name, other, record))
+                    raise ConfigError(payloads.describe_name_clash(name, other, record))
 
 
 def _parse_types(given: str | Sequence[str]) -> tuple[str, ...]:

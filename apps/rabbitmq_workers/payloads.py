@@ -123,11 +123,11 @@ def find_types(annotation: Any) -> dict[str, type]:
         name = type_of(record)
         other = by_name.setdefault(name, record)
         if other is not record:
-            raise ConfigError(describe_namesakes(name, other, record))
+            raise ConfigError(describe_name_clash(name, other, record))
     return by_name
 
 
-def describe_namesakes(name: str, *records: type) -> str:
+def describe_name_clash(name: str, *records: type) -> str:
     """Return the error message for classes that have the same message type."""
     classes = " and ".join(f"{record.__module__}.{record.__qualname__}" for record in records)
     return f"{classes} both have the type {name!r}; rename one, or name it with @message_type"

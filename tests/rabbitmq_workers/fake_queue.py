@@ -21,7 +21,7 @@ from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.app import App, check_app
-from rabbitmq_workers.consume.backlog import Quota
+from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.delivery import Outcome
 from rabbitmq_workers.consume.runners import create_runner
@@ -346,7 +346,7 @@ def consume(
         closing(create_runner(settings, consumer_spec, loop)) as runner,
     ):
         kind = consumer_class(consumer_spec)
-        consumer = kind(settings, runner, ConsumerMetrics(), queue, Quota(settings))
+        consumer = kind(settings, runner, ConsumerMetrics(), queue, StopCondition(settings))
         with watch(consumer, queue):
             serve(consumer, queue, TIMEOUT)
     return Consumed(tuple(queue.results))

@@ -105,7 +105,7 @@ def route_to_queue(message: Outgoing, queue: str, mandatory: bool) -> Publicatio
     headers = message.properties.headers
     seconds = delays.read_due_time(headers) - time() if headers else 0
     if seconds <= 0:
-        return Publication(message, queue, "", mandatory)
+        return Publication(message, queue, mandatory=mandatory)
 
     hop = delays.next_hop(queue, seconds)
     check_text("delay queue's name", hop.queue)
@@ -148,7 +148,7 @@ class ConfirmingPublisher:
         self._max_unconfirmed = max_unconfirmed
         self._metrics = metrics
         self._channel: Channel | None = None
-        self._suspects = 0
+        self._resend_singly = 0
         """How many messages to resend singly, to find the one that the broker refuses."""
 
     def __len__(self) -> int:
@@ -187,8 +187,8 @@ class ConfirmingPublisher:
         count = 0
         while self.waiting and self._has_room:
             publication = self.waiting.popleft()
-            if self._suspects:
-                self._suspects -= 1
+            if self._resend_singly:
+                self._resend_singly -= 1
             if publication.confirm.is_cancelled:
                 continue
 
@@ -211,7 +211,7 @@ class ConfirmingPublisher:
 
     @property
     def _has_room(self) -> bool:
-        return len(self.unconfirmed) < (1 if self._suspects else self._max_unconfirmed)
+        return len(self.unconfirmed) < (1 if self._resend_singly else self._max_unconfirmed)
 
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
@@ -245,12 +245,12 @@ class ConfirmingPublisher:
         sent = self.unconfirmed.take_all()
         for publication in sent:
             publication.error = None
-            if len(sent) == 1 or _is_blamed(publication, error.reply_text):
+            if len(sent) == 1 or _matches_error(publication, error.reply_text):
                 publication.error = RefusedError(_explain_refusal(error.reply_text))
 
         refused = [publication for publication in sent if publication.error]
         self.resend(publication for publication in sent if not publication.error)
-        self._suspects = 0 if refused else len(sent)
+        self._resend_singly = 0 if refused else len(sent)
         if refused:
             self._on_answered(refused)
 
@@ -287,7 +287,7 @@ def _explain_refusal(reply: str) -> str:
     return reply
 
 
-def _is_blamed(publication: Publication, reply: str) -> bool:
+def _matches_error(publication: Publication, reply: str) -> bool:
     """Return True if the broker's error names this message's exchange or size."""
     exchange = publication.exchange or "amq.default"
     return f"exchange '{exchange}'" in reply or f"size {len(publication.message.body)} " in reply

@@ -85,7 +85,7 @@ class Acks:
         return self._tags.handled >= self.ack_every
 
     @property
-    def have_arrived(self) -> bool:
+    def are_applied(self) -> bool:
         """True once all acks and nacks are sent, and the broker has had time to apply them."""
         return not self._tags.handled and monotonic() >= self.answered_at + LINGER
 

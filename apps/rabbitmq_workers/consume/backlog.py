@@ -91,7 +91,7 @@ class Backlog:
         self._ready: deque[Delivery] = deque()
         self._has_alone = False
         """False if no ready delivery must run alone, which saves a search for each message."""
-        self._partial_at = 0.0
+        self._batch_deadline = 0.0
         """When a partial batch stops waiting for more deliveries."""
 
     def __len__(self) -> int:
@@ -102,8 +102,8 @@ class Backlog:
         """Seconds until `take` may return more, or None if waiting won't help."""
         now = monotonic()
         times = [self._throttle.next_at] if self._throttled else []
-        if self._ready and self._partial_at > now:
-            times.append(self._partial_at)
+        if self._ready and self._batch_deadline > now:
+            times.append(self._batch_deadline)
 
         if not times:
             return None
@@ -122,7 +122,7 @@ class Backlog:
         if size > 1 and (alone := self._find_alone(size)) is not None:
             size = max(1, alone)
         elif len(self._ready) < size:
-            if not allow_partial or monotonic() < self._partial_at:
+            if not allow_partial or monotonic() < self._batch_deadline:
                 return []
             size = len(self._ready)
         return [self._ready.popleft() for _ in range(size)]
@@ -147,28 +147,28 @@ class Backlog:
 
     def _make_ready(self, delivery: Delivery) -> None:
         if not self._ready:
-            self._partial_at = monotonic() + self._batch_wait
+            self._batch_deadline = monotonic() + self._batch_wait
         self._ready.append(delivery)
         self._has_alone |= delivery.runs_alone
 
 
-class Quota:
+class StopCondition:
     """Decides when MQ_COUNT or MQ_IDLE_EXIT ends the process.
 
     Both apply to all queues together, so all consumers share one instance. It is thread-safe.
     """
 
     def __init__(self, settings: ConsumerSettings) -> None:
-        self.is_used_up = False
+        self.is_met = False
         self._count = settings.count
         self._idle_exit = settings.idle_exit
         self._lock = Lock()
         self._handled: dict[str, int] = {}
-        self._claimed: dict[str, int] = {}
+        self._reserved: dict[str, int] = {}
         """By queue: the messages that were handled, are with handlers, or are about to be."""
         self._busy_at = monotonic()
 
-    def claim(self, queue: str, handled: int, running: int, wanted: int) -> int:
+    def reserve(self, queue: str, handled: int, running: int, wanted: int) -> int:
         """Note a queue's progress, and return how many of `wanted` more messages it may start."""
         if not self._count:
             return wanted
@@ -176,11 +176,11 @@ class Quota:
         with self._lock:
             self._handled[queue] = handled
             if sum(self._handled.values()) >= self._count:
-                self.is_used_up = True
+                self.is_met = True
 
-            self._claimed[queue] = handled + running
-            granted = max(0, min(wanted, self._count - sum(self._claimed.values())))
-            self._claimed[queue] += granted
+            self._reserved[queue] = handled + running
+            granted = max(0, min(wanted, self._count - sum(self._reserved.values())))
+            self._reserved[queue] += granted
             return granted
 
     def note_activity(self, busy_at: float) -> None:
@@ -191,4 +191,4 @@ class Quota:
         with self._lock:
             self._busy_at = max(self._busy_at, busy_at)
             if monotonic() - self._busy_at >= self._idle_exit:
-                self.is_used_up = True
+                self.is_met = True

@@ -7,10 +7,10 @@ from typing import Any
 
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.consume.backlog import Quota
+from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer
 from rabbitmq_workers.consume.delivery import Delivery
-from rabbitmq_workers.consume.parking import Turn
+from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Prefetch
 from rabbitmq_workers.settings import ConsumerSettings
@@ -33,10 +33,10 @@ class CompetingConsumer(Consumer):
         runner: Runner,
         metrics: ConsumerMetrics,
         sender: Sender,
-        quota: Quota,
+        stop_condition: StopCondition,
     ) -> None:
-        super().__init__(settings, runner, metrics, sender, quota)
-        self._suspects: deque[Delivery] = deque()
+        super().__init__(settings, runner, metrics, sender, stop_condition)
+        self._to_isolate: deque[Delivery] = deque()
         """Possible poison messages. Each runs alone, once all other messages are settled."""
         self._is_isolating = False
         """True from the arrival of a possible poison message until all of them have run."""
@@ -52,13 +52,13 @@ class CompetingConsumer(Consumer):
             return
 
         if self._is_isolating and self._is_settled:
-            if self._suspects:
-                self._run_alone(self._suspects.popleft())
+            if self._to_isolate:
+                self._run_alone(self._to_isolate.popleft())
             else:
                 self._is_isolating = False
 
         if self._subscription.is_active:
-            self._make_room(session)
+            self._free_prefetch(session)
         elif self._may_resume:
             self._prefetch.start(session)
 
@@ -81,19 +81,19 @@ class CompetingConsumer(Consumer):
             return True
         # Deliveries can still arrive after `_isolate` has cancelled. Keep them if the broker would
         # count a nack as a failed delivery.
-        return bool(self._suspects) and self._acks.last_session.version < FREE_NACKS_SINCE
+        return bool(self._to_isolate) and self._acks.last_session.version < FREE_NACKS_SINCE
 
     def _accept(self, delivery: Delivery) -> None:
         self._prefetch.adjust(self._acks.last_session)
         super()._accept(delivery)
 
-    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
+    def _postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         self._prefetch.adjust(self._acks.last_session)
-        super()._postpone(delivery, turn)
+        super()._postpone(delivery, attempt)
 
-    def _isolate(self, suspect: Delivery) -> None:
+    def _isolate(self, delivery: Delivery) -> None:
         self._subscription.cancel(self._acks.last_session)
-        self._suspects.append(suspect)
+        self._to_isolate.append(delivery)
         self._is_isolating = True
 
     @property
@@ -102,7 +102,7 @@ class CompetingConsumer(Consumer):
             return False
         return self._prefetch.has_room
 
-    def _make_room(self, session: Session) -> None:
+    def _free_prefetch(self, session: Session) -> None:
         """Get more deliveries if messages that wait in this worker have used up the prefetch.
 
         A resource alarm blocks the copies of failed messages, so the originals stay unacknowledged.
@@ -110,14 +110,14 @@ class CompetingConsumer(Consumer):
         queue and so end the alarm.
         """
         is_starved = self._runner.has_room and not self._backlog
-        if is_starved and self.parking.claim_room():
+        if is_starved and self.scheduler.needs_resubscribe():
             self._subscription.start(session, self._subscription.prefetch)
-        elif self.parking.held and not self._runner.in_flight:
+        elif self.scheduler.held and not self._runner.in_flight:
             self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
 
-    def _take_back(self) -> list[Delivery]:
-        waiting = [*super()._take_back(), *self._suspects]
-        self._suspects.clear()
+    def _remove_unstarted(self) -> list[Delivery]:
+        waiting = [*super()._remove_unstarted(), *self._to_isolate]
+        self._to_isolate.clear()
         self._is_isolating = False
         return waiting
 
@@ -126,4 +126,4 @@ class CompetingConsumer(Consumer):
 
     def _give_back_running(self, deliveries: list[Delivery]) -> None:
         for delivery in deliveries:
-            self.parking.send_to_tail(delivery)
+            self.scheduler.send_to_tail(delivery)

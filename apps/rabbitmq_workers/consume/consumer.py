@@ -11,11 +11,11 @@ from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.backlog import Backlog, Quota, Throttle
+from rabbitmq_workers.consume.backlog import Backlog, StopCondition, Throttle
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.failure_path import FailurePath
-from rabbitmq_workers.consume.parking import Parking, Turn
 from rabbitmq_workers.consume.retries import Split, is_final
+from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription, inspect_queue
 from rabbitmq_workers.headers import DELIVERY_COUNT, read_count
@@ -24,7 +24,7 @@ from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
-SUSPICIOUS_COUNT = 4
+POISON_DELIVERY_COUNT = 4
 """The delivery count from which a message may be poison, that is, may be crashing workers.
 
 Lost connections raise the count too, so a lower one is normal.
@@ -37,9 +37,11 @@ CANCELLED = (
 )
 
 
-def is_suspect(message: Message) -> bool:
+def may_be_poison(message: Message) -> bool:
     """Return True if the message's delivery count is high. Only quorum queues keep that count."""
-    return message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= SUSPICIOUS_COUNT
+    return (
+        message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= POISON_DELIVERY_COUNT
+    )
 
 
 class Consumer(Role, ABC):
@@ -56,7 +58,7 @@ class Consumer(Role, ABC):
         runner: Runner,
         metrics: ConsumerMetrics,
         sender: Sender,
-        quota: Quota,
+        stop_condition: StopCondition,
     ) -> None:
         self.queue = runner.spec.queue
         self._options = options = runner.spec.options
@@ -64,11 +66,11 @@ class Consumer(Role, ABC):
         self._runner = runner
         self._dispatcher = runner.dispatcher
         self._metrics = metrics
-        self._quota = quota
+        self._stop_condition = stop_condition
 
         self._acks = Acks(options["prefetch"], settings.audit)
-        self.parking = Parking(self.queue, self._acks, sender, self.keeps_order)
-        self._failures = FailurePath(runner, self.parking, self._acks, sender, metrics)
+        self.scheduler = RetryScheduler(self.queue, self._acks, sender, self.keeps_order)
+        self._failures = FailurePath(runner, self.scheduler, self._acks, sender, metrics)
         self._throttle = Throttle(options["throttle_rate"], self.queue)
         self._backlog = Backlog(options["batch"], options["batch_wait"], self._throttle)
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
@@ -82,7 +84,7 @@ class Consumer(Role, ABC):
         self._is_inspected = False
 
         metrics.add_handlers(runner.dispatcher.reporters)
-        runner.start(self._wake, max(1, self._acks.ack_every // options["batch"]))
+        runner.start(self._wake, enough=max(1, self._acks.ack_every // options["batch"]))
         metrics.gauge("in_flight", "Messages passed to handlers", lambda: runner.in_flight)
         metrics.gauge(
             "concurrency", "Handlers that can run at once", lambda: options["concurrency"]
@@ -96,8 +98,8 @@ class Consumer(Role, ABC):
             return
 
         message = Message.delivered(method, properties, body)
-        turn = self.parking.find_turn(message)
-        message.attempt = turn.attempt
+        attempt = self.scheduler.find_attempt(message)
+        message.attempt = attempt.number
         delivery = Delivery(session, method, properties.encoded, body, message.attempt, message)
         self._acks.expect(delivery)
         if message.redelivered:
@@ -105,11 +107,11 @@ class Consumer(Role, ABC):
 
         if not self._wants_deliveries:
             self._requeue([delivery])
-        elif turn.due_at > time():
-            self._postpone(delivery, turn)
+        elif attempt.due_at > time():
+            self._postpone(delivery, attempt)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.handler, failure.result, 0.0)
-        elif not is_suspect(message):
+        elif not may_be_poison(message):
             self._accept(delivery)
         elif self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
             self._run_alone(delivery)
@@ -120,8 +122,8 @@ class Consumer(Role, ABC):
     def _wants_deliveries(self) -> bool:
         return not self._draining
 
-    def _postpone(self, delivery: Delivery, turn: Turn) -> None:
-        self.parking.postpone(delivery, turn)
+    def _postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
+        self.scheduler.postpone(delivery, attempt)
 
     def _accept(self, delivery: Delivery) -> None:
         # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
@@ -143,18 +145,18 @@ class Consumer(Role, ABC):
             return True
         return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)
 
-    def _run_alone(self, suspect: Delivery) -> None:
+    def _run_alone(self, delivery: Delivery) -> None:
         """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
-        count = read_count(suspect.message.headers, DELIVERY_COUNT)
+        count = read_count(delivery.message.headers, DELIVERY_COUNT)
         detail = (
             f"workers have ended or lost their connection {count} times while they held it, so it"
             " runs alone; if the worker dies now, this message is the likely cause"
         )
-        fields = logs.handler_fields(self.queue, self._dispatcher.find_name(suspect.message))
-        fields |= logs.message_fields(suspect.message)
+        fields = logs.handler_fields(self.queue, self._dispatcher.find_name(delivery.message))
+        fields |= logs.message_fields(delivery.message)
         logs.event("isolating", logging.WARNING, **fields, detail=detail)
 
-        self._backlog.add(suspect._replace(runs_alone=True))
+        self._backlog.add(delivery._replace(runs_alone=True))
         self._dispatch()
 
     def _dispatch(self) -> None:
@@ -163,7 +165,7 @@ class Consumer(Role, ABC):
             return  # An ack would make the broker deliver to the subscription that is ending.
 
         while self._backlog:
-            limit = self._claim(self._options["batch"])
+            limit = self._reserve(self._options["batch"])
             job = self._backlog.take(limit, allow_partial=self._runner.has_room)
             if not job:
                 self._set_timer()
@@ -184,7 +186,7 @@ class Consumer(Role, ABC):
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
 
-        if not self._holds(delivery):
+        if not self._must_settle(delivery):
             self._metrics.stale.inc()  # The broker delivers it again.
         elif failure is None or result is Result.SKIPPED:
             self._acks.ack(delivery)
@@ -219,10 +221,10 @@ class Consumer(Role, ABC):
     def tick(self) -> None:
         """Enforce timeouts, flush acks, and end a drain once everything is settled."""
         self._runner.tick()
-        if self._runner.is_retiring and not self._has_handed_over:
+        if self._runner.is_restarting and not self._has_handed_over:
             self.drain()
             # Repeat this on each tick: a stuck handler may block more jobs later.
-            self._requeue(self._runner.take_back())
+            self._requeue(self._runner.remove_unstarted())
 
         self._failures.tick()
         self._collect()
@@ -231,7 +233,7 @@ class Consumer(Role, ABC):
         self._note_activity()
 
         if self._draining:
-            self._requeue(self.parking.release())
+            self._requeue(self.scheduler.release())
             if (session := self._acks.session) and self._is_settled:
                 self._close(session)
 
@@ -241,7 +243,7 @@ class Consumer(Role, ABC):
             return
         self._draining = True
 
-        self._requeue(self._take_back())
+        self._requeue(self._remove_unstarted())
 
     def hand_over(self) -> None:
         """Give the running messages back to the queue, and ignore their handlers' results.
@@ -252,24 +254,28 @@ class Consumer(Role, ABC):
         if self._has_handed_over:
             return
 
-        running = [delivery for delivery in self._runner.deliveries if self._holds(delivery)]
+        running = [delivery for delivery in self._runner.deliveries if self._must_settle(delivery)]
         self._has_handed_over = True
         self._give_back_running(running)
 
     def end(self) -> None:
         """Drop waiting messages: the broker redelivers them."""
-        self._take_back()
+        self._remove_unstarted()
         self._acks.end()
         self._failures.end()
         self._subscription.forget()
         self._timer_is_set = False
 
-    def _claim(self, wanted: int) -> int:
+    def _reserve(self, wanted: int) -> int:
         """Return how many of `wanted` more messages MQ_COUNT allows this queue to start."""
         running = self._runner.in_flight
         for split in self._splits.values():
             running += len(split.waiting)
-        return self._quota.claim(self.queue, self._handled, running, wanted)
+        return self._stop_condition.reserve(self.queue, self._handled, running, wanted)
+
+    def _report_progress(self) -> None:
+        """Tell the stop condition how many messages were handled, and reserve no more."""
+        self._reserve(wanted=0)
 
     @property
     def _is_settled(self) -> bool:
@@ -278,16 +284,16 @@ class Consumer(Role, ABC):
             return False
 
         is_busy = self._failures.in_flight or self._backlog or self._subscription.is_cancelling
-        return not is_busy and self._acks.have_arrived
+        return not is_busy and self._acks.are_applied
 
     def _close(self, session: Session) -> None:
         session.close()
 
     def _note_activity(self) -> None:
         """Report when this queue last had work, for MQ_IDLE_EXIT. Being disconnected isn't idle."""
-        has_work = self.in_flight or self._backlog or self.parking.held
+        has_work = self.in_flight or self._backlog or self.scheduler.held
         is_idle = self._subscription.is_active and not has_work
-        self._quota.note_activity(self._acks.answered_at if is_idle else monotonic())
+        self._stop_condition.note_activity(self._acks.answered_at if is_idle else monotonic())
 
     def _wake(self) -> None:
         """Schedule `_collect`. Runs in a handler's thread."""
@@ -297,26 +303,30 @@ class Consumer(Role, ABC):
     def _collect(self) -> None:
         failed_batch = []
         for outcome in self._runner.collect():
-            if outcome.failure and outcome.failure.is_shared and self._holds(outcome.delivery):
+            if (
+                outcome.failure
+                and outcome.failure.is_shared
+                and self._must_settle(outcome.delivery)
+            ):
                 failed_batch.append(outcome)
                 continue
 
             self.settle(outcome)
-            if self._splits and self._holds(outcome.delivery):
+            if self._splits and self._must_settle(outcome.delivery):
                 self._continue_split(outcome)
 
         if failed_batch:
             self._split(failed_batch)
 
         self._dispatch()
-        self._claim(0)
-        if self._quota.is_used_up:
+        self._report_progress()
+        if self._stop_condition.is_met:
             self.drain()
 
         if self._acks.is_due or not self._runner.in_flight:
             self._acks.flush()
 
-    def _holds(self, delivery: Delivery) -> bool:
+    def _must_settle(self, delivery: Delivery) -> bool:
         """Return True unless the delivery's session has ended, or `hand_over` gave it back."""
         return delivery.session is self._acks.session and not self._has_handed_over
 
@@ -368,9 +378,9 @@ class Consumer(Role, ABC):
         self._timer_is_set = False
         self._dispatch()
 
-    def _take_back(self) -> list[Delivery]:
+    def _remove_unstarted(self) -> list[Delivery]:
         """Remove and return the messages that wait for a handler."""
-        waiting = self._runner.take_back()
+        waiting = self._runner.remove_unstarted()
         for split in self._splits.values():
             waiting += [outcome.delivery for outcome in split.waiting]
         self._splits.clear()
@@ -383,15 +393,15 @@ class Consumer(Role, ABC):
         can't be cancelled.
         """
         if TIMED_OUT in str(error):
-            self._take_back()
-            self._failures.note_taken_back(self._runner.deliveries)
+            self._remove_unstarted()
+            self._failures.record_consumer_timeout(self._runner.deliveries)
 
     def _on_broker_cancel(self, _frame: object) -> None:
         if session := self._acks.session:
-            self._take_back()
+            self._remove_unstarted()
             self._collect()
             self._acks.flush()
-            self._failures.note_taken_back(self._runner.deliveries)
+            self._failures.record_consumer_timeout(self._runner.deliveries)
             session.close(ConnectionFailure("cancelled", CANCELLED))
 
     @abstractmethod
@@ -399,7 +409,7 @@ class Consumer(Role, ABC):
         """Start the deliveries of a new session."""
 
     @abstractmethod
-    def _isolate(self, suspect: Delivery) -> None:
+    def _isolate(self, delivery: Delivery) -> None:
         """Handle a possible poison message that can't run alone right away."""
 
     @abstractmethod

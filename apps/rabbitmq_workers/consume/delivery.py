@@ -85,5 +85,5 @@ def to_outcomes(
         if failure := failures.get(delivery.message):
             outcomes.append(Outcome(delivery, failure.result, seconds, failure, failure.handler))
         else:
-            outcomes.append(Outcome(delivery, Result.HANDLED, seconds, None, handler))
+            outcomes.append(Outcome(delivery, Result.HANDLED, seconds, handler=handler))
     return outcomes

@@ -15,7 +15,13 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
-from rabbitmq_workers.consume.parking import REMEMBERED, Copies, Parking, Turn, room_in_frame
+from rabbitmq_workers.consume.retry_scheduler import (
+    MAX_REMEMBERED,
+    Copies,
+    RetryScheduler,
+    ScheduledAttempt,
+    room_in_frame,
+)
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import HandlerTimeout, Reject
 from rabbitmq_workers.message import Result
@@ -26,7 +32,7 @@ LONGEST_TRACEBACK = 16 * 1024
 """Bytes."""
 KEEP_SECONDS = 600
 """How long a message of NAME.dead waits for another attempt, once its retries have ended."""
-TAKEN_BACK = (
+CONSUMER_TIMED_OUT = (
     "the broker took the message back, as it does after the queue's consumer timeout;"
     " give the handler a timeout and apply `workers values` or `workers definitions` again, which"
     " raises that, or lower MQ_PREFETCH if messages wait for others"
@@ -42,24 +48,24 @@ class FailurePath:
     def __init__(
         self,
         runner: Runner,
-        parking: Parking,
+        scheduler: RetryScheduler,
         acks: Acks,
         sender: Sender,
         metrics: ConsumerMetrics,
     ) -> None:
-        self._parking = parking
+        self._scheduler = scheduler
         self._spec = runner.spec
         self._acks = acks
         self._sender = sender
         self._metrics = metrics
         self._dead_letters = Copies(sender, acks)
         self._dispatcher = runner.dispatcher
-        self._taken_back: set[Hashable] = set()
+        self._timed_out: set[Hashable] = set()
 
     @property
     def in_flight(self) -> int:
         """How many copies await their confirm, not counting stalled ones."""
-        return self._parking.in_flight + len(self._dead_letters.pending)
+        return self._scheduler.in_flight + len(self._dead_letters.pending)
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
         """Settle a message that must not reach the handler, and return why. Otherwise None."""
@@ -67,9 +73,9 @@ class FailurePath:
         error: BaseException
         if unreadable:
             error = Reject(f"the header {unreadable[0]!r} nests too deeply to be read")
-        elif self._taken_back and message.redelivered and identity(message) in self._taken_back:
-            self._taken_back.remove(identity(message))
-            error = HandlerTimeout(TAKEN_BACK)
+        elif self._timed_out and message.redelivered and identity(message) in self._timed_out:
+            self._timed_out.remove(identity(message))
+            error = HandlerTimeout(CONSUMER_TIMED_OUT)
         else:
             return None
 
@@ -87,21 +93,21 @@ class FailurePath:
 
         self._metrics.retried.labels(failure.handler).inc()
         delay = policy.delay(delivery.attempt, failure.retry_after)
-        turn = Turn(delivery.attempt + 1, time() + delay if delay else 0.0)
-        self._parking.retry(delivery, turn)
+        attempt = ScheduledAttempt(delivery.attempt + 1, time() + delay if delay else 0.0)
+        self._scheduler.retry(delivery, attempt)
 
-    def note_taken_back(self, running: Iterable[Delivery]) -> None:
+    def record_consumer_timeout(self, running: Iterable[Delivery]) -> None:
         """Remember messages that hit the consumer timeout, to fail them when they are redelivered.
 
         RabbitMQ 4.3 doesn't count a consumer timeout as a failure, so they would loop forever.
         """
-        if len(self._taken_back) > REMEMBERED:
-            self._taken_back.clear()
-        self._taken_back.update(identity(delivery.as_received()) for delivery in running)
+        if len(self._timed_out) > MAX_REMEMBERED:
+            self._timed_out.clear()
+        self._timed_out.update(identity(delivery.as_received()) for delivery in running)
 
     def tick(self) -> None:
         """Check for stalled copies. If a dead letter's copy is stalled, stop waiting for it."""
-        self._parking.tick()
+        self._scheduler.tick()
 
         self._dead_letters.find_stalled()
         for copy in self._dead_letters.cancel_stalled():
@@ -109,7 +115,7 @@ class FailurePath:
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
-        self._parking.end()
+        self._scheduler.end()
         self._dead_letters.end()
 
     def _dead_letter(self, delivery: Delivery, failure: Failure) -> None:
@@ -146,7 +152,9 @@ class FailurePath:
         if self._spec.queue.endswith(DEAD_SUFFIX):
             # A dead-letter queue has no dead-letter queue of its own, so a reject would drop the
             # message.
-            self._parking.retry(delivery, Turn(delivery.attempt + 1, time() + KEEP_SECONDS))
+            self._scheduler.retry(
+                delivery, ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
+            )
             logs.event("kept", logging.WARNING, **fields, retry=f"in {KEEP_SECONDS} s")
             return
 

@@ -67,7 +67,10 @@ class Reporter:
         detail = "the next run is due"
         fields = {**self._origin, **logs.message_fields(tick), "attempt": tick.attempt}
         logs.event("skipped", logging.WARNING, **fields, detail=detail)
-        return {tick: Failure(Result.SKIPPED, "Skipped", detail, "", "", handler=self._handler)}
+        skipped = Failure(
+            Result.SKIPPED, "Skipped", detail, location="", traceback="", handler=self._handler
+        )
+        return {tick: skipped}
 
     def remember(self, failure: Failure) -> None:
         """Note that a cause has been logged with its traceback."""

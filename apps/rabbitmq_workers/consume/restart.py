@@ -51,31 +51,31 @@ class RestartPlan:
             if not (self.is_due or self._drain.requested):
                 self.is_due = True
                 logs.event("restarting", logging.WARNING, queue=queue, detail=runner.problem)
-            runner.is_retiring = True
+            runner.is_restarting = True
 
         slow = {queue: runner for queue, runner in self._runners.items() if runner.has_long_job}
         for queue, runner in slow.items():
-            if self.is_due and not runner.is_retiring:
+            if self.is_due and not runner.is_restarting:
                 detail = "the restart waits for this queue's running handlers"
                 logs.event("restart_postponed", logging.WARNING, queue=queue, detail=detail)
-            runner.is_retiring = True
+            runner.is_restarting = True
         if slow:
             return
 
         for runner in self._runners.values():
-            runner.is_retiring = True
+            runner.is_restarting = True
         if not any(runner.has_live_job for runner in self._runners.values()):
             self._drain.request()
 
 
-class Inheritance(NamedTuple):
+class RestartState(NamedTuple):
     """The state that a worker passes to its replacement, in an environment variable."""
 
     listener: int
     """The health server's socket. It stays open, so that no probe is refused."""
     counts: dict[str, float]
     """The counters, whose last increase may not have been scraped."""
-    turns: dict[str, dict[str, tuple[int, float]]]
+    attempts: dict[str, dict[str, tuple[int, float]]]
     """The result of `RetryScheduler.export_attempts`, by queue."""
 
 
@@ -83,16 +83,16 @@ class Restart:
     """Repeats this process's command line at exit, on request."""
 
     def __init__(self) -> None:
-        self.inherited: Inheritance | None = None
+        self.inherited: RestartState | None = None
         """The state from before the restart, or None on the first start."""
         self._environment: dict[str, str] = {}
         self._folder: Path | None = None
-        self._request: tuple[Inheritance, Drain, Server] | None = None
+        self._request: tuple[RestartState, Drain, Server] | None = None
 
     def prepare(self) -> None:
         """Note how this process started. Call this before user code can change that."""
         if text := os.environ.pop(VARIABLE, None):
-            self.inherited = Inheritance(*json.loads(text))
+            self.inherited = RestartState(*json.loads(text))
             signal.pthread_sigmask(signal.SIG_UNBLOCK, SIGNALS)
 
         self._environment = dict(os.environ)
@@ -102,21 +102,21 @@ class Restart:
         # atexit runs its handlers in reverse order, so Sentry and others flush before the restart.
         atexit.register(self.execute)
 
-    def request(self, inheritance: Inheritance, drain: Drain, server: Server) -> None:
+    def request(self, state: RestartState, drain: Drain, server: Server) -> None:
         """Restart instead of exiting, unless a signal asks the process to stop first."""
         # On Windows, exec creates a new process, which the supervisor wouldn't know.
         if sys.platform != "win32":
-            self._request = inheritance, drain, server
+            self._request = state, drain, server
 
     def execute(self) -> None:
         """Replace this process, if that was requested."""
         if self._request is None:
             return
 
-        inheritance, drain, server = self._request
+        state, drain, server = self._request
         server.pause()
         _release_resources()
-        os.set_inheritable(inheritance.listener, True)
+        os.set_inheritable(state.listener, True)
         if self._folder:
             with suppress(OSError):
                 os.chdir(self._folder)
@@ -124,7 +124,7 @@ class Restart:
         # PID 1 drops signals that have no handler, and exec resets the handlers. Blocked signals
         # stay pending until `prepare` unblocks them.
         signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
-        environment = self._environment | {VARIABLE: json.dumps(inheritance)}
+        environment = self._environment | {VARIABLE: json.dumps(state)}
         if not drain.was_signalled:
             command = [sys.executable, *sys.orig_argv[1:]]
             os.execve(sys.executable, command, environment)  # noqa: S606 (our own command)

@@ -13,10 +13,10 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import TICK
 from rabbitmq_workers.app import App, ConsumerSpec
-from rabbitmq_workers.consume.backlog import Quota
+from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.consumer import Consumer
-from rabbitmq_workers.consume.restart import Inheritance, RestartPlan, restart
+from rabbitmq_workers.consume.restart import RestartPlan, RestartState, restart
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -95,16 +95,16 @@ class Service:
         settings = self._settings.model_copy(update={"prefetch_bytes": share})
 
         with keep_raw_properties(), closing(sender):
-            quota = Quota(self._settings)
+            stop_condition = StopCondition(self._settings)
             workers = []
-            parkings = {}
+            schedulers = {}
             for queue, runner in self._runners.items():
                 consumer = consumer_class(runner.spec)(
-                    settings, runner, metrics[queue], sender, quota
+                    settings, runner, metrics[queue], sender, stop_condition
                 )
-                parkings[queue] = consumer.parking
+                schedulers[queue] = consumer.scheduler
                 if restart.inherited:
-                    consumer.parking.import_turns(restart.inherited.turns.get(queue, {}))
+                    consumer.scheduler.import_attempts(restart.inherited.attempts.get(queue, {}))
 
                 workers.append(Worker(self._connection, consumer, self._drain, metrics[queue]))
 
@@ -113,16 +113,18 @@ class Service:
                 port, process.status, process.registry, self._user_metrics(), host=host
             )
             futures = [_start(worker) for worker in workers]
-            self._supervise(futures, quota)
+            self._supervise(futures, stop_condition)
 
         exit_codes = [future.result() for future in futures]
         has_failed = Exit.REFUSED in exit_codes or self._has_lost_lifespan
-        if self._restart_plan.is_due and not (has_failed or quota.is_used_up):
+        if self._restart_plan.is_due and not (has_failed or stop_condition.is_met):
             for queue in self._restart_plan.stuck_queues:
                 metrics[queue].restarts.inc()
-            turns = {queue: parking.export_turns() for queue, parking in parkings.items()}
+            attempts = {
+                queue: scheduler.export_attempts() for queue, scheduler in schedulers.items()
+            }
             restart.request(
-                Inheritance(server.fileno(), process.counts, turns), self._drain, server
+                RestartState(server.fileno(), process.counts, attempts), self._drain, server
             )
 
         return min((code for code in exit_codes if code is not Exit.DRAINED), default=Exit.DRAINED)
@@ -135,13 +137,13 @@ class Service:
         }
         return UserMetrics(processes)
 
-    def _supervise(self, futures: list[Future[Exit]], quota: Quota) -> None:
+    def _supervise(self, futures: list[Future[Exit]], stop_condition: StopCondition) -> None:
         """Wait for all workers. Drain them after a failure, or once the stop condition is met."""
         running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
             has_failed = any(future.exception() or future.result() for future in ended)
-            if has_failed or self._has_lost_lifespan or quota.is_used_up:
+            if has_failed or self._has_lost_lifespan or stop_condition.is_met:
                 self._drain.request()
             self._restart_plan.advance()
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from rabbitmq_workers.amqp.session import Session
-from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer, is_suspect
+from rabbitmq_workers.consume.consumer import FREE_NACKS_SINCE, Consumer, may_be_poison
 from rabbitmq_workers.consume.delivery import Delivery
 
 
@@ -26,8 +26,8 @@ class SingleActiveConsumer(Consumer):
     def _subscribe(self, session: Session) -> None:
         self._subscription.start(session, self._options["prefetch"])
 
-    def _isolate(self, suspect: Delivery) -> None:
-        self._accept(suspect)  # Isolating it would need a cancel, which gives up the order.
+    def _isolate(self, delivery: Delivery) -> None:
+        self._accept(delivery)  # Isolating it would need a cancel, which gives up the order.
 
     def _dispatch(self) -> None:
         if not self._splits:  # Later messages would overtake the rest of a failed batch.
@@ -48,7 +48,7 @@ class SingleActiveConsumer(Consumer):
         If a message is near the delivery limit, cancel and nack first. That may reorder messages,
         but keeps the broker from dead-lettering it.
         """
-        is_near_limit = any(is_suspect(delivery.as_received()) for delivery in self._unwanted)
+        is_near_limit = any(may_be_poison(delivery.as_received()) for delivery in self._unwanted)
         if not is_near_limit or session.version < FREE_NACKS_SINCE:
             session.close()
             return

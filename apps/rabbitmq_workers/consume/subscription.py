@@ -15,7 +15,7 @@ from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.telemetry import logs
 
-RECENT = 100
+AVERAGE_WINDOW = 100
 """The moving average of the body size covers about this many messages."""
 MIB = 1024 * 1024
 
@@ -111,7 +111,7 @@ class Prefetch:
 
     def measure(self, body: bytes) -> None:
         """Add a body to the average size."""
-        if self._samples < RECENT:
+        if self._samples < AVERAGE_WINDOW:
             self._samples += 1
         self._average_size += (len(body) - self._average_size) / self._samples
 

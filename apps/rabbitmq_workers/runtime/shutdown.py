@@ -173,7 +173,7 @@ def _begin_fork() -> None:
     release_sockets()
 
 
-def end_fork() -> None:
+def exit_if_forked() -> None:
     """Exit if a handler has forked, and this is the child returning into the worker's code."""
     if _forked:
         sys.stdout.flush()

@@ -61,7 +61,9 @@ class Spans:
     def processing(self, given: Message | list[Message]) -> Iterator[None]:
         """Record a handler's call. A batch starts its own trace, linked to each message's."""
         span = self._start_process_span(given)
-        with use_span(span, True, record_exception=False, set_status_on_exception=False):
+        with use_span(
+            span, end_on_exit=True, record_exception=False, set_status_on_exception=False
+        ):
             try:
                 yield
             except BaseException as error:

@@ -94,7 +94,7 @@ class Capture:
 
 def as_delivered(body: bytes, properties: BasicProperties, key: str, exchange: str = "") -> Message:
     """Return a published message as a consumer would get it."""
-    method = spec.Basic.Deliver("", 1, False, exchange, key)
+    method = spec.Basic.Deliver(consumer_tag="", delivery_tag=1, exchange=exchange, routing_key=key)
     return Message.delivered(method, as_received(properties), body)
 
 

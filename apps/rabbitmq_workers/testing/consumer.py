@@ -14,8 +14,8 @@ from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
-from rabbitmq_workers.consume.parking import Turn, copy_for_turn
 from rabbitmq_workers.consume.retries import Split, is_final
+from rabbitmq_workers.consume.retry_scheduler import ScheduledAttempt, copy_for_attempt
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.invocation import Dispatcher
 from rabbitmq_workers.errors import MalformedPayloadError, Reject, Retry
@@ -201,7 +201,7 @@ class MemoryConsumer:
             reason = f"a message has failed {MAX_ATTEMPTS} times: {failure.detail}"
             raise RuntimeError(reason) from error
 
-        retry = copy_for_turn(delivery, Turn(delivery.attempt + 1, due_at=0.0))
+        retry = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt + 1, due_at=0.0))
         return self._create_delivery(as_delivered(delivery.body, retry, self._queue), history)
 
 

@@ -19,7 +19,7 @@ from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.cli.produce import Producer
-from rabbitmq_workers.consume.backlog import Quota
+from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
@@ -85,7 +85,7 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, Consumer
     settings = ConsumerSettings()
     runner = create_runner(settings, consumer_of(queue, nothing).resolve(), EventLoop())
     sender = BackgroundPublisher(lambda: connection)
-    return CompetingConsumer(settings, runner, metrics, sender, Quota(settings)), metrics
+    return CompetingConsumer(settings, runner, metrics, sender, StopCondition(settings)), metrics
 
 
 def producer(connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:

@@ -22,7 +22,7 @@ from tests.support.waiting import wait_until
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
 LIMIT = 5
-SUSPICIOUS_COUNT = 4
+POISON_DELIVERY_COUNT = 4
 KB = 1000
 SLEEPER = """
 async def app(body: bytes):
@@ -75,7 +75,7 @@ def test_deadly_message_is_named_before_the_fifth_crash_and_dies_alone(
     wait_until(is_done, within_s=60)
 
     assert sum(bool(each.find("started", body="crash")) for each in workers) == LIMIT + 1
-    lines = workers[SUSPICIOUS_COUNT].lines
+    lines = workers[POISON_DELIVERY_COUNT].lines
     events = [(line["event"], line.get("id") or line.get("body")) for line in lines]
     assert events.index(("isolating", "deadly")) < events.index(("started", "crash"))
 
@@ -95,7 +95,7 @@ def test_suspects_that_reach_a_busy_worker_run_alone_and_then_it_widens_again(
         def take_all() -> list[Any]:
             return [wait_until(lambda: channel.basic_get(harness.queue)[0]) for _ in range(3)]
 
-        for _ in range(SUSPICIOUS_COUNT - 1):
+        for _ in range(POISON_DELIVERY_COUNT - 1):
             for method in take_all():
                 channel.basic_reject(method.delivery_tag)
         take_all()  # Closing the channel counts once more.

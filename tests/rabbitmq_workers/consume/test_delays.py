@@ -96,7 +96,7 @@ def test_delays_and_retries_are_never_early_on_either_queue_type(both_types: App
     assert [line["level"] for line in worker.find("retry")] == ["info"] * 8
 
 
-def test_early_message_is_parked_again_unparsed_and_at_no_cost(shop: AppHarness) -> None:
+def test_early_message_is_delayed_again_unparsed_and_at_no_cost(shop: AppHarness) -> None:
     shop.first.declare_delay_queues()
     given = {"x-due-at": int(time.time() + 900) * 1000, "x-retries": 1}
     traces = {"x-death": [{"queue": "old", "reason": "expired"}], "x-delivery-count": 3}

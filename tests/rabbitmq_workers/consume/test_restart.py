@@ -158,7 +158,7 @@ def test_stuck_thread_beside_a_long_job_does_not_pause_a_queue_with_free_slots(
 
 @pytest.mark.parametrize(
     ("hung", "setup", "variables"),
-    [(2, "", {}), (1, "", {"prefetch": 1}), (1, "    base.HOPELESS_SECONDS = 4", {})],
+    [(2, "", {}), (1, "", {"prefetch": 1}), (1, "    base.MAX_OVERDUE_SECONDS = 4", {})],
     ids=["in every slot", "in every slot that the prefetch fills", "in one slot for long"],
 )
 def test_worker_with_two_slots_restarts_for_stuck_threads(

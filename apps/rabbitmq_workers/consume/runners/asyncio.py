@@ -53,7 +53,7 @@ class AsyncRunner(Runner):
             with suppress(TimeoutError):
                 self._loop.run(asyncio.wait(tasks), min(seconds / 2, CANCEL_WITHIN))
 
-    def _awaits(self, job: Job) -> bool:  # noqa: ARG002 (every async job needs the loop)
+    def _needs_event_loop(self, job: Job) -> bool:  # noqa: ARG002 (every async job needs the loop)
         return True
 
     def _ages_of_live_jobs(self) -> list[float]:

@@ -30,14 +30,14 @@ LOG_AFTER_SECONDS = 0.2
 """How long after its timeout a running handler is logged as overdue."""
 STUCK_SECONDS = 10.0
 """How long an interrupted handler has to end, before it counts as stuck."""
-HOPELESS_SECONDS = 240.0
+MAX_OVERDUE_SECONDS = 240.0
 """How long a stuck handler is tolerated while other slots are free.
 
 The queue's consumer timeout includes this time: see `options.SETTLE_SECONDS`.
 """
 LONG_JOB_SECONDS = 3.0
 """The age from which a job counts as long. Other queues keep working while a restart awaits it."""
-PATIENCE_SECONDS = 1800.0
+MAX_RESTART_WAIT_SECONDS = 1800.0
 """How long a restart waits for a job beyond its timeout: RabbitMQ's default consumer timeout."""
 STUCK = (
     "a handler did not end after its timeout, so the worker drains and starts again; give its"
@@ -55,7 +55,7 @@ class Runner(ABC):
         """Deliveries whose outcome has not been collected."""
         self.problem: str | None = None
         """Why the worker needs a restart."""
-        self.is_retiring = False
+        self.is_restarting = False
         """Set from any thread before a restart. The consumer then drains, and stuck jobs fail."""
 
         self._context = copy_context()
@@ -117,7 +117,7 @@ class Runner(ABC):
         self.in_flight += len(job)
         self._waiting.put(job)
 
-    def take_back(self) -> list[Delivery]:
+    def remove_unstarted(self) -> list[Delivery]:
         """Remove and return the deliveries that no handler has started.
 
         Before a restart, this includes those whose event loop is blocked by a stuck handler.
@@ -191,7 +191,7 @@ class Runner(ABC):
 
         self.problem = STUCK
         # Fail the job only during the drain for a restart, since it still occupies its slot.
-        if self.is_retiring:
+        if self.is_restarting:
             messages = [delivery.message for delivery in job]
             reporter = self.dispatcher.reporters[watch.handler]
             failures = reporter.report(messages, self._describe_overdue(watch))
@@ -200,7 +200,7 @@ class Runner(ABC):
 
     def _may_wait_for(self, stuck: Watch) -> bool:
         """Return True if the worker can keep working beside a stuck job, without a restart yet."""
-        if self.is_retiring or is_shutting_down() or stuck.overdue_seconds >= HOPELESS_SECONDS:
+        if self.is_restarting or is_shutting_down() or stuck.overdue_seconds >= MAX_OVERDUE_SECONDS:
             return False
         if stuck.task and self._loop.is_blocked():
             return False
@@ -227,13 +227,13 @@ class Runner(ABC):
 
     def _ages_of_live_jobs(self) -> list[float]:
         now = monotonic()
-        patience = (self._longest_timeout or 0) + PATIENCE_SECONDS
+        max_wait = (self._longest_timeout or 0) + MAX_RESTART_WAIT_SECONDS
         ages = (now - submitted_at for submitted_at in self._submitted_at.copy().values())
-        return [age for age in ages if age < patience]
+        return [age for age in ages if age < max_wait]
 
     def _find_stranded_jobs(self) -> list[Job]:
         """Return the jobs that wait for the event loop, if a stuck one blocks it."""
-        if not (self.is_retiring and self._loop.is_blocked()):
+        if not (self.is_restarting and self._loop.is_blocked()):
             return []
 
         blocker = self._loop.find_running_watch()
@@ -244,10 +244,12 @@ class Runner(ABC):
         return [
             job
             for key, job in self._jobs.items()
-            if key not in finished and self._watches.get(key) is not blocker and self._awaits(job)
+            if key not in finished
+            and self._watches.get(key) is not blocker
+            and self._needs_event_loop(job)
         ]
 
-    def _awaits(self, job: Job) -> bool:
+    def _needs_event_loop(self, job: Job) -> bool:
         """Return True if a job needs the event loop to go on."""
         watch = self._watches.get(id(job))
         return bool(watch and watch.task)

@@ -22,7 +22,7 @@ from rabbitmq_workers.dispatch import NO_HANDLER, Handler
 from rabbitmq_workers.handlers import ManagerFactory, is_async
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.periodic import is_stale
-from rabbitmq_workers.runtime.shutdown import end_fork
+from rabbitmq_workers.runtime.shutdown import exit_if_forked
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import Spans
@@ -140,7 +140,7 @@ class Invocation:
                     try:
                         await self._awaiter.complete(self.invoke(call))
                     finally:
-                        end_fork()
+                        exit_if_forked()
             except BaseException as error:  # SystemExit would stop the loop.
                 failures |= self.reporter.report(call.messages, error)
             return failures
@@ -214,7 +214,7 @@ class Invocation:
                 return self._handler()
             return self._handler(payload)
         finally:
-            end_fork()
+            exit_if_forked()
 
     def _span(self, call: Call) -> AbstractContextManager[object]:
         if self._spans is None:

@@ -375,7 +375,7 @@ class Child:
         if missing := sorted(by_handler.keys() - found.keys()):
             raise ConfigError(f"a handler's process lacks {missing[0]}; define it on every import")
 
-        awaiter = Awaiter(self._loop, None)
+        awaiter = Awaiter(self._loop, timeout=None)
         invocations = {}
         for name, options in by_handler.items():
             handler = replace(found[name], spec=replace(found[name].spec, options=options))

@@ -45,7 +45,7 @@ def test_runner_takes_back_only_jobs_that_have_not_started() -> None:
         for each in (first, *others):
             runner.submit([each])
         assert begun.wait(60)
-        assert (runner.take_back(), runner.in_flight) == (others, 1)
+        assert (runner.remove_unstarted(), runner.in_flight) == (others, 1)
         go_on.set()
         assert [each.delivery for each in wait_until(runner.collect)] == [first]
 

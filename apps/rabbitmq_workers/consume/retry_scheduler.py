@@ -18,11 +18,12 @@ from rabbitmq_workers.consume.delivery import Delivery, identity
 from rabbitmq_workers.message import LONGEST_SHORT_STRING, Message, Outgoing
 from rabbitmq_workers.telemetry import logs
 
-REMEMBERED = 10_000
+DEFAULT_EXCHANGE = ""
+MAX_REMEMBERED = 10_000
 """How many attempts the worker remembers for failed messages that have no confirmed copy."""
-INHERITED = 100
+MAX_EXPORTED = 100
 """How many remembered attempts survive a restart. They must fit into an environment variable."""
-PARK_AGAIN_SECONDS = 30.0
+COPY_AGAIN_SECONDS = 30.0
 """How often a message that waits in the worker tries its delay queue again."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
@@ -35,18 +36,18 @@ OnCopied = Callable[[str | None], None]
 """Called with None once a copy is confirmed, or else with the reason why it wasn't."""
 
 
-class Turn(NamedTuple):
+class ScheduledAttempt(NamedTuple):
     """A message's next attempt: its number, counted from 1, and when it is due."""
 
-    attempt: int
+    number: int
     due_at: float
     """Seconds since 1970; 0 for at once."""
 
 
-FIRST_TURN = Turn(attempt=1, due_at=0.0)
+FIRST_ATTEMPT = ScheduledAttempt(number=1, due_at=0.0)
 
 
-class Parking:
+class RetryScheduler:
     """Copies a message into a delay queue, and acknowledges the original after the confirm.
 
     The copy's headers hold the attempt's number and due time. It returns at the tail of the queue,
@@ -62,7 +63,7 @@ class Parking:
         self._copies = Copies(sender, acks)
         self._waiting: dict[int, Delivery] = {}
         """The messages that wait in the worker, by tag."""
-        self._turns: OrderedDict[str, Turn] = OrderedDict()
+        self._attempts: OrderedDict[str, ScheduledAttempt] = OrderedDict()
         self._has_new_stalls = False
         self._has_warned = False
 
@@ -76,43 +77,45 @@ class Parking:
         """How many messages wait in the worker: for their due time, or for a stalled copy."""
         return len(self._waiting) + len(self._copies.stalled)
 
-    def find_turn(self, message: Message) -> Turn:
+    def find_attempt(self, message: Message) -> ScheduledAttempt:
         """Return which attempt a delivery is, and when it is due.
 
         The broker's delivery count plays no part: restarts and lost connections raise it too.
         """
         if not (message.properties.headers or message.redelivered):
-            return FIRST_TURN
+            return FIRST_ATTEMPT
 
-        attempt = headers.read_count(message.headers, headers.RETRIES) + 1
-        turn = Turn(attempt, delays.read_due_time(message.headers))
-        if message.redelivered and self._turns:
-            return max(turn, self._turns.get(identity(message), turn))
-        return turn
+        number = headers.read_count(message.headers, headers.RETRIES) + 1
+        attempt = ScheduledAttempt(number, delays.read_due_time(message.headers))
+        if message.redelivered and self._attempts:
+            return max(attempt, self._attempts.get(identity(message), attempt))
+        return attempt
 
-    def export_turns(self) -> dict[str, tuple[int, float]]:
+    def export_attempts(self) -> dict[str, tuple[int, float]]:
         """Return the newest remembered attempts, so that they survive a restart."""
-        return dict(list(self._turns.items())[-INHERITED:])
+        return dict(list(self._attempts.items())[-MAX_EXPORTED:])
 
-    def import_turns(self, turns: Mapping[str, tuple[int, float]]) -> None:
+    def import_attempts(self, attempts: Mapping[str, tuple[int, float]]) -> None:
         """Restore the attempts that `export_attempts` returned before a restart."""
-        self._turns.update((key, Turn(*turn)) for key, turn in turns.items())
+        self._attempts.update(
+            (key, ScheduledAttempt(*attempt)) for key, attempt in attempts.items()
+        )
 
-    def retry(self, delivery: Delivery, turn: Turn) -> None:
+    def retry(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a failed message wait for its next attempt."""
-        self._remember(delivery, turn)
-        self.postpone(delivery, turn)
+        self._remember(delivery, attempt)
+        self.postpone(delivery, attempt)
 
-    def postpone(self, delivery: Delivery, turn: Turn) -> None:
+    def postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a message wait until its attempt is due.
 
         With `keeps_order`, it waits in the worker only if this worker scheduled the attempt. Any
         publisher can set the due-time header, and must not be able to block the queue with it.
         """
-        if self._keeps_order and self._turns.get(identity(delivery.as_received())) == turn:
-            self._wait(delivery, turn, may_park=False)
+        if self._keeps_order and self._attempts.get(identity(delivery.as_received())) == attempt:
+            self._wait(delivery, attempt, may_copy=False)
         else:
-            self._park(delivery, turn)
+            self._copy_to_delay_queue(delivery, attempt)
 
     def send_to_tail(self, delivery: Delivery) -> None:
         """Move an unfinished message to the tail of the queue, by publishing a copy.
@@ -126,9 +129,9 @@ class Parking:
             else:
                 self._acks.requeue([delivery])
 
-        copy = copy_for_turn(delivery, Turn(delivery.attempt, due_at=0.0))
+        copy = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt, due_at=0.0))
         copy.set_header(headers.REPUBLISHED, True)
-        self._copies.publish(delivery, copy, "", self._queue, on_copied)
+        self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, self._queue, on_copied)
 
     def tick(self) -> None:
         """Warn about stalled copies. They aren't sent again, since that could duplicate them."""
@@ -141,7 +144,7 @@ class Parking:
             detail = f"messages wait in this worker meanwhile: {self._sender.stall_reason}"
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
-    def claim_room(self) -> bool:
+    def needs_resubscribe(self) -> bool:
         """Return True if more copies have stalled since the last call, within the limits.
 
         Their originals use up the prefetch, so the consumer needs a new subscription to get more
@@ -166,20 +169,20 @@ class Parking:
         self._copies.end()
         self._waiting.clear()
 
-    def _park(self, delivery: Delivery, turn: Turn) -> None:
+    def _copy_to_delay_queue(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Publish a copy to the delay queue that fits, or to the queue itself if it is due."""
-        hop = delays.next_hop(self._queue, turn.due_at - time())
+        hop = delays.next_hop(self._queue, attempt.due_at - time())
 
-        copy = copy_for_turn(delivery, turn)
+        copy = copy_for_attempt(delivery, attempt)
         if hop.expiration:
             copy.set_expiration(hop.expiration)
 
-        then = partial(self._on_copied, delivery, turn)
-        self._copies.publish(delivery, copy, "", hop.queue, then)
+        then = partial(self._on_copied, delivery, attempt)
+        self._copies.publish(delivery, copy, DEFAULT_EXCHANGE, hop.queue, then)
 
-    def _on_copied(self, delivery: Delivery, turn: Turn, error: str | None) -> None:
+    def _on_copied(self, delivery: Delivery, attempt: ScheduledAttempt, error: str | None) -> None:
         if error is None:
-            self._turns.pop(identity(delivery.as_received()), None)
+            self._attempts.pop(identity(delivery.as_received()), None)
             self._acks.ack(delivery)
             return
 
@@ -191,14 +194,14 @@ class Parking:
                 " permission on the default exchange"
             )
             logs.event("no_delay_queues", logging.WARNING, queue=self._queue, detail=detail)
-        self._wait(delivery, turn, may_park=True)
+        self._wait(delivery, attempt, may_copy=True)
 
-    def _wait(self, delivery: Delivery, turn: Turn, may_park: bool) -> None:
+    def _wait(self, delivery: Delivery, attempt: ScheduledAttempt, may_copy: bool) -> None:
         """Hold a message in the worker, and requeue it once it is due.
 
         With `may_copy`, periodically try to move it to a delay queue instead.
         """
-        seconds = turn.due_at - time()
+        seconds = attempt.due_at - time()
         if seconds <= 0:
             self._acks.requeue([delivery])
             return
@@ -206,30 +209,30 @@ class Parking:
         def on_timer() -> None:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
-            if may_park and time() < turn.due_at:
-                self._park(delivery, turn)
+            if may_copy and time() < attempt.due_at:
+                self._copy_to_delay_queue(delivery, attempt)
             else:
-                self._wait(delivery, turn, may_park)
+                self._wait(delivery, attempt, may_copy)
 
         self._waiting[delivery.tag] = delivery
-        self._acks.last_session.call_later(min(seconds, PARK_AGAIN_SECONDS), on_timer)
+        self._acks.last_session.call_later(min(seconds, COPY_AGAIN_SECONDS), on_timer)
 
-    def _remember(self, delivery: Delivery, turn: Turn) -> None:
+    def _remember(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         key = identity(delivery.as_received())
-        self._turns[key] = turn
-        self._turns.move_to_end(key)
-        if len(self._turns) > REMEMBERED:
-            self._turns.popitem(last=False)
+        self._attempts[key] = attempt
+        self._attempts.move_to_end(key)
+        if len(self._attempts) > MAX_REMEMBERED:
+            self._attempts.popitem(last=False)
 
 
-def copy_for_turn(delivery: Delivery, turn: Turn) -> VerbatimProperties:
+def copy_for_attempt(delivery: Delivery, attempt: ScheduledAttempt) -> VerbatimProperties:
     """Return the properties of a copy that says which attempt it is, and when it is due."""
     copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.drop_headers(headers.DUE_AT)
-    if turn.due_at:
-        copy.set_header(headers.DUE_AT, delays.encode_due_time(turn.due_at))
-    if turn.attempt > 1:
-        copy.set_header(headers.RETRIES, turn.attempt - 1)
+    if attempt.due_at:
+        copy.set_header(headers.DUE_AT, delays.encode_due_time(attempt.due_at))
+    if attempt.number > 1:
+        copy.set_header(headers.RETRIES, attempt.number - 1)
         copy.set_header(headers.REPUBLISHED, True)
     return copy
 
