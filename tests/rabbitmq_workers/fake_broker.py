@@ -5,7 +5,7 @@ from __future__ import annotations
 import socket
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from threading import Event, Lock, Thread
+from threading import Lock, Thread
 from types import TracebackType
 from typing import TypeVar
 
@@ -57,7 +57,7 @@ class Conversation:
         queue = self.wait_for(spec.Queue.Declare).queue
         self.send(spec.Queue.DeclareOk(queue, 0, 0), 1)
 
-    def be_a_broker(self) -> None:
+    def complete_handshake(self) -> None:
         """Answer the login, the channel request and the queue lookup, as a broker would."""
         self.greet()
         self.open_channel()
@@ -82,13 +82,13 @@ class Conversation:
             if isinstance(read, frame.Method) and isinstance(read.method, kinds):
                 return read.method
 
-    def stay(self) -> None:
+    def stay_silent(self) -> None:
         """Discard what the client sends, without answering, until it disconnects."""
         self.client.settimeout(QUIET)
         while self.client.recv(CHUNK):
             pass
 
-    def pass_on(self, port: int) -> None:
+    def forward_to(self, port: int) -> None:
         """Forward the connection to a real broker on this local port."""
         with socket.create_connection(("127.0.0.1", port)) as broker:
             back = Thread(target=_pump, args=(broker, self.client), daemon=True)
@@ -114,7 +114,6 @@ class FakeBroker:
         self._server = socket.create_server(("127.0.0.1", 0))
         self._clients: list[socket.socket] = []
         self._lock = Lock()
-        self._ended = Event()
         self.port: int = self._server.getsockname()[1]
         self.done = 0
         """How many conversations have ended."""
@@ -124,11 +123,6 @@ class FakeBroker:
     def url(self) -> str:
         """Its address for MQ_URL."""
         return f"amqp://guest:guest@127.0.0.1:{self.port}"
-
-    @property
-    def met(self) -> int:
-        """How many connections it has accepted."""
-        return len(self._clients)
 
     def __enter__(self) -> FakeBroker:
         return self

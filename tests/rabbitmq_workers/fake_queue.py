@@ -91,7 +91,7 @@ class FakeSession(Session):
         """Schedule a callback. This is the only thread-safe method."""
         self._callbacks.put(callback)
 
-    def turn(self, role: Role) -> bool:
+    def run_once(self, role: Role) -> bool:
         """Run one iteration of the event loop. Returns True if it was idle for a whole TICK."""
         try:
             callback = self._callbacks.get(timeout=TICK)
@@ -135,7 +135,7 @@ class FakeChannel:
 def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
     """Run a role to completion. Raises TimeoutError after `timeout` seconds without progress."""
     answers, progressed_at = -1, monotonic()
-    idle_turns = 0  # Counting idle iterations works even if a test has frozen the clock.
+    idle_iterations = 0  # Counting idle iterations works even if a test has frozen the clock.
     while not channel.session.finished:
         channel.connect()
         session = channel.session
@@ -145,11 +145,11 @@ def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
             while session.open:
                 channel.deliver()
                 if session.open:
-                    idle_turns += session.turn(role)
+                    idle_iterations += session.run_once(role)
 
                 if channel.answers != answers:
-                    answers, progressed_at, idle_turns = channel.answers, monotonic(), 0
-                elif max(monotonic() - progressed_at, idle_turns * TICK) > timeout:
+                    answers, progressed_at, idle_iterations = channel.answers, monotonic(), 0
+                elif max(monotonic() - progressed_at, idle_iterations * TICK) > timeout:
                     raise TimeoutError
         finally:
             role.end()

@@ -16,7 +16,7 @@ RESET = struct.pack("ii", 1, 0)
 
 
 @dataclass
-class Way:
+class Direction:
     """One direction of the network, for all connections."""
 
     open: Event = field(default_factory=Event)
@@ -38,7 +38,7 @@ class FaultProxy:
 
     def __init__(self, target: int) -> None:
         self._target = target
-        self.to_broker, self.from_broker = Way(), Way()
+        self.to_broker, self.from_broker = Direction(), Direction()
         self._lock = Lock()
         self._ends: list[socket.socket] = []
         self._lost: set[socket.socket] = set()
@@ -78,20 +78,20 @@ class FaultProxy:
             self._lost |= set(self._ends)
 
     @contextmanager
-    def black_hole(self, *ways: Way) -> Iterator[None]:
+    def black_hole(self, *directions: Direction) -> Iterator[None]:
         """Hold back the traffic in these directions during the block, and deliver it afterwards."""
-        for way in ways:
-            way.open.clear()
+        for direction in directions:
+            direction.open.clear()
         try:
             yield
         finally:
-            for way in ways:
-                way.open.set()
+            for direction in directions:
+                direction.open.set()
 
     def close(self) -> None:
         """Stop the proxy, and reset its connections."""
-        for way in (self.to_broker, self.from_broker):
-            way.open.set()
+        for direction in (self.to_broker, self.from_broker):
+            direction.open.set()
         self.down()
 
     def _accept(self, server: socket.socket) -> None:
@@ -105,32 +105,38 @@ class FaultProxy:
                     continue
                 with self._lock:
                     self._ends += [client, broker]
-                for way in ((client, broker, self.to_broker), (broker, client, self.from_broker)):
-                    Thread(target=self._pump, args=way, daemon=True).start()
+                for direction in (
+                    (client, broker, self.to_broker),
+                    (broker, client, self.from_broker),
+                ):
+                    Thread(target=self._pump, args=direction, daemon=True).start()
 
-    def _pump(self, source: socket.socket, sink: socket.socket, way: Way) -> None:
+    def _pump(self, source: socket.socket, sink: socket.socket, direction: Direction) -> None:
         carried = 0
         try:
             while data := source.recv(CHUNK):
-                way.open.wait()
+                direction.open.wait()
                 if source in self._lost:
                     continue
-                if way.record is not None:
-                    way.record += data
-                if way.bytes_per_second:
-                    sleep(len(data) / way.bytes_per_second)
-                if way.cut_after is not None and carried + len(data) > way.cut_after:
-                    sink.sendall(data[: way.cut_after - carried])
+                if direction.record is not None:
+                    direction.record += data
+                if direction.bytes_per_second:
+                    sleep(len(data) / direction.bytes_per_second)
+                if direction.cut_after is not None and carried + len(data) > direction.cut_after:
+                    sink.sendall(data[: direction.cut_after - carried])
                     break
                 carried += len(data)
-                if way.hold_after is not None and (excess := carried - way.hold_after) > 0:
+                if (
+                    direction.hold_after is not None
+                    and (excess := carried - direction.hold_after) > 0
+                ):
                     sink.sendall(data[:-excess])
-                    data, way.hold_after = data[-excess:], None
-                    way.open.clear()
-                    way.open.wait()
+                    data, direction.hold_after = data[-excess:], None
+                    direction.open.clear()
+                    direction.open.wait()
                 sink.sendall(data)
             else:
-                way.open.wait()
+                direction.open.wait()
                 if source in self._lost:
                     self.hung_up.set()
                 else:

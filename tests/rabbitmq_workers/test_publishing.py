@@ -254,7 +254,7 @@ def test_unconfirmed_message_is_republished_after_connection_loss(
         client.wait_for(spec.Basic.Publish)
 
     broker = harness.broker.amqp_port
-    with FakeBroker(confirm_one_of_two, lambda client: client.pass_on(broker)) as fake_broker:
+    with FakeBroker(confirm_one_of_two, lambda client: client.forward_to(broker)) as fake_broker:
         publisher = Publisher(f"amqp://guest:guest@127.0.0.1:{fake_broker.port}/")
         publisher.publish("one", harness.queue)
         publisher.publish("two", harness.queue, id="same")
@@ -331,7 +331,7 @@ def test_message_is_not_sent_after_its_caller_has_given_up(
 
     def connect_late(client: Conversation) -> None:
         has_given_up.wait(60)
-        client.pass_on(harness.broker.amqp_port)
+        client.forward_to(harness.broker.amqp_port)
 
     with (
         FakeBroker(connect_late) as slow,

@@ -9,7 +9,7 @@ from random import Random
 from time import sleep
 
 from tests.benchmarks.soak.crowd import Crowd
-from tests.rabbitmq_workers.fault_proxy import FaultProxy, Way
+from tests.rabbitmq_workers.fault_proxy import Direction, FaultProxy
 from tests.support.broker import Broker
 from tests.support.frozen import frozen
 
@@ -136,7 +136,7 @@ FAULTS: Mapping[str, Callable[[Scene], None]] = {
 
 
 @contextmanager
-def changed(proxy: FaultProxy) -> Iterator[list[Way]]:
+def changed(proxy: FaultProxy) -> Iterator[list[Direction]]:
     """Give both ways, and put right afterwards what was changed of them."""
     ways = [proxy.to_broker, proxy.from_broker]
     try:

@@ -50,7 +50,7 @@ def stopping(script: Script) -> Script:
 
     def stay_there(peer: Conversation) -> None:
         script(peer)
-        peer.stay()
+        peer.stay_silent()
 
     return stay_there
 
@@ -130,7 +130,7 @@ def test_connect_timeout_does_not_close_established_session() -> None:
         def begin(self, session: Session) -> None:
             session.call_later(2 * TIMEOUT, session.close)
 
-    with FakeBroker(stopping(Conversation.be_a_broker)) as fake_broker:
+    with FakeBroker(stopping(Conversation.complete_handshake)) as fake_broker:
         configured = settings(fake_broker.url, connect_timeout=TIMEOUT)
         failure = Session(configured, configured.broker.hosts[0], Lingering("queue")).run(
             lambda _session: None

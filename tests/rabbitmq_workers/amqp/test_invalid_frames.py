@@ -18,7 +18,7 @@ def test_invalid_handshake_frame_ends_session_with_one_line_error(
     def then_hang_up(peer: Conversation) -> None:
         invalid_frames.LOGIN[name](peer)
         if name not in invalid_frames.UNNOTICED:
-            peer.stay()
+            peer.stay_silent()
 
     with FakeBroker(then_hang_up) as fake_broker:
         settings = ConnectionSettings.model_validate({"url": fake_broker.url, "connect_timeout": 1})

@@ -18,19 +18,19 @@ from tests.support.waiting import wait_until
 NAMES = ("a", "b", "c")
 COOKIE = "one cookie for all three"
 # Erlang's net_ticktime: about how long a dead node goes unnoticed. The default is 60 seconds.
-TICK_S = 8
-ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {TICK_S}"
-LOOK_S = 0.2
-Made = TypeVar("Made")
+NET_TICK_SECONDS = 8
+ERLANG_FLAGS = f"-start_epmd false -kernel net_ticktime {NET_TICK_SECONDS}"
+POLL_SECONDS = 0.2
+Connected = TypeVar("Connected")
 
 
 class Member(Broker):
     """One broker of the cluster. Unlike Broker's, its constructor doesn't start it."""
 
-    def __init__(self, name: str, cables: NetworkNamespaces) -> None:
+    def __init__(self, name: str, namespaces: NetworkNamespaces) -> None:
         self.name = name
-        self.address = cables.address(name, "clients")
-        self._cables = cables
+        self.address = namespaces.address(name, "clients")
+        self._namespaces = namespaces
         self._is_made = False
         super().__init__()
         self._is_made = True
@@ -43,7 +43,7 @@ class Member(Broker):
     def start(self) -> None:
         """Start the broker in its namespace. The call from Broker's constructor does nothing."""
         if self._is_made:
-            inside(self._cables.namespace(self.name), super().start)
+            inside(self._namespaces.namespace(self.name), super().start)
 
     def leader(self, queue: str) -> str:
         """Return the name of a queue's leader node, or an empty string while it has none."""
@@ -54,15 +54,15 @@ class Member(Broker):
         """Return True if every queue would keep its quorum without this broker."""
         return self.ask("/api/health/checks/node-is-quorum-critical")[0] == 200
 
-    def _inside(self, connect: Callable[[], Made]) -> Made:
-        return inside(self._cables.hub, connect)
+    def _inside(self, connect: Callable[[], Connected]) -> Connected:
+        return inside(self._namespaces.hub, connect)
 
     def _prepare(self) -> None:
         cookie = self._node.home / ".erlang.cookie"
         cookie.write_text(COOKIE.replace(" ", "-"))
         cookie.chmod(0o400)
         self._node.environment |= {
-            "ERL_EPMD_ADDRESS": self._cables.address(self.name, "cluster"),
+            "ERL_EPMD_ADDRESS": self._namespaces.address(self.name, "cluster"),
             "ERL_EPMD_PORT": "4369",  # Erlang expects the same one on every host.
             "RABBITMQ_NODENAME": self.node,
             "RABBITMQ_USE_LONGNAME": "true",
@@ -70,7 +70,7 @@ class Member(Broker):
         }
 
     def _node_name(self, member: str) -> str:
-        return f"rabbit@{self._cables.address(member, 'cluster')}"
+        return f"rabbit@{self._namespaces.address(member, 'cluster')}"
 
     def _configuration(self) -> str:
         nodes = [
@@ -87,18 +87,18 @@ cluster_formation.target_cluster_size_hint = {len(NAMES)}
 class BrokerCluster:
     """Starts the members, and waits until they have formed a cluster."""
 
-    def __init__(self, cables: NetworkNamespaces, members: list[Member]) -> None:
-        self.cables = cables
+    def __init__(self, namespaces: NetworkNamespaces, members: list[Member]) -> None:
+        self.namespaces = namespaces
         self.members = members
         with ThreadPoolExecutor(len(members)) as starts:
             for start in [starts.submit(member.start) for member in members]:
                 start.result()
-        wait_until(self._is_whole, START_TIMEOUT_SECONDS, LOOK_S)
+        wait_until(self._is_whole, START_TIMEOUT_SECONDS, POLL_SECONDS)
 
     @property
     def network(self) -> Path:
         """The network namespace for workers."""
-        return self.cables.hub
+        return self.namespaces.hub
 
     @cached_property
     def url(self) -> str:
@@ -113,7 +113,9 @@ class BrokerCluster:
 
     def leader(self, queue: str) -> Member:
         """Return the member that leads a queue."""
-        node = wait_until(lambda: self.members[0].leader(queue), START_TIMEOUT_SECONDS, LOOK_S)
+        node = wait_until(
+            lambda: self.members[0].leader(queue), START_TIMEOUT_SECONDS, POLL_SECONDS
+        )
         (member,) = (each for each in self.members if each.node == node)
         return member
 
@@ -122,7 +124,7 @@ class BrokerCluster:
         wait_until(
             lambda: all(member.is_dispensable() for member in self.members),
             START_TIMEOUT_SECONDS,
-            LOOK_S,
+            POLL_SECONDS,
         )
 
     def _is_whole(self) -> bool:
@@ -136,6 +138,6 @@ class BrokerCluster:
 def running() -> Iterator[BrokerCluster]:
     """Run a cluster of three brokers during the block."""
     with ExitStack() as stack:
-        cables = stack.enter_context(NetworkNamespaces(NAMES))
-        members = [stack.enter_context(Member(name, cables)) for name in NAMES]
-        yield BrokerCluster(cables, members)
+        namespaces = stack.enter_context(NetworkNamespaces(NAMES))
+        members = [stack.enter_context(Member(name, namespaces)) for name in NAMES]
+        yield BrokerCluster(namespaces, members)

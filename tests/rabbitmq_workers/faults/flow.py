@@ -45,14 +45,14 @@ class Flow:
         self.consumers.append(self.harness.start("run", seconds, **given))
         return self.consumers[-1]
 
-    def starts(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
+    def start(self, **variables: Any) -> tuple[WorkerProcess, WorkerProcess]:
         """Start a producer and a consumer, and wait until messages flow."""
         producer, consumer = self.produce(**variables), self.consume()
         producer.wait_for("confirmed")
         consumer.until(lambda: len(consumer.handled) >= FIRST, f"{FIRST} messages")
         return producer, consumer
 
-    def recovers(self, within: float) -> None:
+    def wait_for_recovery(self, within: float) -> None:
         """Wait up to `within` seconds until a message published after this call is handled."""
         producer = self.producers[-1]
         instance = producer.wait_for("confirmed")["instance"]
@@ -63,7 +63,9 @@ class Flow:
             within,
         )
 
-    def ends(self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()) -> None:
+    def stop_and_verify(
+        self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()
+    ) -> None:
         """Stop the workers, and assert that no message was lost or duplicated without a mark.
 
         `killed` are the workers that the test has ended itself. `poison` are the ids of the

@@ -14,12 +14,12 @@ from typing import TypeVar
 from devcluster.engines import linux
 from devcluster.host.debian import install_missing
 
-KEPT = Path("/run/netns")
+NETNS_FOLDER = Path("/run/netns")
 NETWORKS = {"clients": "10.77.0", "cluster": "10.78.0"}
 """The address prefixes of a member's two networks: one for workers, one for the other members."""
 FIRST = 11
 """The last part of the first member's addresses; the hub has 1."""
-Made = TypeVar("Made")
+Connected = TypeVar("Connected")
 
 
 class NetworkNamespaces:
@@ -29,7 +29,7 @@ class NetworkNamespaces:
         install_missing("ip")
         self._members = list(members)
         self._hub = f"faults-{os.getpid()}"
-        self.hub = KEPT / self._hub
+        self.hub = NETNS_FOLDER / self._hub
         """The file of the workers' namespace."""
         _ip("netns", "add", self._hub)
         _ip("-n", self._hub, "link", "set", "lo", "up")
@@ -57,7 +57,7 @@ class NetworkNamespaces:
 
     def namespace(self, member: str) -> Path:
         """Return the file of a member's namespace."""
-        return KEPT / self._name(member)
+        return NETNS_FOLDER / self._name(member)
 
     def address(self, member: str, network: str) -> str:
         """Return a member's address."""
@@ -94,7 +94,7 @@ class NetworkNamespaces:
         return f"{network}-{member}"
 
 
-def inside(namespace: Path, connect: Callable[[], Made]) -> Made:
+def inside(namespace: Path, connect: Callable[[], Connected]) -> Connected:
     """Call `connect` in another network namespace, and return its connection or process."""
     # Joining a namespace affects only the calling thread. Its sockets stay in that namespace.
     with ThreadPoolExecutor(1, initializer=linux.join, initargs=(namespace,)) as thread:

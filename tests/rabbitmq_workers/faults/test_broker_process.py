@@ -14,47 +14,47 @@ BACK_WITHIN = 10.0
 
 
 def test_the_broker_is_killed_with_the_window_full(flow: Flow) -> None:
-    producer, consumer = flow.starts(rate=0, max_unconfirmed=20)
+    producer, consumer = flow.start(rate=0, max_unconfirmed=20)
     flow.harness.broker.kill()
     for worker in (producer, consumer):
         worker.wait_for("disconnected")
     flow.harness.broker.start()
-    flow.recovers(within=BACK_WITHIN)
+    flow.wait_for_recovery(within=BACK_WITHIN)
     assert producer.metric("republished_total") > 0
-    flow.ends()
+    flow.stop_and_verify()
 
 
 def test_the_broker_is_stopped_and_started(flow: Flow) -> None:
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     flow.harness.broker.stop()
     for worker in (producer, consumer):
         # It says so (320) before it hangs up, unless it has no time for that.
         assert worker.wait_for("disconnected")["reason"] in {"closed_by_broker", "connection_lost"}
     flow.harness.broker.start()
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()
 
 
 def test_the_broker_freezes_past_the_heartbeat_timeout(flow: Flow) -> None:
-    producer, consumer = flow.starts(confirm_timeout=60)
+    producer, consumer = flow.start(confirm_timeout=60)
     with frozen(flow.harness.broker.pid):
         for worker in (producer, consumer):
             lost = worker.wait_for("disconnected")
             assert lost["reason"] == "heartbeat"
             assert worker.ask("/livez") == (200, "ok\n")
             assert worker.ask("/readyz") == (503, "not connected\n")
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()
 
 
 def test_the_broker_freezes_briefly(flow: Flow) -> None:
-    producer, consumer = flow.starts(confirm_timeout=60)
+    producer, consumer = flow.start(confirm_timeout=60)
     with frozen(flow.harness.broker.pid):
         later = producer.metric("expected_published_total") + 90
         producer.until(lambda: producer.metric("expected_published_total") >= later, "a backlog")
         assert producer.metric("unconfirmed") > 0
-    flow.recovers(within=BACK_WITHIN)
+    flow.wait_for_recovery(within=BACK_WITHIN)
     for worker in (producer, consumer):
         assert not worker.find("disconnected")
-    flow.ends()
+    flow.stop_and_verify()
     assert flow.duplicates == 0

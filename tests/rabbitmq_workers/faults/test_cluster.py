@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.needs("broker", "namespaces"), pytest.mark.slow]
 ELECTED_WITHIN = 25.0
 """Seconds from the loss of a broker: the others have to miss it and to elect a leader."""
 NOTICED_WITHIN = 28.0
-"""Seconds for those that are cut off silently: Erlang has to miss its ticks (TICK_S)."""
+"""Seconds for those that are cut off silently: Erlang has to miss its ticks (NET_TICK_SECONDS)."""
 
 
 @pytest.fixture(scope="module")
@@ -40,17 +40,17 @@ def flow(brokers: BrokerCluster) -> Iterator[Flow]:
 
 
 def test_the_brokers_restart_one_at_a_time(flow: Flow, brokers: BrokerCluster) -> None:
-    flow.starts()
+    flow.start()
     for member in brokers.members:
         brokers.settle()
         leads = brokers.leader(flow.harness.queue) is member
         member.kill() if leads else member.stop()
         try:
-            flow.recovers(within=ELECTED_WITHIN)
+            flow.wait_for_recovery(within=ELECTED_WITHIN)
         finally:
             member.start()  # The next tests need all three.
     brokers.settle()
-    flow.ends()
+    flow.stop_and_verify()
 
 
 def test_a_broker_with_a_producer_is_partitioned_from_its_peers(
@@ -62,24 +62,24 @@ def test_a_broker_with_a_producer_is_partitioned_from_its_peers(
     producer = flow.produce()
     theirs = brokers.at(producer.wait_for("connected")["broker"])
     producer.wait_for("confirmed")
-    with brokers.cables.pulled(theirs.name, "cluster"):
-        flow.recovers(within=NOTICED_WITHIN)
+    with brokers.namespaces.pulled(theirs.name, "cluster"):
+        flow.wait_for_recovery(within=NOTICED_WITHIN)
         producer.wait_for("disconnected", reason="confirm_timeout")
     brokers.settle()
-    flow.recovers(within=ELECTED_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=ELECTED_WITHIN)
+    flow.stop_and_verify()
 
 
 def test_workers_are_cut_off_from_their_broker(flow: Flow, brokers: BrokerCluster) -> None:
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     for worker in (producer, consumer):
         before = worker.find("connected")
         theirs = brokers.at(before[-1]["broker"])
-        with brokers.cables.pulled(theirs.name, "clients"):
+        with brokers.namespaces.pulled(theirs.name, "clients"):
             worker.until(
                 lambda worker=worker, before=before: len(worker.find("connected")) > len(before),
                 "another broker",
             )
             assert brokers.at(worker.find("connected")[-1]["broker"]) is not theirs
-    flow.recovers(within=ELECTED_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=ELECTED_WITHIN)
+    flow.stop_and_verify()

@@ -19,14 +19,14 @@ def test_the_password_is_rotated(flow: Flow, tmp_path: Path) -> None:
         "url": f"amqp://{user}@127.0.0.1:{broker.amqp_port}",
         "secrets_dir": tmp_path,
     }
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     broker.add_user(user, "second")
     broker.disconnect(user)
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="refused")
     file.write_text("second")
-    flow.recovers(within=10.0)
-    flow.ends()
+    flow.wait_for_recovery(within=10.0)
+    flow.stop_and_verify()
     broker.delete_user(user)
     assert "second" not in str(producer.lines + consumer.lines)
 
@@ -35,7 +35,7 @@ def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> 
     broker, file = flow.harness.broker, tmp_path / "MQ_URL"
     file.write_text(broker.url())
     flow.settings["secrets_dir"] = tmp_path
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     file.write_text("amqp://guest:s3cret@127.0.0.1/a/b")
     broker.disconnect()
     for worker in (producer, consumer):
@@ -43,5 +43,5 @@ def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> 
         assert "the virtual host contains a slash" in spoilt["detail"]
         assert "s3cret" not in str(worker.lines)
     file.write_text(broker.url())
-    flow.recovers(within=10.0)
-    flow.ends()
+    flow.wait_for_recovery(within=10.0)
+    flow.stop_and_verify()

@@ -25,20 +25,20 @@ def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
     flow.settings["reconnect_wait"] = 0.05
     port = flow.harness.broker.amqp_port
     with (
-        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.pass_on(port)) as one,
-        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.pass_on(port)) as two,
+        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.forward_to(port)) as one,
+        FakeBroker(*scripts(invalid_frames.LOGIN), lambda peer: peer.forward_to(port)) as two,
     ):
         producer, consumer = flow.produce(url=one.url), flow.consume(url=two.url)
         before = {worker: memory(worker) for worker in (producer, consumer)}
         for worker, fake_broker in ((producer, one), (consumer, two)):
             wrongs = len(fake_broker.scripts) - 1
             worker.until(lambda: fake_broker.done >= wrongs, "an end of all conversations")  # noqa: B023
-        flow.recovers(within=10.0)
+        flow.wait_for_recovery(within=10.0)
         for worker in (producer, consumer):
             assert memory(worker) - before[worker] < MAY_GROW
             assert not worker.find("crashed")
         assert len(producer.find("disconnected")) >= len(one.scripts) - 1
-        flow.ends()
+        flow.stop_and_verify()
 
 
 def scripts(named: Mapping[str, Script]) -> list[Script]:
@@ -60,7 +60,7 @@ def hanging_up(script: Script) -> Script:
 def staying(script: Script) -> Script:
     def then_stay(peer: Conversation) -> None:
         script(peer)
-        peer.stay()
+        peer.stay_silent()
 
     return then_stay
 

@@ -14,63 +14,63 @@ BACK_WITHIN = 10.0
 
 
 def test_the_network_goes_down_and_comes_back(flow: Flow, proxy: FaultProxy) -> None:
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     proxy.down()
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="connection_lost")
         worker.wait_for("disconnected", reason="unreachable")
     proxy.up()
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()
 
 
 def test_connections_are_reset_with_the_window_full(flow: Flow, proxy: FaultProxy) -> None:
-    producer, _ = flow.starts(rate=0, max_unconfirmed=20)
+    producer, _ = flow.start(rate=0, max_unconfirmed=20)
     for _ in range(3):
         before = producer.sent
         proxy.cut()
         producer.until(lambda before=before: producer.sent > before + 100, "a new connection")
     proxy.cut()
-    flow.recovers(within=BACK_WITHIN)
+    flow.wait_for_recovery(within=BACK_WITHIN)
     assert producer.metric("republished_total") > 0
-    flow.ends()
+    flow.stop_and_verify()
 
 
 @pytest.mark.parametrize("way", ["to_broker", "from_broker"])
 def test_the_network_is_a_black_hole(flow: Flow, proxy: FaultProxy, way: str) -> None:
-    producer, consumer = flow.starts(confirm_timeout=2)
+    producer, consumer = flow.start(confirm_timeout=2)
     with proxy.black_hole(getattr(proxy, way)):
         # A broker that hears no heartbeats may hang up before the missing confirm is noticed.
         lost = producer.wait_for("disconnected")
         assert lost["reason"] in {"confirm_timeout", "connection_lost"}
         for worker in (producer, consumer):
             worker.wait_for("disconnected", reason="connect_timeout")
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()
 
 
 def test_a_connection_hangs_but_new_ones_work(flow: Flow, proxy: FaultProxy) -> None:
-    producer, _ = flow.starts(confirm_timeout=1)
+    producer, _ = flow.start(confirm_timeout=1)
     proxy.silence()
-    flow.recovers(within=1 + BACK_WITHIN)
+    flow.wait_for_recovery(within=1 + BACK_WITHIN)
     producer.wait_for("disconnected", reason="confirm_timeout")
     assert proxy.hung_up.wait(2), "the socket of the dead connection was never closed"
-    flow.ends()
+    flow.stop_and_verify()
 
 
 def test_the_network_is_slower_than_the_producer(flow: Flow, proxy: FaultProxy) -> None:
-    producer, consumer = flow.starts(rate=0, max_unconfirmed=500, confirm_timeout=60)
+    producer, consumer = flow.start(rate=0, max_unconfirmed=500, confirm_timeout=60)
     proxy.to_broker.bytes_per_second = proxy.from_broker.bytes_per_second = 200_000
-    flow.recovers(within=15.0)
+    flow.wait_for_recovery(within=15.0)
     proxy.to_broker.bytes_per_second = proxy.from_broker.bytes_per_second = None
     for worker in (producer, consumer):
         assert not worker.find("disconnected")
-    flow.ends()
+    flow.stop_and_verify()
     assert flow.duplicates == 0
 
 
 def test_every_connection_is_cut_in_the_middle_of_a_frame(flow: Flow, proxy: FaultProxy) -> None:
-    workers = flow.starts()
+    workers = flow.start()
     producer, _ = workers
     proxy.to_broker.cut_after = proxy.from_broker.cut_after = 20_011
     before = producer.sent
@@ -79,5 +79,5 @@ def test_every_connection_is_cut_in_the_middle_of_a_frame(flow: Flow, proxy: Fau
     for worker in workers:
         assert worker.find("disconnected", reason="connection_lost")
     proxy.to_broker.cut_after = proxy.from_broker.cut_after = None
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()

@@ -40,7 +40,7 @@ def nothing_on_its_way(
 
 
 def test_the_queue_is_deleted(flow: Flow) -> None:
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     with nothing_on_its_way(flow, producer, consumer):
         flow.harness.broker.delete(flow.harness.queue)
         consumer.wait_for("disconnected", reason="cancelled")
@@ -49,9 +49,9 @@ def test_the_queue_is_deleted(flow: Flow) -> None:
     assert producer.ask("/readyz") == (503, "messages reach no queue\n")
     assert producer.metric("returned_total") > 0
     flow.harness.declare()
-    flow.recovers(within=BACK_WITHIN)
+    flow.wait_for_recovery(within=BACK_WITHIN)
     producer.wait_for("released")
-    flow.ends()
+    flow.stop_and_verify()
 
 
 @pytest.fixture
@@ -72,11 +72,11 @@ def make(harness: WorkerHarness, vhost: str) -> None:
 
 
 def test_the_virtual_host_is_removed(flow: Flow, vhost: str) -> None:
-    producer, consumer = flow.starts()
+    producer, consumer = flow.start()
     with nothing_on_its_way(flow, producer, consumer):
         flow.harness.broker.delete_vhost(vhost)
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="refused")
     make(flow.harness, vhost)
-    flow.recovers(within=BACK_WITHIN)
-    flow.ends()
+    flow.wait_for_recovery(within=BACK_WITHIN)
+    flow.stop_and_verify()

@@ -18,7 +18,7 @@ HELD_S = 13
 
 def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
     # Shorter than the alarm: a producer that is held back must not take that for a dead peer.
-    producer, consumer = flow.starts(confirm_timeout=1)
+    producer, consumer = flow.start(confirm_timeout=1)
     flow.harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:
         producer.wait_for("blocked")
@@ -40,9 +40,9 @@ def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
         flow.harness.broker.ctl("set_vm_memory_high_watermark", "0.6")
     assert stopped.exit_code() == 0
     assert len(stopped.confirmed) == 3
-    flow.recovers(within=BACK_WITHIN)
+    flow.wait_for_recovery(within=BACK_WITHIN)
     producer.until(lambda: producer.ask("/readyz") == (200, "ok\n"), "readiness")
     for worker in (producer, consumer):
         assert not worker.find("disconnected")
-    flow.ends()
+    flow.stop_and_verify()
     assert flow.duplicates == 0

@@ -24,18 +24,18 @@ def test_a_consumer_is_killed_in_a_handler(flow: Flow) -> None:
     killed.signal(signal.SIGKILL)
     killed.exit_code()
     second = flow.consume()
-    flow.recovers(within=START_WITHIN)
+    flow.wait_for_recovery(within=START_WITHIN)
     assert sum(line["redelivered"] for line in second.find("handled")) >= 10
-    flow.ends(killed=(killed,))
+    flow.stop_and_verify(killed=(killed,))
 
 
 def test_a_producer_is_killed(flow: Flow) -> None:
-    killed, _ = flow.starts(max_unconfirmed=500, rate=2000)
+    killed, _ = flow.start(max_unconfirmed=500, rate=2000)
     killed.signal(signal.SIGKILL)
     killed.exit_code()
     flow.produce()
-    flow.recovers(within=START_WITHIN)
-    flow.ends(killed=(killed,))
+    flow.wait_for_recovery(within=START_WITHIN)
+    flow.stop_and_verify(killed=(killed,))
 
 
 def poison(instance: str, count: int) -> set[str]:
@@ -51,7 +51,7 @@ def test_poison_messages_arrive_with_a_high_prefetch(flow: Flow) -> None:
     consumer.until(
         lambda: flow.harness.broker.depth(flow.harness.dead) == len(spoilt), "dead letters"
     )
-    flow.ends(killed=(producer,), poison=spoilt)
+    flow.stop_and_verify(killed=(producer,), poison=spoilt)
     assert len(consumer.handled) == 36
     assert len(consumer.find("failed")) == (RETRIES + 1) * len(spoilt)
 
@@ -72,5 +72,5 @@ def test_messages_crash_their_consumer_with_a_high_prefetch(flow: Flow) -> None:
             break
         assert len(flow.consumers) <= 6 * len(spoilt), "it is killed without an end"
     worker.wait_for("connected")
-    flow.ends(killed=(producer, *flow.consumers[:-1]), poison=spoilt)
+    flow.stop_and_verify(killed=(producer, *flow.consumers[:-1]), poison=spoilt)
     assert len(flow.handled()) == 18
