@@ -39,9 +39,9 @@ CANCELLED = (
 
 def may_be_poison(message: Message) -> bool:
     """Return True if the message's delivery count is high. Only quorum queues keep that count."""
-    return (
-        message.redelivered and read_count(message.headers, DELIVERY_COUNT) >= POISON_DELIVERY_COUNT
-    )
+    if not message.redelivered:
+        return False
+    return read_count(message.headers, DELIVERY_COUNT) >= POISON_DELIVERY_COUNT
 
 
 class Consumer(Role, ABC):
@@ -303,11 +303,8 @@ class Consumer(Role, ABC):
     def _collect(self) -> None:
         failed_batch = []
         for outcome in self._runner.collect():
-            if (
-                outcome.failure
-                and outcome.failure.is_shared
-                and self._must_settle(outcome.delivery)
-            ):
+            has_batch_failed = outcome.failure and outcome.failure.is_shared
+            if has_batch_failed and self._must_settle(outcome.delivery):
                 failed_batch.append(outcome)
                 continue
 

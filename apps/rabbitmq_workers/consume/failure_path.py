@@ -152,9 +152,8 @@ class FailurePath:
         if self._spec.queue.endswith(DEAD_SUFFIX):
             # A dead-letter queue has no dead-letter queue of its own, so a reject would drop the
             # message.
-            self._scheduler.retry(
-                delivery, ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
-            )
+            attempt = ScheduledAttempt(delivery.attempt + 1, time() + KEEP_SECONDS)
+            self._scheduler.retry(delivery, attempt)
             logs.event("kept", logging.WARNING, **fields, retry=f"in {KEEP_SECONDS} s")
             return
 

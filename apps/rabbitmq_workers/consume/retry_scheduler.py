@@ -97,9 +97,8 @@ class RetryScheduler:
 
     def import_attempts(self, attempts: Mapping[str, tuple[int, float]]) -> None:
         """Restore the attempts that `export_attempts` returned before a restart."""
-        self._attempts.update(
-            (key, ScheduledAttempt(*attempt)) for key, attempt in attempts.items()
-        )
+        for key, attempt in attempts.items():
+            self._attempts[key] = ScheduledAttempt(*attempt)
 
     def retry(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         """Make a failed message wait for its next attempt."""

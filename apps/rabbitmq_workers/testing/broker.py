@@ -353,7 +353,7 @@ class MemoryBroker:
 
         has_async_handlers = any(spec.is_async for spec in self._app.consumers.values())
         with self._create_caller() as caller:
-            caller.run(partial(self._take_turn, work, caller), has_async_handlers)
+            caller.run(partial(self._run_exclusively, work, caller), has_async_handlers)
 
     async def _run_async(self, work: Work) -> None:
         """Do the work, running async handlers on this event loop."""
@@ -362,15 +362,15 @@ class MemoryBroker:
             raise RuntimeError(NEEDS_ASYNC)
 
         with self._create_caller() as caller:
-            async with self._loop.turn:
-                await caller.run_async(partial(self._take_turn, work, caller))
+            async with self._loop.lock:
+                await caller.run_async(partial(self._run_exclusively, work, caller))
 
     def _create_caller(self) -> Caller:
         if is_in_handler.get():
             raise RuntimeError("a handler can't wait for other handlers; let it call publish()")
         return Caller(self._loop, self._context, self._timeout, raise_errors=self._raise_errors)
 
-    def _take_turn(self, work: Work, caller: Caller) -> None:
+    def _run_exclusively(self, work: Work, caller: Caller) -> None:
         with self._busy:
             try:
                 work(caller)

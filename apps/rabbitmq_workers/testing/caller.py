@@ -31,7 +31,7 @@ class BorrowedLoop(EventLoop):
     def __init__(self) -> None:
         super().__init__()
         self._loop = asyncio.get_running_loop()
-        self.turn = asyncio.Lock()
+        self.lock = asyncio.Lock()
         """Concurrent tasks wait on this lock, so that they block no thread that a handler needs."""
 
     @property
