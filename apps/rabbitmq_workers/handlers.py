@@ -167,7 +167,7 @@ def is_async(handler: Callable[..., Any]) -> bool:
 def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     """Return True if a parameter's annotation or name suggests messages."""
     if parameter.annotation is not parameter.empty:
-        with suppress(ConfigError):  # It may name what only type checkers import.
+        with suppress(ConfigError):  # The annotation may be importable only by type checkers.
             annotation = resolve_annotation(function, parameter)
             return Message in (annotation, *get_args(annotation))
     return parameter.name in ("message", "messages")

@@ -32,7 +32,7 @@ MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", 
 WEEKDAYS = ("sun", "mon", "tue", "wed", "thu", "fri", "sat")
 LONGEST_MONTHS = (31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31)
 HORIZON = timedelta(days=5 * 366)
-"""Kubernetes looks no further for the next run."""
+"""How far ahead to search for the next run, which is as far as Kubernetes does."""
 
 
 class Allowed(NamedTuple):

@@ -36,7 +36,7 @@ SECRET_FILE_FIELDS = ("url", "username", "password")
 
 Model = TypeVar("Model", bound=BaseModel)
 File = Annotated[Path, AfterValidator(Path.absolute)]
-"""Absolute, since a handler's module may change the working directory."""
+"""A path that is made absolute, since a handler's module may change the working directory."""
 
 
 class ConnectionSettings(BaseModel):

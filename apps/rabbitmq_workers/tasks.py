@@ -41,7 +41,7 @@ Returned = TypeVar("Returned")
 
 NAMED = (Parameter.POSITIONAL_OR_KEYWORD, Parameter.KEYWORD_ONLY)
 SIMPLE_TYPES = (bool, int, float, str)
-"""A default of such a type makes an annotation unnecessary."""
+"""A task's parameter needs no annotation if its default has one of these types."""
 
 
 class TaskSpec(HandlerSpec):

@@ -107,7 +107,7 @@ class FakeSession(Session):
 
 
 class FakeChannel:
-    """The base of the fake queue. It outlives its sessions."""
+    """A channel that does nothing, which `Queue` extends. It outlives its sessions."""
 
     is_open = True
 

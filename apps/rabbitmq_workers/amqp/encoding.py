@@ -31,9 +31,9 @@ TEXT, JSON, BINARY = "text/plain", "application/json", "application/octet-stream
 FRAME_RESERVE = 2048
 """Bytes of a frame to leave for the other properties, and for what the broker adds."""
 MAX_HEADERS_BYTES = spec.FRAME_MAX_SIZE - FRAME_RESERVE
-"""Bytes: all properties have to fit into one frame, and headers are the only large ones."""
+"""The size limit of the headers. All properties must fit into one frame."""
 MAX_EXPIRATION = (2**32 - 1) // 1000
-"""Seconds; RabbitMQ's limit."""
+"""The longest expiration that RabbitMQ accepts, in seconds."""
 MAX_PRIORITY = 255
 MAX_TIMESTAMP = 2**63 - 1
 PERSISTENT, TRANSIENT = spec.PERSISTENT_DELIVERY_MODE, spec.TRANSIENT_DELIVERY_MODE

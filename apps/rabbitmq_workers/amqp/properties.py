@@ -119,7 +119,7 @@ def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
     copy = VerbatimProperties(encoded)
     copy.drop_headers(*headers.COUNTS)
 
-    if "CC" in copy.raw_headers:  # These queues would get the message a second time.
+    if "CC" in copy.raw_headers:  # With CC, those queues would get the copy as well.
         copy.raw_headers[headers.ORIGINAL_CC] = copy.raw_headers.pop("CC")
     return copy
 

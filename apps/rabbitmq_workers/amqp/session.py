@@ -37,7 +37,7 @@ class Role:
     """What a worker does in each session. All methods run on the I/O thread."""
 
     queue = ""
-    """The queue that must exist before it begins, if it needs one."""
+    """The queue that must exist before `begin` is called; empty if the role needs none."""
 
     @property
     def in_flight(self) -> int:

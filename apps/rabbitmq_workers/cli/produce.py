@@ -37,7 +37,7 @@ from rabbitmq_workers.telemetry.metrics import (
 VARIABLE = "MQ_SOURCE"
 COUNTER = "counter"
 MAX_LAG = 1.0
-"""Seconds of lag to catch up on. More would cause a burst."""
+"""The most seconds of lag that the producer catches up on. More would cause a burst."""
 WINDOWS_PER_LIST = 10
 """The most that the `counter` source yields at once, as a multiple of MQ_MAX_UNCONFIRMED.
 

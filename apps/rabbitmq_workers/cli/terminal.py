@@ -23,7 +23,7 @@ from rabbitmq_workers.telemetry import logs
 STOP_SIGNALS = [
     getattr(signal, name) for name in ("SIGINT", "SIGTERM", "SIGHUP") if hasattr(signal, name)
 ]
-"""Windows has no SIGHUP."""
+"""The signals that stop a command. Windows has no SIGHUP."""
 
 
 def positive(kind: type[float]) -> Callable[[str], float]:

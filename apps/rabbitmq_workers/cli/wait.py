@@ -13,7 +13,7 @@ from rabbitmq_workers.telemetry.metrics import Metrics
 
 TIMEOUT_SECONDS = 120.0
 MAX_BACKOFF_SECONDS = 3.0
-"""Shorter than a worker's, because a rollout is waiting."""
+"""The longest wait between connection attempts. It is short, because a rollout is waiting."""
 
 
 class Waiter(Role):

@@ -52,7 +52,7 @@ class OpenTags:
 
 
 ACK_SHARE = 10
-"""Acks are batched: one per tenth of the prefetch, or sooner when idle or at a tick."""
+"""Acks are sent in batches of a tenth of the prefetch, or sooner when idle or at a tick."""
 
 
 class Acks:

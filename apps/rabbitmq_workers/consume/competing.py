@@ -113,7 +113,8 @@ class CompetingConsumer(Consumer):
         if is_starved and self.scheduler.needs_resubscribe():
             self._subscription.start(session, self._subscription.prefetch)
         elif self.scheduler.held and not self._runner.in_flight:
-            self._prefetch.adjust(session)  # A message that waits here may fill a prefetch of one.
+            # With a prefetch of 1, a single message that waits in this worker blocks all others.
+            self._prefetch.adjust(session)
 
     def _remove_unstarted(self) -> list[Delivery]:
         waiting = [*super()._remove_unstarted(), *self._to_isolate]

@@ -162,7 +162,7 @@ class Consumer(Role, ABC):
     def _dispatch(self) -> None:
         """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
         if self._subscription.is_replacing:
-            return  # An ack would make the broker deliver to the subscription that is ending.
+            return  # Wait: an ack now would make the broker deliver more to the old subscription.
 
         while self._backlog:
             limit = self._reserve(self._options["batch"])

@@ -11,7 +11,10 @@ from rabbitmq_workers.message import Message, Result
 
 
 class Delivery(NamedTuple):
-    """A message as it arrived. Handlers may change `message`, so copies use the other fields."""
+    """A message as it arrived.
+
+    A handler may modify `message`, so retries and dead letters are built from the other fields.
+    """
 
     session: object
     """The session that it arrived on. Only compared by identity, to recognize stale deliveries."""

@@ -29,7 +29,7 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
 LONGEST_TRACEBACK = 16 * 1024
-"""Bytes."""
+"""The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
 """How long a message of NAME.dead waits for another attempt, once its retries have ended."""
 CONSUMER_TIMED_OUT = (

@@ -74,7 +74,7 @@ class RestartState(NamedTuple):
     listener: int
     """The health server's socket. It stays open, so that no probe is refused."""
     counts: dict[str, float]
-    """The counters, whose last increase may not have been scraped."""
+    """The metrics' counters, carried over since their last increase may not have been scraped."""
     attempts: dict[str, dict[str, tuple[int, float]]]
     """The result of `RetryScheduler.export_attempts`, by queue."""
 

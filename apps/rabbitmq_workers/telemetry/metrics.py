@@ -135,7 +135,7 @@ class PublishMetrics:
 
 
 PUBLISH_METRICS = PublishMetrics()
-"""In the default registry, so that a web app or a handler's process exports them too."""
+"""Registered in the default registry, so that a web app or a handler's process exports them too."""
 
 
 class ProducerMetrics(Metrics):

@@ -119,7 +119,7 @@ class MemoryBroker:
 
         self._loop = EventLoop()
         self._context = copy_context()
-        """Handlers see the context variables of the block's start, not those of a publisher."""
+        """Handlers get the context variables from the start of the `with` block."""
         self._stack: ExitStack | None = None
         self._busy = Lock()
         """Held while handlers run. Calls from several threads or tasks take turns."""

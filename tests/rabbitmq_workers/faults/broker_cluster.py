@@ -63,7 +63,7 @@ class Member(Broker):
         cookie.chmod(0o400)
         self._node.environment |= {
             "ERL_EPMD_ADDRESS": self._namespaces.address(self.name, "cluster"),
-            "ERL_EPMD_PORT": "4369",  # Erlang expects the same one on every host.
+            "ERL_EPMD_PORT": "4369",  # Erlang expects the same port on every host.
             "RABBITMQ_NODENAME": self.node,
             "RABBITMQ_USE_LONGNAME": "true",
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": ERLANG_FLAGS,

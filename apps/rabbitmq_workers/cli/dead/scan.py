@@ -38,7 +38,10 @@ RETURN_TIMEOUT_SECONDS = 3.0
 """How long the queue may take to count returned messages again."""
 POLL_SECONDS = 0.02
 NACKS_AT_ONCE = 8
-"""With over 32 commands pending for a quorum queue, the broker sends the rest in any order."""
+"""How many nacks to send before waiting for the queue to apply them.
+
+With over 32 commands pending for a quorum queue, the broker sends the rest in any order.
+"""
 PROGRESS_SECONDS = 5.0
 
 
@@ -183,7 +186,7 @@ class Scan:
         ready = self._count_ready()
         expected = ready + sum(map(len, self._held))
 
-        # One nack for all would mix up the batches.
+        # Nack batch by batch: a single nack for all of them would lose their order.
         for number, tags in enumerate(filter(None, self._held), start=1):
             # Unsubscribe last, so that other scans can see this one until it ends.
             if tags is self._held[-1]:

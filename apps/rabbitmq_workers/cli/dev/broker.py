@@ -32,7 +32,7 @@ URL = "amqp://guest:guest@127.0.0.1:{port}/"
 DEFAULT_URL = URL.format(port=AMQP_PORT)
 POLL_SECONDS = 0.2
 START_TIMEOUT_SECONDS = 900.0
-"""Includes the first download."""
+"""How long the broker may take to start, including its first download."""
 STOP_TIMEOUT_SECONDS = 10.0
 LAST_LINES = 5
 

@@ -91,7 +91,7 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
         why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
         raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
 
-    libraries = imports.libraries()  # Before we import more of our own.
+    libraries = imports.libraries()  # Before this command imports more modules itself.
     output = os.fstat(sys.stdout.fileno())
     code = bundle.collect(Path.cwd(), arguments.include, output, imports.files())
     print(*map(logs.printable, code.report()), sep="\n", file=sys.stderr)

@@ -52,7 +52,7 @@ def copy_dependencies(folder: Path) -> tuple[str, list[str]]:
     lines = [f"# From {PYPROJECT}"]
     warnings = []
     for requirement in requirements:
-        if canonicalize_name(requirement.name) == OUR_NAME:  # The pod has it.
+        if canonicalize_name(requirement.name) == OUR_NAME:  # Pods already have it installed.
             requirement.url = None
         warnings += check_line(f"{PYPROJECT}: {requirement.name}", str(requirement))
         lines.append(str(requirement))
@@ -116,7 +116,7 @@ def _read_dependencies(folder: Path) -> list[Requirement]:
     for index, line in enumerate(_read(folder, "project.dependencies", [])):
         try:
             requirements.append(Requirement(line))
-        except (InvalidRequirement, TypeError):  # Its text may hold a password.
+        except (InvalidRequirement, TypeError):  # Don't quote the line: it may hold a password.
             raise ConfigError(
                 f"{PYPROJECT}: project.dependencies[{index}] is invalid; expected one such as"
                 " 'httpx>=0.28'"

@@ -94,7 +94,7 @@ class Runner(ABC):
 
     @property
     def processes(self) -> Sequence[Collector]:
-        """The processes that run its handlers, other than this one."""
+        """The child processes that run handlers, as sources of users' metrics."""
         return []
 
     @property

@@ -128,7 +128,7 @@ class Process:
 
     @property
     def has_lost_lifespan(self) -> bool:
-        """True if a child's lifespan has failed. A new child would only use up retries."""
+        """True if a child's lifespan has failed. The worker then exits, to spare the retries."""
         return self._has_lost_lifespan or self._child.poll() == LIFESPAN_FAILED
 
     def wait_until_ready(self) -> None:
