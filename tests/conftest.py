@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 pytest_plugins = ["pytester"]
 # pytest-xdist sets these variables in its workers.
-WORKERS = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_XDIST_TESTRUNUID")
+XDIST_VARIABLES = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_XDIST_TESTRUNUID")
 # Contains no tests, and pytest would import its package as `workers`.
 collect_ignore = ["benchmarks"]
 
@@ -95,10 +95,10 @@ def pytest_collection() -> Generator[None, object, object]:
 
 
 @pytest.fixture(scope="session", autouse=True)
-def _a_pytest_of_a_test_is_a_first_one() -> Iterator[None]:
+def _hide_xdist_from_nested_runs() -> Iterator[None]:
     """Isolate nested pytest runs, so that they report normally."""
     with pytest.MonkeyPatch.context() as patch:
-        for name in WORKERS:
+        for name in XDIST_VARIABLES:
             patch.delenv(name, raising=False)
         yield
 

@@ -19,7 +19,9 @@ def test_deprecation_in_our_code_is_an_error(module: str, category: type[Warning
 
 
 @each_category
-def test_only_a_deprecation_is_no_error_in_a_dependency(category: type[Warning]) -> None:
+def test_warning_in_a_dependency_is_an_error_unless_it_is_a_deprecation(
+    category: type[Warning],
+) -> None:
     warn_in("kr8s._api", category)
 
     with pytest.raises(ResourceWarning):

@@ -25,8 +25,13 @@ from devcluster.release.watch import COMPONENT, Watch, name
 from tests.cluster.support import addons
 from tests.cluster.support.node_logs import following
 from tests.cluster.support.nodes import private_cluster
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
-from tests.cluster.support.releases import create_target, sizes, wait_for, worker_image
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
+from tests.cluster.support.releases import (
+    count_ready_pods,
+    create_target,
+    wait_for,
+    worker_image_values,
+)
 
 NAME = "sizing"
 WINDOW_S = 15
@@ -63,8 +68,8 @@ PROGRAMS = {"broker": b"beam.smp", "producer": b"\0produce", "consumer": b"worke
 class Bench:
     """A release, and what its workers log."""
 
-    def __init__(self, operator: Operator) -> None:
-        self.operator = operator
+    def __init__(self, client: ReleaseClient) -> None:
+        self.client = client
         self.ledger = Ledger()
         self.by_pod: defaultdict[str, Ledger] = defaultdict(Ledger)
 
@@ -76,9 +81,9 @@ class Bench:
 
     def deploy(self, values: Mapping[str, Any]) -> None:
         """Install or upgrade to BASE and these values."""
-        image = f"--values={worker_image(self.operator.target.cluster)}"
+        image = f"--values={worker_image_values(self.client.target.cluster)}"
         given = f"--set-json={json.dumps(merge(BASE, values))}"
-        self.operator.helm("upgrade", CHART, "--install", image, given, *WAIT_OPTIONS)
+        self.client.helm("upgrade", CHART, "--install", image, given, *WAIT_OPTIONS)
 
     def backlog(self) -> int:
         """Return how many confirmed messages are not handled yet."""
@@ -86,7 +91,7 @@ class Bench:
 
     def consumers(self) -> int:
         """Return how many pods of the default consumer are ready."""
-        return sizes(Watch(self.operator.target))["consumer"]
+        return count_ready_pods(Watch(self.client.target))["consumer"]
 
     def window(self) -> dict[str, float]:
         """Return messages a second, and each program's CPU seconds a second, over WINDOW_S."""
@@ -118,7 +123,7 @@ def measure_shares(bench: Bench) -> list[int]:
     """Return the messages of each of four consumers that could handle twice as many."""
     bench.deploy({"producer": {"rate": 100}, "consumer": {"replicas": 4}})
     wait_for(lambda: bench.backlog() <= 0)
-    pods = Watch(bench.operator.target).pods(f"{COMPONENT}=consumer")
+    pods = Watch(bench.client.target).pods(f"{COMPONENT}=consumer")
     ledgers = [bench.by_pod[f"{name(pod)}/consumer"] for pod in pods]
     before = [ledger.handled() for ledger in ledgers]
     time.sleep(2 * WINDOW_S)
@@ -139,15 +144,15 @@ def measure_autoscaling(bench: Bench) -> dict[str, int]:
     idle = {"producer": {"rate": 300, "replicas": 0}, "consumer": {"autoscaling": KEDA}}
     bench.deploy(idle)
     wait_for(lambda: bench.backlog() <= 0 and bench.consumers() == 1)
-    producer = bench.operator.resource("deployment", "producer")
+    producer = bench.client.resource("deployment", "producer")
 
-    bench.operator.kubectl("scale", producer, "--replicas=1")
+    bench.client.kubectl("scale", producer, "--replicas=1")
     began = time.monotonic()
     wait_for(lambda: bench.consumers() == MOST_CONSUMERS)
     out_s, backlog = time.monotonic() - began, bench.backlog()
     time.sleep(max(0, BURST_S - out_s))
 
-    bench.operator.kubectl("scale", producer, "--replicas=0")
+    bench.client.kubectl("scale", producer, "--replicas=0")
     stopped = time.monotonic()
     wait_for(lambda: bench.consumers() == 1)
     in_s = time.monotonic() - stopped
@@ -186,7 +191,7 @@ def main() -> None:
     """Measure everything on a cluster of its own."""
     figures: dict[str, Any] = {"cores": os.cpu_count(), "throughput": []}
     with private_cluster(NAME) as cluster:
-        bench = Bench(Operator(create_target(cluster, NAME)))
+        bench = Bench(ReleaseClient(create_target(cluster, NAME)))
         with following(cluster.layout, NAME, ["producer*", "consumer*"], bench.record):
             figures["shares"] = measure_shares(bench)
             figures["consumers"] = measure_consumers(bench)

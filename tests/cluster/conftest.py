@@ -17,15 +17,15 @@ from devcluster.engines.node.engine import NodeEngine
 from devcluster.host.cache import cache_dir, locked
 from devcluster.host.debian import install_missing
 from tests.cluster.support import addons
-from tests.cluster.support.nodes import named, start_nodes
+from tests.cluster.support.nodes import select_cluster, start_nodes
 from tests.support import schedule
 
 REPOSITORY = Path(__file__).parents[2]
 # Use different names to isolate two runs on one machine. A run deletes the cluster of this name.
 CLUSTER_NAME = os.environ.get("TEST_CLUSTER", "tests")
 # Locks: one held by each user of the cluster, one while checking for other users.
-USERS = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
-TURN = USERS.with_suffix(".turn")
+USERS_LOCK = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
+SETUP_LOCK = USERS_LOCK.with_suffix(".turn")
 # With an empty cache, a module's first test waits for KEDA or another add-on to build.
 BUILD_TIMEOUT_SECONDS = 3600
 
@@ -39,53 +39,57 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 def pytest_collection_finish(session: pytest.Session) -> None:
     """Let `--failed-first` move only whole groups here, whose tests are steps on one release."""
     starts: dict[str, int] = {}
-    turns = {}
+    positions = {}
     for number, item in enumerate(session.items):
         if item.path.is_relative_to(Path(__file__).parent):
             start = starts.setdefault(schedule.group(item), number)
-            turns[item] = start, item.path, item.location[1] or 0
+            positions[item] = start, item.path, item.location[1] or 0
         else:
-            turns[item] = number, item.path, 0
-    session.items.sort(key=turns.__getitem__)
+            positions[item] = number, item.path, 0
+    session.items.sort(key=positions.__getitem__)
 
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[NodeCluster]:
     """Provide three nodes with the chart's images, shared by the processes of a run."""
-    with _users() as used:
-        with locked(TURN), named(CLUSTER_NAME) as layout:
-            if _alone(used):
+    with _open_users_lock() as users_lock:
+        with locked(SETUP_LOCK), select_cluster(CLUSTER_NAME) as layout:
+            if _is_only_user(users_lock):
                 NodeEngine().stop()  # A killed run leaves it behind.
                 addons.network_policies(start_nodes())
-            fcntl.flock(used, fcntl.LOCK_SH)
+            fcntl.flock(users_lock, fcntl.LOCK_SH)
         yield NodeCluster(layout)
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_sessionfinish() -> None:
     """Remove the cluster after its last user, even if xdist's workers were interrupted."""
-    with locked(TURN), named(CLUSTER_NAME) as layout, _users() as used:
-        if layout.folder.exists() and _alone(used):
+    with (
+        locked(SETUP_LOCK),
+        select_cluster(CLUSTER_NAME) as layout,
+        _open_users_lock() as users_lock,
+    ):
+        if layout.folder.exists() and _is_only_user(users_lock):
             NodeEngine().stop()
 
 
 @contextmanager
-def _users() -> Iterator[IO[str]]:
-    USERS.parent.mkdir(parents=True, exist_ok=True)
-    with USERS.open("a") as used:
-        yield used
+def _open_users_lock() -> Iterator[IO[str]]:
+    USERS_LOCK.parent.mkdir(parents=True, exist_ok=True)
+    with USERS_LOCK.open("a") as users_lock:
+        yield users_lock
 
 
-def _alone(used: IO[str]) -> bool:
+def _is_only_user(users_lock: IO[str]) -> bool:
     """Try to lock the cluster exclusively, and return whether that worked."""
     try:
-        fcntl.flock(used, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(users_lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         return False
     return True
 
 
-def traces(name: str) -> list[str]:
+def find_leftovers(name: str) -> list[str]:
     """Return what is left of a cluster: processes, mounts, namespaces, cgroups and folders."""
     folder = cache_dir() / "clusters" / name / "node"
     install_missing("ps")

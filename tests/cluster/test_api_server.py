@@ -21,8 +21,8 @@ from devcluster.engines.node.api import Api
 from devcluster.engines.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.drills.runbooks import BROKER, OnCall
-from tests.cluster.support.operators import Operator
-from tests.cluster.support.releases import BROKERS, create_target, end, helm
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import BROKERS, create_target, delete_namespace, helm
 from tests.docs.commands import shell_lines
 from tests.docs.guide import read_page
 from tests.support.command_line import CHARTPROOF
@@ -155,50 +155,50 @@ LEFT_TO_THE_SERVER = [
 
 
 @pytest.fixture(scope="module", params=["helm3", "helm4"])
-def operator(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[Operator]:
+def client(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[ReleaseClient]:
     """Provide a release of our chart."""
     target = create_target(cluster, f"refused-{request.param}")
-    operator = Operator(target, HELM3 if request.param == "helm3" else HELM4)
-    operator.helm("install", CHART, *WITHOUT_PODS)
-    yield operator
-    end(target)
+    client = ReleaseClient(target, HELM3 if request.param == "helm3" else HELM4)
+    client.helm("install", CHART, *WITHOUT_PODS)
+    yield client
+    delete_namespace(target)
 
 
 @pytest.mark.needs("helm3")
 @pytest.mark.parametrize(("sets", "error"), LEFT_TO_THE_SERVER)
-def test_mistake_without_a_check_is_refused_and_leaves_the_brokers_alone(
-    operator: Operator, sets: str, error: str
+def test_mistake_that_only_the_server_refuses_leaves_the_brokers_alone(
+    client: ReleaseClient, sets: str, error: str
 ) -> None:
     def broker_objects() -> str:
         fields = "--output=jsonpath={range .items[*]}{.metadata.uid}{.spec}{.data}{end}"
-        return operator.kubectl(
+        return client.kubectl(
             "get", "statefulsets,services,configmaps,secrets", f"--selector={BROKERS}", fields
         )
 
     before = broker_objects()
 
-    assert error in operator.helm("upgrade", CHART, *WITHOUT_PODS, f"--set={sets}", code=1)
+    assert error in client.helm("upgrade", CHART, *WITHOUT_PODS, f"--set={sets}", code=1)
     assert broker_objects() == before
-    operator.helm("upgrade", CHART, *WITHOUT_PODS)
+    client.helm("upgrade", CHART, *WITHOUT_PODS)
 
 
 @pytest.mark.parametrize("profile", ["", "external-broker"])
 def test_every_object_passes_a_client_side_apply(cluster: NodeCluster, profile: str) -> None:
-    operator = Operator(create_target(cluster, f"apply-{profile or 'defaults'}"))
+    client = ReleaseClient(create_target(cluster, f"apply-{profile or 'defaults'}"))
     values = [f"--values={CHART}/profiles/{profile}.yaml"] if profile else []
     no_pods = [option for option in WITHOUT_PODS if option.startswith("--set")]
-    manifests = operator.helm("template", CHART, *values, *no_pods)
+    manifests = client.helm("template", CHART, *values, *no_pods)
 
-    output = operator.kubectl("apply", "--filename=-", text=manifests)
-    end(operator.target)
+    output = client.kubectl("apply", "--filename=-", text=manifests)
+    delete_namespace(client.target)
 
     assert output.count(" created\n") == manifests.count("\nkind: ")
 
 
 def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) -> None:
     target = create_target(cluster, "1st")
-    output = Operator(target).helm("install", CHART, *WITHOUT_PODS, code=1)
-    end(target)
+    output = ReleaseClient(target).helm("install", CHART, *WITHOUT_PODS, code=1)
+    delete_namespace(target)
     assert "start with an alphabetic character" in output
 
 
@@ -207,7 +207,7 @@ def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
 ) -> None:
     on_call = OnCall(cluster, "refused-runbooks", tmp_path)
     start = "broker.replicas=3,broker.persistence.storageClass=typo,broker.service.type=NodePort"
-    on_call.operator.helm("install", CHART, *WITHOUT_PODS, f"--set={start}")
+    on_call.client.helm("install", CHART, *WITHOUT_PODS, f"--set={start}")
 
     for change in (
         "broker.persistence.storageClass=fast",
@@ -216,8 +216,8 @@ def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
         "broker.service.ports={amqps}",
         f"broker.auth.existingSecret={BROKER}",
     ):
-        wait_until(lambda: len(on_call.operator.broker_pods()) == 3)
-        on_call.follows_link(on_call.upgrade(change, "--no-hooks", code=1))
+        wait_until(lambda: len(on_call.client.broker_pods()) == 3)
+        on_call.run_linked_runbook(on_call.upgrade(change, "--no-hooks", code=1))
         on_call.upgrade(change, "--no-hooks")
 
-    end(on_call.target)
+    delete_namespace(on_call.target)

@@ -18,13 +18,13 @@ from tests.cluster.support import addons
 from tests.cluster.support.releases import (
     TIMEOUT_SECONDS,
     auditing_on_nodes,
+    count_ready_pods,
     create_target,
-    end,
+    delete_namespace,
     helm,
     rabbitmqctl,
-    sizes,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
 from tests.support import programs
 from tests.support.tools import HELM4
@@ -37,7 +37,7 @@ ScaledObject = new_class("ScaledObject", "keda.sh/v1alpha1", namespaced=True)
 CONSUMER, BUSY = "scaled-rabbitmq-workers-consumer", "scaled-rabbitmq-workers-busy"
 KEDA_HPA = f"keda-hpa-{CONSUMER}"
 MAX_REPLICAS = 3
-SECOND = "s/e:c@n%d?#"  # no address could hold it as it is
+NEW_PASSWORD = "s/e:c@n%d?#"  # no address could hold it as it is
 # A consumer handles two messages a second, and all of them little more than come: the backlog stays
 # for as long as the producer does.
 HANDLER = "import time\n\n\ndef handle(message):\n    time.sleep(0.5)\n"
@@ -113,12 +113,12 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
     addons.load(cluster, "localhost/go-client:1", {"client": programs.go_client()})
     install(target, values)
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 def install(target: Target, values: Path) -> None:
     """Install the chart and wait for it."""
-    words = ("-f", worker_image(target.cluster), "-f", values)
+    words = ("-f", worker_image_values(target.cluster), "-f", values)
     helm(HELM4, target.cluster, "scaled", "install", "scaled", CHART, *words, "--wait")
 
 
@@ -162,7 +162,7 @@ def queue_length(watch: Watch) -> int:
 def wait_for_consumers(watch: Watch, count: int) -> None:
     """Wait until there are so many consumers, all of them ready."""
     consumers = "app.kubernetes.io/component=consumer"
-    wait_for(lambda: len(watch.pods(consumers)) == sizes(watch)["consumer"] == count)
+    wait_for(lambda: len(watch.pods(consumers)) == count_ready_pods(watch)["consumer"] == count)
 
 
 def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
@@ -173,9 +173,9 @@ def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
     idle = {"Ready": "True", "Active": "False"}
     assert scaled_object(watch).items() >= idle.items()
     with auditing_on_nodes(target) as ledger:
-        change(target, f"producer.enabled=true,broker.auth.scalerPassword={SECOND}")
+        change(target, f"producer.enabled=true,broker.auth.scalerPassword={NEW_PASSWORD}")
         login = ("authenticate_user", "scaler")
-        wait_for(lambda: "Success" in rabbitmqctl(watch, *login, SECOND))
+        wait_for(lambda: "Success" in rabbitmqctl(watch, *login, NEW_PASSWORD))
         assert "failed to authenticate" in rabbitmqctl(watch, *login, "first")
 
         wait_for_consumers(watch, MAX_REPLICAS)
@@ -197,18 +197,18 @@ def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
 def is_at_rest(watch: Watch) -> bool:
     """Return whether one busy consumer is enough, and known to be under its target."""
     used = current_metric(watch, BUSY, "resource").get("averageUtilization")
-    return used is not None and used < TARGET_CPU and sizes(watch)["busy"] == 1
+    return used is not None and used < TARGET_CPU and count_ready_pods(watch)["busy"] == 1
 
 
 def test_hpa_adds_a_consumer_when_cpu_usage_passes_its_target(target: Target) -> None:
     watch = Watch(target)
     wait_for(lambda: is_at_rest(watch))  # A consumer's start looks like work.
     change(target, "producer.enabled=true,producer.queue=work")
-    wait_for(lambda: sizes(watch)["busy"] == MAX_BUSY_REPLICAS)
+    wait_for(lambda: count_ready_pods(watch)["busy"] == MAX_BUSY_REPLICAS)
 
 
 def test_keda_starts_an_own_image_from_zero_when_its_queue_gets_messages(target: Target) -> None:
     watch = Watch(target)
-    wait_for(lambda: sizes(watch)["go"] == 0)
+    wait_for(lambda: count_ready_pods(watch)["go"] == 0)
     change(target, "producer.enabled=true,producer.queue=go")
-    wait_for(lambda: sizes(watch)["go"] == 1)
+    wait_for(lambda: count_ready_pods(watch)["go"] == 1)

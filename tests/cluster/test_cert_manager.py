@@ -18,12 +18,12 @@ from tests.cluster.support import addons
 from tests.cluster.support.releases import (
     GENTLE_RATE,
     create_target,
-    end,
+    delete_namespace,
     helm,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
-from tests.cluster.support.rotation import rotates_without_loss
+from tests.cluster.support.rotation import rotate_password_without_loss
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -99,10 +99,10 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
         for kind, name, spec in AUTHORITY:
             metadata = {"name": name, "namespace": NAMESPACE}
             kind({"metadata": metadata, "spec": spec}, api=api).create()
-        words = ("-f", worker_image(cluster), "-f", values, "--wait")
+        words = ("-f", worker_image_values(cluster), "-f", values, "--wait")
         helm(HELM4, cluster, NAMESPACE, "install", NAMESPACE, CHART, *words)
         yield target
-        end(target)
+        delete_namespace(target)
 
 
 def is_ready(watch: Watch, name: str) -> bool:
@@ -150,7 +150,7 @@ def test_changed_password_in_the_existing_secret_is_followed_without_a_restart(
 ) -> None:
     secret = Secret.get(EXISTING, namespace=NAMESPACE, api=Watch(target).api)
     changed = {"data": {"worker-password": b64encode(b"second").decode()}}
-    rotates_without_loss(target, lambda: secret.patch(changed), "second")
+    rotate_password_without_loss(target, lambda: secret.patch(changed), "second")
 
 
 def test_a_renewed_certificate_is_served_without_a_restart(target: Target) -> None:

@@ -20,11 +20,11 @@ from tests.cluster.support.everything import CHART, SIZES
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.releases import (
     GENTLE_RATE,
-    end,
+    count_ready_pods,
+    delete_namespace,
     helm,
     loses_nothing,
     rabbitmqctl,
-    sizes,
     wait_for,
 )
 from tests.support.tools import HELM3
@@ -33,7 +33,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3")]
 
 EVERYTHING = "everything"
 WAIT_OPTIONS = ("--wait", "--timeout", "15m")
-OTHERWISE = {
+KEEP_DEFAULT_QUEUE = {
     # Cannot be changed under messages: nobody would read those that are left in the old queue.
     "producer": {"queue": "test"},
     "consumer": {"queues": ["test"]},
@@ -43,7 +43,7 @@ OTHERWISE = {
 @pytest.fixture(scope="module")
 def wanted(cluster: NodeCluster) -> dict[str, Any]:
     """Give the values of the case, but for what an upgrade cannot change."""
-    values = merge(load_values(everything.set_up_case(cluster, EVERYTHING)), OTHERWISE)
+    values = merge(load_values(everything.set_up_case(cluster, EVERYTHING)), KEEP_DEFAULT_QUEUE)
     for fixed in ("labels", "annotations"):  # of the claims, as Kubernetes keeps them
         del values["broker"]["persistence"][fixed]
     return values
@@ -65,10 +65,10 @@ def upgraded(
             helm(
                 HELM3, cluster, EVERYTHING, "upgrade", EVERYTHING, CHART, "-f", after, *WAIT_OPTIONS
             )
-            wait_for(lambda: sizes(Watch(target)) == SIZES)
+            wait_for(lambda: count_ready_pods(Watch(target)) == SIZES)
         yield target
     finally:
-        end(target)
+        delete_namespace(target)
 
 
 def first_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:

@@ -15,7 +15,13 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
-from tests.cluster.support.releases import create_target, end, helm, wait_for, worker_image
+from tests.cluster.support.releases import (
+    create_target,
+    delete_namespace,
+    helm,
+    wait_for,
+    worker_image_values,
+)
 from tests.rabbitmq_workers.handlers import hanging
 from tests.support.tools import HELM4
 
@@ -41,13 +47,13 @@ def target(cluster: NodeCluster, tmp_path: Path) -> Iterator[Target]:
     """Install the app."""
     target = create_target(cluster, "hung")
     (tmp_path / "values.yaml").write_text(yaml.safe_dump(VALUES))
-    files = ("-f", worker_image(cluster), "-f", tmp_path / "values.yaml")
+    files = ("-f", worker_image_values(cluster), "-f", tmp_path / "values.yaml")
     helm(HELM4, cluster, "hung", "install", "hung", REPOSITORY / "chart", *files, "--wait")
     yield target
-    end(target)
+    delete_namespace(target)
 
 
-def test_hung_messages_never_restart_the_container_and_good_ones_get_their_turn(
+def test_hung_messages_never_restart_the_container_and_good_ones_are_handled(
     target: Target,
 ) -> None:
     watch = Watch(target)

@@ -25,9 +25,9 @@ from devcluster.host.standin import is_broker
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support import migrating_clients as clients
 from tests.cluster.support.migrating_clients import HEADLESS, IDLE, LIVE, NEW, OLD, RETRY, Arrival
+from tests.cluster.support.probe_pods import reachable, start_probe_pod
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import TIMEOUT_SECONDS, end, helm, wait_for
-from tests.cluster.support.visitors import reached, visitor
+from tests.cluster.support.releases import TIMEOUT_SECONDS, delete_namespace, helm, wait_for
 from tests.docs.guide import read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
@@ -85,100 +85,100 @@ spec:
 
 
 @pytest.fixture
-def one(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
     """Provide a reader who has the release `old`."""
-    one = reader(cluster, NAMESPACE, tmp_path)
+    user = reader(cluster, NAMESPACE, tmp_path)
     (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
     old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
     password = f"--set=password={clients.PASSWORD}"
     try:
         helm(HELM4, cluster, NAMESPACE, "install", "old", old.path, password, "--wait")
-        yield one
+        yield user
     finally:
-        end(one.target)  # also ends the traffic
+        delete_namespace(user.target)  # also ends the traffic
 
 
 def test_migration_under_traffic_with_waiting_retries_loses_nothing(
-    cluster: NodeCluster, one: Reader
+    cluster: NodeCluster, user: Reader
 ) -> None:
-    client = visitor(cluster, NAMESPACE, "client")
+    client = start_probe_pod(cluster, NAMESPACE, "client")
     run = partial(run_in, client)
-    one.runs(f"{OLD_CTL} add_user admin kept")  # the chart's default name
+    user.run(f"{OLD_CTL} add_user admin kept")  # the chart's default name
     run(clients.declare_routes)
     run(clients.fill, OLD, LIVE, BACKLOG)
     run(clients.fill, OLD, IDLE, BACKLOG)
 
     with ThreadPool(1) as pool:  # Unlike an executor, it doesn't wait for the traffic on failure.
         traffic = pool.apply_async(run, (clients.traffic, BACKLOG))
-        migrate(one, run)
+        migrate(user, run)
         run(clients.signal, "stop")
         total, arrived = traffic.get(TIMEOUT_SECONDS)
 
     check(LIVE, [(number, origin) for number, origin in arrived if origin != RETRY], total)
     check(RETRY, [(number, origin) for number, origin in arrived if origin == RETRY], RETRIES)
     check(IDLE, run(clients.take, NEW, IDLE), BACKLOG)
-    assert reached(client, f"{OLD}:15672")
-    one.runs(f"{NEW_CTL} authenticate_user admin kept")
+    assert reachable(client, f"{OLD}:15672")
+    user.run(f"{NEW_CTL} authenticate_user admin kept")
 
-    go_back(one, run)
-    remove_the_old_release(one, run)
-    move_within_the_new_broker(one, run)
+    go_back(user, run)
+    remove_the_old_release(user, run)
+    move_within_the_new_broker(user, run)
 
 
-def migrate(one: Reader, run: Callable[..., Any]) -> None:
-    follow_step(one, "1. Install the new broker")
-    follow_step(one, "2. Import the definitions")
+def migrate(user: Reader, run: Callable[..., Any]) -> None:
+    follow_step(user, "1. Install the new broker")
+    follow_step(user, "2. Import the definitions")
     run(clients.signal, "switch")
 
     run(clients.fill, OLD, RETRY, RETRIES)
-    one.types(RECIPE)
-    follow_step(one, "4. Start the shovels", lambda: run(clients.waiting, HEADLESS, IDLE) == 0)
-    follow_step(one, "5. Switch the producers", lambda: old_logins(one) == {"shovel"})
+    user.run_page(RECIPE)
+    follow_step(user, "4. Start the shovels", lambda: run(clients.waiting, HEADLESS, IDLE) == 0)
+    follow_step(user, "5. Switch the producers", lambda: old_logins(user) == {"shovel"})
     assert run(clients.waiting, HEADLESS, RETRY) == RETRIES
 
     wait_for(lambda: run(clients.waiting, HEADLESS, RETRY, LIVE) == 0)
-    follow_step(one, "6. Wait for the last messages")
+    follow_step(user, "6. Wait for the last messages")
 
 
-def go_back(one: Reader, run: Callable[..., Any]) -> None:
+def go_back(user: Reader, run: Callable[..., Any]) -> None:
     run(clients.fill, NEW, LIVE, 10)
-    follow_step(one, "Go back", lambda: run(clients.waiting, HEADLESS, LIVE) >= 10)
+    follow_step(user, "Go back", lambda: run(clients.waiting, HEADLESS, LIVE) >= 10)
     check("back", run(clients.take, OLD, LIVE), 10)
 
 
-def remove_the_old_release(one: Reader, run: Callable[..., Any]) -> None:
-    password = (one.folder / "password").read_text().strip()
-    assert password in one.runs(f"{NEW_CTL} export_definitions -")
+def remove_the_old_release(user: Reader, run: Callable[..., Any]) -> None:
+    password = (user.folder / "password").read_text().strip()
+    assert password in user.run(f"{NEW_CTL} export_definitions -")
 
-    follow_step(one, "7. Remove the old release")
-    assert password not in one.runs(f"{NEW_CTL} export_definitions -")
+    follow_step(user, "7. Remove the old release")
+    assert password not in user.run(f"{NEW_CTL} export_definitions -")
 
     wait_for(lambda: run(clients.address, OLD) == run(clients.address, NEW))
     run(clients.fill, OLD, LIVE, 10)
     check("alias", run(clients.take, NEW, LIVE), 10)
 
 
-def move_within_the_new_broker(one: Reader, run: Callable[..., Any]) -> None:
+def move_within_the_new_broker(user: Reader, run: Callable[..., Any]) -> None:
     (command,) = re.findall(r"`(sh shovel\.sh .*?)`", RECIPE)
     run(clients.fill, NEW, IDLE, 10)
-    one.runs(command)
+    user.run(command)
     wait_for(lambda: run(clients.waiting, NEW, LIVE) == 10)
     check("within one broker", run(clients.take, NEW, LIVE), 10)
 
 
-def follow_step(one: Reader, heading: str, is_done: Callable[[], bool] = lambda: True) -> None:
+def follow_step(user: Reader, heading: str, is_done: Callable[[], bool] = lambda: True) -> None:
     """Type a section's commands, wait until they have had their effect, and type its check."""
     began = monotonic()
     commands, _, checks = section(PAGE, heading).partition("**Check")
-    outcomes = [*one.types(commands)]
+    outcomes = [*user.run_page(commands)]
     wait_for(is_done)
-    outcomes += one.types(checks)
+    outcomes += user.run_page(checks)
     print(f"{heading}: {monotonic() - began:.0f} s", *(it.printed for it in outcomes), sep="\n")
 
 
-def old_logins(one: Reader) -> set[str]:
+def old_logins(user: Reader) -> set[str]:
     """Return the users that are connected to the old broker."""
-    return set(one.runs(f"{OLD_CTL} list_connections user --no-table-headers").split())
+    return set(user.run(f"{OLD_CTL} list_connections user --no-table-headers").split())
 
 
 def check(name: str, arrived: list[Arrival], total: int) -> None:

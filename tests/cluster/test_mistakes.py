@@ -9,7 +9,7 @@ import pytest
 
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.mistakes import MISTAKES, Maintainer, installed
-from tests.cluster.support.releases import create_target, end, loses_nothing
+from tests.cluster.support.releases import create_target, delete_namespace, loses_nothing
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
@@ -20,19 +20,19 @@ ONE_BROKER = "broker.replicas=1"
 def maintainer(cluster: NodeCluster) -> Iterator[Maintainer]:
     target = create_target(cluster, "mistakes")
     yield installed(target, ONE_BROKER)
-    end(target)
+    delete_namespace(target)
 
 
 def test_typo_and_missing_image_stop_no_broker(maintainer: Maintainer) -> None:
     for name in ("typo", "missing image"):
-        maintainer.errs_and_corrects(ONE_BROKER, MISTAKES[name])
+        maintainer.make_and_fix_mistake(ONE_BROKER, MISTAKES[name])
 
 
 def test_broker_that_fits_no_node_is_repaired_by_corrected_values(maintainer: Maintainer) -> None:
     mistake = MISTAKES["unfit request"]
     sooner = replace(mistake, sets=f"{mistake.sets},reconciler.timeoutSeconds=20")
     with loses_nothing(maintainer.target):
-        maintainer.errs_and_corrects(ONE_BROKER, sooner)
+        maintainer.make_and_fix_mistake(ONE_BROKER, sooner)
 
 
 def test_broker_runs_erlang_as_process_1_like_the_official_image(maintainer: Maintainer) -> None:

@@ -27,10 +27,10 @@ from devcluster.engines.node.machine import init_pid
 from devcluster.host.programs import DEFAULT_KUBERNETES
 from devcluster.progress import Progress
 from devcluster.release.watch import connect
-from tests.cluster.conftest import CLUSTER_NAME, traces
-from tests.cluster.support.nodes import named
+from tests.cluster.conftest import CLUSTER_NAME, find_leftovers
+from tests.cluster.support.nodes import select_cluster
+from tests.cluster.support.probe_pods import NON_ROOT_USER, RESTRICTED
 from tests.cluster.support.releases import TIMEOUT_SECONDS, wait_for
-from tests.cluster.support.visitors import NON_ROOT_USER, RESTRICTED
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster")]
 
@@ -38,7 +38,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster")]
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[NodeCluster]:
     """Give three nodes with a Python image."""
-    with named(f"{CLUSTER_NAME}-node"):
+    with select_cluster(f"{CLUSTER_NAME}-node"):
         engine = NodeEngine(nodes=3)
         engine.stop()
         started = engine.start(Progress())
@@ -282,5 +282,5 @@ def test_a_stopped_cluster_leaves_no_trace_and_can_start_again(cluster: NodeClus
     for _ in range(2):  # With nothing to stop, it is no error.
         engine.stop()
     assert not engine.running()
-    assert traces(cluster.context or "") == []
+    assert find_leftovers(cluster.context or "") == []
     assert engine.start(Progress()).nodes == ["node1"]

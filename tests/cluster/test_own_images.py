@@ -13,7 +13,7 @@ from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.support.own_images import FULLNAME, PAGE, load_images
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import end, wait_for
+from tests.cluster.support.releases import delete_namespace, wait_for
 from tests.docs.commands import shell_lines
 from tests.docs.guide import section
 from tests.support.tools import KUBECTL
@@ -32,32 +32,32 @@ def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iter
 
     user = reader(cluster, "own-images", tmp_path_factory.mktemp("own-images"))
     try:
-        user.types(section(PAGE, "Install"))
+        user.run_page(section(PAGE, "Install"))
         yield user
     finally:
-        end(user.target)
+        delete_namespace(user.target)
 
 
 def consumer_pods(user: Reader) -> set[str]:
-    return set(user.runs(f"kubectl get pods --output name {CONSUMERS}").split())
+    return set(user.run(f"kubectl get pods --output name {CONSUMERS}").split())
 
 
 def wait_for_messages_in_three_consumers(user: Reader) -> None:
     def count_receivers() -> int:
         # kubectl fails while a container starts. The count is then too low, and we ask again.
-        log = user.runs(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
+        log = user.run(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
         return len({line.split()[0] for line in log.splitlines() if "handled" in line})
 
     # Old pods would go on with their old login.
     for role in ("producer", "consumer"):
-        user.runs(f"kubectl rollout status deploy/{FULLNAME}-{role}")
+        user.run(f"kubectl rollout status deploy/{FULLNAME}-{role}")
     wait_for(lambda: len(consumer_pods(user)) == 3)
     wait_for(lambda: count_receivers() == 3)
 
 
 def consumer_url(user: Reader) -> str:
     template = "go-template={{ .data.MQ_URL | base64decode }}"
-    return user.runs(f"kubectl get secret {FULLNAME}-consumer --output '{template}'")
+    return user.run(f"kubectl get secret {FULLNAME}-consumer --output '{template}'")
 
 
 @contextmanager
@@ -79,43 +79,43 @@ def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None
 
     pods = Watch(Target(user.target.cluster, user.target.namespace, "own")).statuses()
     assert [pod.restarts for pod in pods if pod.component in ("producer", "consumer")] == [0] * 4
-    wait_for(lambda: "healthy, and the broker matches the values" in user.runs(DOCTOR))
+    wait_for(lambda: "healthy, and the broker matches the values" in user.run(DOCTOR))
 
 
 def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
     exports = [line for line in shell_lines(PAGE) if line.startswith("export MQ_")]
-    url, password = user.runs("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
+    url, password = user.run("; ".join([*exports, "printenv MQ_URL MQ_PASSWORD"])).split()
 
     with port_forward(user):
-        user.types(section(PAGE, "Dead letters"), MQ_URL=url, MQ_PASSWORD=password)
+        user.run_page(section(PAGE, "Dead letters"), MQ_URL=url, MQ_PASSWORD=password)
 
-    wait_for(lambda: user.runs(f"kubectl logs --tail=-1 {CONSUMERS}").count("failed not JSON") == 2)
-    wait_for(lambda: "own-images.md#dead-letters" in user.runs(DOCTOR))
+    wait_for(lambda: user.run(f"kubectl logs --tail=-1 {CONSUMERS}").count("failed not JSON") == 2)
+    wait_for(lambda: "own-images.md#dead-letters" in user.run(DOCTOR))
 
 
 def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader) -> None:
     healthy = consumer_pods(user)
     upgrade = "helm upgrade own ./chart -f own.yaml --set 'consumer.command={/client,crash}'"
 
-    assert f"{FULLNAME}-consumer" in user.runs(f"{upgrade} --wait --timeout 45s", code=1)
+    assert f"{FULLNAME}-consumer" in user.run(f"{upgrade} --wait --timeout 45s", code=1)
     assert consumer_pods(user) > healthy
 
-    user.runs("helm rollback own --wait")
+    user.run("helm rollback own --wait")
     wait_for_messages_in_three_consumers(user)
     assert consumer_pods(user) == healthy
 
 
 def test_new_password_reaches_the_restarted_pods(user: Reader) -> None:
-    user.types(section(PAGE, "Change the password"))
+    user.run_page(section(PAGE, "Change the password"))
 
     wait_for_messages_in_three_consumers(user)
     assert f"`{consumer_url(user)}`" in section(PAGE, "Change the password")
-    assert "The release is healthy" in user.runs("helm test own --logs")
+    assert "The release is healthy" in user.run("helm test own --logs")
 
 
 def test_messages_flow_again_after_tls_is_turned_on(user: Reader) -> None:
-    user.types(section(PAGE, "Turn on TLS"))
+    user.run_page(section(PAGE, "Turn on TLS"))
 
     wait_for_messages_in_three_consumers(user)
     assert consumer_url(user).startswith("amqps://")
-    assert "without a login" not in user.runs(f"kubectl logs -c wait-for-broker {CONSUMERS}")
+    assert "without a login" not in user.run(f"kubectl logs -c wait-for-broker {CONSUMERS}")

@@ -13,7 +13,7 @@ from kr8s.objects import PersistentVolumeClaim, Pod
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
-from tests.cluster.support.releases import end, wait_for, worker_image
+from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
 from tests.docs.commands import inline_code, shell_lines
 from tests.docs.guide import read_page, section
 from tests.support.certificates import Authority
@@ -39,35 +39,33 @@ def demo(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iter
 
     The tests below restart its pods often, which is quicker with the cluster's worker image.
     """
-    one = reader(cluster, "pages", tmp_path_factory.mktemp("pages"))
-    one.runs(f"helm install {RELEASE} chart --wait -f {worker_image(cluster)}")
-    wait_for(lambda: "Hello World" in one.runs(f"kubectl logs {CONSUMER}"))
-    yield one
-    end(one.target)
+    user = reader(cluster, "pages", tmp_path_factory.mktemp("pages"))
+    user.run(f"helm install {RELEASE} chart --wait -f {worker_image_values(cluster)}")
+    wait_for(lambda: "Hello World" in user.run(f"kubectl logs {CONSUMER}"))
+    yield user
+    delete_namespace(user.target)
 
 
 def test_a_worker_starts_without_compiling_anything(demo: Reader) -> None:
-    output = demo.runs(
-        f"kubectl exec {CONSUMER} -- python -v -c 'import rabbitmq_workers.cli.main'"
-    )
+    output = demo.run(f"kubectl exec {CONSUMER} -- python -v -c 'import rabbitmq_workers.cli.main'")
     loaded = re.findall(r"^# code object from '?([^'\n]+)", output, re.M)
     assert {Path(file).suffix for file in loaded} == {".pyc"}
 
 
 def test_the_notes_show_commands_that_work(demo: Reader) -> None:
-    notes = demo.runs(f"helm get notes {RELEASE}")
+    notes = demo.run(f"helm get notes {RELEASE}")
     typed = [line.strip() for line in notes.splitlines() if re.match(r"  (kubectl|helm) ", line)]
     assert [line.split()[1] for line in typed] == ["logs", "get", "port-forward", "exec", "test"]
     logs, secret, _, doctor, test = typed
-    assert "The release is healthy" in demo.runs(doctor)
-    assert "Hello World" in demo.runs(logs.replace(" --follow", ""))
-    assert len(demo.runs(secret)) > 10
+    assert "The release is healthy" in demo.run(doctor)
+    assert "Hello World" in demo.run(logs.replace(" --follow", ""))
+    assert len(demo.run(secret)) > 10
     assert test == f"helm test --namespace {demo.target.namespace} {RELEASE}"
 
 
 def test_the_reconcilers_log_and_doctor_show_a_healthy_release(demo: Reader) -> None:
     text = read_page("operations/doctor.md")
-    doctor, log = demo.types(text)
+    doctor, log = demo.run_page(text)
     assert "created queue test" in log.printed
     (sample,) = re.findall(r"^```text\n(.*?)^```$", text, re.M | re.S)
     printed = [line.split() for line in doctor.printed.splitlines()]
@@ -79,13 +77,13 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
     typed = set(inline_code(read_page("operations/alerts.md")))
     (within,) = (it for it in typed if it.startswith("kubectl exec"))
     for command in sorted(it for it in typed if it.startswith("rabbitmq")):
-        assert demo.runs(within.replace("rabbitmqctl ...", command)), command
+        assert demo.run(within.replace("rabbitmqctl ...", command)), command
     filled = {"kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer"}
     restart_consumer(demo)
     # This release has no schedule. test_tutorial.py starts a Job from a CronJob.
     typed = {it for it in typed if "cronjob" not in it}
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
-        assert demo.runs(filled.get(command, command)), command
+        assert demo.run(filled.get(command, command)), command
 
 
 def restart_consumer(demo: Reader) -> None:
@@ -118,24 +116,24 @@ def test_dead_letters_are_redriven_once_the_handler_is_fixed(demo: Reader) -> No
     guide = read_page("guides/chart/code.md")
     (given,) = re.findall(r"^\| in the values \| `(.*)` \|$", guide, re.M)
     upgrade = f"helm upgrade {RELEASE} chart --reset-then-reuse-values --wait"
-    demo.runs(f"{upgrade} {given}")
+    demo.run(f"{upgrade} {given}")
     wait_for(lambda: depth(demo, "test.dead") > 0)
-    mended = f"--set consumer.handler={FIXED_HANDLER}"
-    demo.runs(f"{upgrade} {mended} --set producer.enabled=false")
+    fixed = f"--set consumer.handler={FIXED_HANDLER}"
+    demo.run(f"{upgrade} {fixed} --set producer.enabled=false")
     wait_for(lambda: depth(demo, "test") == 0)
     waiting = depth(demo, "test.dead")
-    seen, moved = demo.types(section(read_page("guides/chart/queues.md"), "Messages that fail"))
+    seen, moved = demo.run_page(section(read_page("guides/chart/queues.md"), "Messages that fail"))
     (cause,) = (line for line in seen.printed.splitlines() if "Reject" in line)
     assert str(waiting) in cause.split()
     assert f"moved {waiting} from test.dead: {waiting} to test\n" in moved.printed
     wait_for(lambda: depth(demo, "test.dead") == depth(demo, "test") == 0)
-    handled = demo.runs(f"kubectl logs {CONSUMER}")
+    handled = demo.run(f"kubectl logs {CONSUMER}")
     assert handled.count('"Hello World') >= waiting
 
 
 def depth(demo: Reader, queue: str) -> int:
     """Count the messages in a queue."""
-    listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name messages")
+    listed = demo.run(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name messages")
     found: dict[str, str] = dict(re.findall(r"^(\S+)\t(\d+)$", listed, re.M))
     return int(found[queue])
 
@@ -143,13 +141,13 @@ def depth(demo: Reader, queue: str) -> int:
 def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
     demo: Reader,
 ) -> None:
-    demo.runs(f"kubectl rollout restart {CONSUMER}")
-    demo.types(section(read_page("guides/chart/resources.md"), "Scale the consumers"))
-    demo.types(section(read_page("guides/chart/queues.md"), "Rename a queue"))
-    *_, tested = demo.types(section(read_page("guides/chart/secrets.md"), "Change a password"))
+    demo.run(f"kubectl rollout restart {CONSUMER}")
+    demo.run_page(section(read_page("guides/chart/resources.md"), "Scale the consumers"))
+    demo.run_page(section(read_page("guides/chart/queues.md"), "Rename a queue"))
+    *_, tested = demo.run_page(section(read_page("guides/chart/secrets.md"), "Change a password"))
     assert "Succeeded" in tested.printed
-    assert "successfully rolled out" in demo.runs(f"kubectl rollout status {CONSUMER}")
-    listed = demo.runs(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")
+    assert "successfully rolled out" in demo.run(f"kubectl rollout status {CONSUMER}")
+    listed = demo.run(f"kubectl exec {BROKER} -- rabbitmqctl --quiet list_queues name consumers")
     assert "\norders\t2\n" in listed
     assert re.findall(r"^test(?:\.dead|\.delay\S+)?\t", listed, re.M) == []
 
@@ -157,39 +155,39 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
 def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    one = reader(cluster, "first-steps", tmp_path)
+    user = reader(cluster, "first-steps", tmp_path)
     install = read_page("getting-started/install.md")
     secrets = read_page("guides/chart/secrets.md")
     login = f"kubectl exec {BROKER} -- rabbitmqctl authenticate_user admin"
 
-    one.types(section(install, "Install with the defaults"))
+    user.run_page(section(install, "Install with the defaults"))
     read_password, *_ = shell_lines(secrets)
-    generated = one.runs(read_password)
-    assert "Success" in one.runs(f"{login} {generated}")
+    generated = user.run(read_password)
+    assert "Success" in user.run(f"{login} {generated}")
 
-    one.types(section(read_page("guides/chart/resources.md"), "Size a release"))
-    one.types(section(secrets, "Bring your own Secret"))
-    own = one.runs(read_password.replace(f"{FULLNAME}-broker", "broker-credentials"))
-    assert "Success" in one.runs(f"{login} {own}")
+    user.run_page(section(read_page("guides/chart/resources.md"), "Size a release"))
+    user.run_page(section(secrets, "Bring your own Secret"))
+    own = user.run(read_password.replace(f"{FULLNAME}-broker", "broker-credentials"))
+    assert "Success" in user.run(f"{login} {own}")
 
-    one.types(section(install, "Remove it"))
-    assert list(PersistentVolumeClaim.list(namespace="first-steps", api=one.watch.api)) == []
+    user.run_page(section(install, "Remove it"))
+    assert list(PersistentVolumeClaim.list(namespace="first-steps", api=user.watch.api)) == []
 
 
 @pytest.mark.needs("registry")
 def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    one = reader(cluster, "chart-page", tmp_path)
+    user = reader(cluster, "chart-page", tmp_path)
     authority = Authority(tmp_path / "authority")
     with registry(tmp_path / "registry", certificate=authority.issue("localhost")) as host:
         publish = f"chartproof publish dist/*.tgz --to oci://{host}/charts --apply"
         packed = f"```console\n$ chartproof package chart -d dist --allow-dirty\n$ {publish}\n```\n"
-        one.types(packed, SSL_CERT_FILE=str(authority.ca))
+        user.run_page(packed, SSL_CERT_FILE=str(authority.ca))
         text = (REPOSITORY / "chart/README.md").read_text("utf-8").replace("REGISTRY", host)
-        outcomes = one.types(text, SSL_CERT_FILE=str(authority.ca))
+        outcomes = user.run_page(text, SSL_CERT_FILE=str(authority.ca))
     assert [outcome.command.words.split()[1] for outcome in outcomes] == [
         *("install", "test", "upgrade", "uninstall", "delete")
     ]
     assert "Succeeded" in outcomes[1].printed
-    assert list(PersistentVolumeClaim.list(namespace="chart-page", api=one.watch.api)) == []
+    assert list(PersistentVolumeClaim.list(namespace="chart-page", api=user.watch.api)) == []

@@ -11,9 +11,9 @@ import pytest
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
 from tests.cluster.support.reader import FULLNAME, Reader, reader
-from tests.cluster.support.releases import end
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
+from tests.cluster.support.releases import delete_namespace
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
 
@@ -25,27 +25,27 @@ NO_WORKERS = "--set=producer.enabled=false,consumer.enabled=false"
 BAD_POLICY = "--set=policies.bad.pattern=^x,policies.bad.definition.bogus=1"
 
 
-def statuses(operator: Operator) -> list[str]:
+def statuses(client: ReleaseClient) -> list[str]:
     """Return the status of each revision, oldest first."""
-    return [each["status"] for each in json.loads(operator.helm("history", "--output=json"))]
+    return [each["status"] for each in json.loads(client.helm("history", "--output=json"))]
 
 
 def clear_pending_rollback(user: Reader) -> None:
     """Type the runbook, and check that it touches no broker."""
-    operator = Operator(user.target, user.helm)
-    assert "another operation" in operator.helm("upgrade", CHART, "--reuse-values", code=1)
+    client = ReleaseClient(user.target, user.helm)
+    assert "another operation" in client.helm("upgrade", CHART, "--reuse-values", code=1)
 
     def brokers() -> object:
         objects = (f"statefulset/{BROKER}", f"configmap/{BROKER}")
-        settings = operator.kubectl("get", *objects, "-ojsonpath={.items[0].spec}{.items[1].data}")
-        return settings, operator.broker_pods()
+        settings = client.kubectl("get", *objects, "-ojsonpath={.items[0].spec}{.items[1].data}")
+        return settings, client.broker_pods()
 
     before = brokers()
     page = read_page("operations/runbooks.md")
-    user.types(section(page, "Pending rollback"))
+    user.run_page(section(page, "Pending rollback"))
 
     assert brokers() == before
-    assert "pending-rollback" not in statuses(operator)
+    assert "pending-rollback" not in statuses(client)
 
 
 @pytest.fixture(scope="module")
@@ -53,22 +53,22 @@ def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iter
     """Install a broker whose first revision claims to have an older RabbitMQ."""
     user = reader(cluster, "rollback", tmp_path_factory.mktemp("rollback"))
     older = "--set=broker.upgradeGuard.version=4.2.0"
-    Operator(user.target).helm("install", CHART, NO_WORKERS, older, *WAIT_OPTIONS)
+    ReleaseClient(user.target).helm("install", CHART, NO_WORKERS, older, *WAIT_OPTIONS)
     yield user
-    end(user.target)
+    delete_namespace(user.target)
 
 
 @pytest.fixture(scope="module")
 def after_failed_upgrade(user: Reader) -> Reader:
     """Let the upgrade to the newer RabbitMQ fail after it has changed the cluster."""
-    Operator(user.target).helm("upgrade", CHART, NO_WORKERS, BAD_POLICY, code=1)
+    ReleaseClient(user.target).helm("upgrade", CHART, NO_WORKERS, BAD_POLICY, code=1)
     return user
 
 
 def test_rollback_of_a_service_passes_after_its_management_password_was_rotated(
     user: Reader,
 ) -> None:
-    service = Operator(replace(user.target, release="shop"))
+    service = ReleaseClient(replace(user.target, release="shop"))
     rabbitmqctl = ("exec", f"{BROKER}-0", "--", "rabbitmqctl")
     service.kubectl(*rabbitmqctl, "add_user", "shop", "old")
     service.kubectl(*rabbitmqctl, "set_user_tags", "shop", "policymaker")
@@ -96,17 +96,17 @@ def test_rollback_of_a_service_passes_after_its_management_password_was_rotated(
 def test_runbook_clears_a_refused_downgrade_to_the_revision_that_helm_calls_deployed(
     after_failed_upgrade: Reader, helm: Program
 ) -> None:
-    operator = Operator(after_failed_upgrade.target, helm)
+    client = ReleaseClient(after_failed_upgrade.target, helm)
 
-    output = operator.helm("rollback", "1", code=1)
+    output = client.helm("rollback", "1", code=1)
     assert "4.2.0 is older than the running 4.3.6" in output
     assert "runbooks.md#pending-rollback" in output
-    assert statuses(operator) == ["deployed", "failed", "pending-rollback"]
+    assert statuses(client) == ["deployed", "failed", "pending-rollback"]
 
     clear_pending_rollback(replace(after_failed_upgrade, helm=helm))
-    assert statuses(operator) == ["deployed", "failed"]
+    assert statuses(client) == ["deployed", "failed"]
 
 
 def test_upgrade_passes_after_the_runbook(after_failed_upgrade: Reader) -> None:
-    operator = Operator(after_failed_upgrade.target)
-    assert "The broker matches the values" in operator.helm("upgrade", CHART, NO_WORKERS)
+    client = ReleaseClient(after_failed_upgrade.target)
+    assert "The broker matches the values" in client.helm("upgrade", CHART, NO_WORKERS)

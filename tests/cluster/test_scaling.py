@@ -20,20 +20,19 @@ from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.volumes import SELECTED_NODE
 from devcluster.release.watch import Watch, name, pod_status
-from tests.cluster.support import operators
-from tests.cluster.support.operators import WAIT_OPTIONS
+from tests.cluster.support.probe_pods import RESTRICTED
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
+    count_ready_pods,
     create_target,
-    end,
+    delete_namespace,
     loses_nothing,
-    sizes,
     wait_for,
-    worker_image,
     worker_image_name,
+    worker_image_values,
 )
-from tests.cluster.support.visitors import RESTRICTED
 from tests.support.tools import HELM4, KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -54,14 +53,14 @@ VALUES = {
 }
 
 
-class Operator(operators.Operator):
+class ScalingClient(ReleaseClient):
     """Scales the brokers, and checks their queues."""
 
     def scale(self, size: int, code: int = 0) -> str:
         values = ("--reuse-values", f"--set=broker.replicas={size}")
         return self.helm("upgrade", CHART, *values, *WAIT_OPTIONS, code=code)
 
-    def assert_whole(self, size: int) -> None:
+    def assert_fully_replicated(self, size: int) -> None:
         """Wait until doctor passes, with `size` members and every replica online."""
         expected = {"test": min(size, 3), "numbers": size, "plain": 1}
 
@@ -98,9 +97,11 @@ class Operator(operators.Operator):
 
 
 @pytest.fixture(scope="module")
-def operator(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Operator]:
+def client(
+    cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[ScalingClient]:
     """Install one broker with a quorum queue, a stream and a classic queue."""
-    client = {
+    sidecar = {
         "name": "numbers",
         "image": worker_image_name(cluster),
         "command": ["python", "-Wignore", "-c", CLIENT],
@@ -108,68 +109,70 @@ def operator(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> 
         "securityContext": RESTRICTED,
     }
     values = tmp_path_factory.mktemp("scaling") / "values.yaml"
-    values.write_text(yaml.safe_dump(merge(VALUES, {"producer": {"extraContainers": [client]}})))
-    operator = Operator(create_target(cluster, "scaling"))
-    operator.helm("install", CHART, "-f", worker_image(cluster), "-f", values, *WAIT_OPTIONS)
-    yield operator
-    end(operator.target)
+    values.write_text(yaml.safe_dump(merge(VALUES, {"producer": {"extraContainers": [sidecar]}})))
+    client = ScalingClient(create_target(cluster, "scaling"))
+    client.helm("install", CHART, "-f", worker_image_values(cluster), "-f", values, *WAIT_OPTIONS)
+    yield client
+    delete_namespace(client.target)
 
 
-def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(operator: Operator) -> None:
+def test_scaling_moves_replicas_and_restarts_no_broker_that_stays(client: ScalingClient) -> None:
     for size in SIZES:
-        before = operator.broker_pods()
-        with operator.losing_nothing(f"from {len(before)} to {size} brokers"):
-            operator.scale(size)
-        wait_for(lambda size=size: len(operator.broker_pods()) == size)
-        after = operator.broker_pods()
+        before = client.broker_pods()
+        with client.losing_nothing(f"from {len(before)} to {size} brokers"):
+            client.scale(size)
+        wait_for(lambda size=size: len(client.broker_pods()) == size)
+        after = client.broker_pods()
         assert all(after[pod] == before[pod] for pod in before.keys() & after.keys())
         for pod in after.keys() - before.keys():
-            assert "this broker is empty, and joins" in operator.kubectl("logs", pod)
-        operator.assert_whole(size)
+            assert "this broker is empty, and joins" in client.kubectl("logs", pod)
+        client.assert_fully_replicated(size)
 
 
-def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(operator: Operator) -> None:
-    watch = Watch(operator.target)
-    with operator.losing_nothing("all brokers stop, and the first loses its volume"):
+def test_empty_first_broker_waits_alone_and_rejoins_with_its_replicas(
+    client: ScalingClient,
+) -> None:
+    watch = Watch(client.target)
+    with client.losing_nothing("all brokers stop, and the first loses its volume"):
         # Broker 1 falls behind, so broker 2 will have the only copy of the last messages.
-        operator.kubectl("exec", "mq-broker-1", "--", "rabbitmqctl", "stop_app")
-        behind = operator.last_number()
-        wait_for(lambda: operator.last_number() > behind + 1)
-        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=0")
-        operator.delete_pods("--selector", BROKERS, "--grace-period=1")
-        operator.kubectl("delete", "pvc", "data-mq-broker-0")
-        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=1")
+        client.kubectl("exec", "mq-broker-1", "--", "rabbitmqctl", "stop_app")
+        behind = client.last_number()
+        wait_for(lambda: client.last_number() > behind + 1)
+        client.kubectl("scale", "statefulset/mq-broker", "--replicas=0")
+        client.delete_pods("--selector", BROKERS, "--grace-period=1")
+        client.kubectl("delete", "pvc", "data-mq-broker-0")
+        client.kubectl("scale", "statefulset/mq-broker", "--replicas=1")
         waits = "this broker is empty, and waits for mq-broker-1 mq-broker-2"
-        wait_for(lambda: waits in operator.run(KUBECTL, "logs", "mq-broker-0")[1])
-        assert sizes(watch)["broker"] == 0
-        operator.kubectl("scale", "statefulset/mq-broker", "--replicas=3")
-        wait_for(lambda: sizes(watch)["broker"] == 3)
-        operator.assert_whole(3)
+        wait_for(lambda: waits in client.run(KUBECTL, "logs", "mq-broker-0")[1])
+        assert count_ready_pods(watch)["broker"] == 0
+        client.kubectl("scale", "statefulset/mq-broker", "--replicas=3")
+        wait_for(lambda: count_ready_pods(watch)["broker"] == 3)
+        client.assert_fully_replicated(3)
 
 
-def test_classic_queue_on_a_leaving_broker_refuses_the_scale_down(operator: Operator) -> None:
+def test_classic_queue_on_a_leaving_broker_refuses_the_scale_down(client: ScalingClient) -> None:
     declare = "channel.queue_declare('stray', durable=True, arguments={'x-queue-type': 'classic'})"
-    on_last_broker(operator, declare)
-    output = operator.scale(1, code=1)
-    on_last_broker(operator, "channel.queue_delete('stray')")
+    on_last_broker(client, declare)
+    output = client.scale(1, code=1)
+    on_last_broker(client, "channel.queue_delete('stray')")
     assert "scale-down: refused; the brokers are unchanged" in output
     assert "the classic queue stray lives only on rabbit@mq-broker-2." in output
-    operator.assert_whole(3)
+    client.assert_fully_replicated(3)
 
 
-def on_last_broker(operator: Operator, statement: str) -> None:
+def on_last_broker(client: ScalingClient, statement: str) -> None:
     """Run a statement with a `channel` to the third broker."""
     url = "amqp://admin:pw@mq-broker-2.mq-broker-nodes/%2F"
     program = (
         f"import pika; channel = pika.BlockingConnection(pika.URLParameters({url!r})).channel()"
     )
-    operator.python(f"{program}; {statement}")
+    client.python(f"{program}; {statement}")
 
 
-def test_rollback_to_one_broker_shrinks_the_cluster(operator: Operator) -> None:
-    with operator.losing_nothing("rollback from 3 to 1 broker"):
-        operator.helm("rollback", "1", *WAIT_OPTIONS)
-    operator.assert_whole(1)
+def test_rollback_to_one_broker_shrinks_the_cluster(client: ScalingClient) -> None:
+    with client.losing_nothing("rollback from 3 to 1 broker"):
+        client.helm("rollback", "1", *WAIT_OPTIONS)
+    client.assert_fully_replicated(1)
 
 
 FLOOD = """
@@ -191,29 +194,27 @@ print(confirmed)
 
 
 def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_memory_limit(
-    operator: Operator, tmp_path: Path
+    client: ScalingClient, tmp_path: Path
 ) -> None:
-    confirmed = int(operator.python(FLOOD))
-    values = yaml.safe_load(
-        operator.run(HELM4, "get", "values", operator.target.release, "-oyaml")[1]
-    )
-    operator.helm("uninstall", "--cascade=foreground")
-    wait_for(lambda: not operator.kubectl("get", "statefulsets,deployments", "--output=name"))
-    clone(operator, "data-mq-broker-0", "backup-0", tmp_path)
-    operator.kubectl("delete", "pvc", "--selector=app.kubernetes.io/component=broker")
+    confirmed = int(client.python(FLOOD))
+    values = yaml.safe_load(client.run(HELM4, "get", "values", client.target.release, "-oyaml")[1])
+    client.helm("uninstall", "--cascade=foreground")
+    wait_for(lambda: not client.kubectl("get", "statefulsets,deployments", "--output=name"))
+    clone(client, "data-mq-broker-0", "backup-0", tmp_path)
+    client.kubectl("delete", "pvc", "--selector=app.kubernetes.io/component=broker")
 
     source = {"kind": "PersistentVolumeClaim", "name": "backup-0"}
     restore = {"broker": {"persistence": {"restoreFrom": [source]}}}
     (tmp_path / "values.yaml").write_text(yaml.safe_dump(merge(values, restore)))
-    operator.helm("install", CHART, "-f", tmp_path / "values.yaml", *WAIT_OPTIONS)
+    client.helm("install", CHART, "-f", tmp_path / "values.yaml", *WAIT_OPTIONS)
 
-    assert [restarts for _, restarts in operator.broker_pods().values()] == [0]
-    depths = operator.kubectl("exec", "mq-broker-0", "--", "rabbitmqctl", "list_queues", "--quiet")
+    assert [restarts for _, restarts in client.broker_pods().values()] == [0]
+    depths = client.kubectl("exec", "mq-broker-0", "--", "rabbitmqctl", "list_queues", "--quiet")
     (depth,) = re.findall(r"^flood\t(\d+)$", depths, re.MULTILINE)
     assert 0 < confirmed <= int(depth)
 
 
-def clone(operator: Operator, source: str, name: str, folder: Path) -> None:
+def clone(client: ScalingClient, source: str, name: str, folder: Path) -> None:
     """Clone a claim, and wait until the copy is bound."""
     claim = {
         "apiVersion": "v1",
@@ -227,5 +228,5 @@ def clone(operator: Operator, source: str, name: str, folder: Path) -> None:
         },
     }
     (folder / "claim.yaml").write_text(yaml.safe_dump(claim))
-    operator.kubectl("apply", f"--filename={folder / 'claim.yaml'}")
-    operator.kubectl("wait", "--for=jsonpath={.status.phase}=Bound", f"pvc/{name}", "--timeout=5m")
+    client.kubectl("apply", f"--filename={folder / 'claim.yaml'}")
+    client.kubectl("wait", "--for=jsonpath={.status.phase}=Bound", f"pvc/{name}", "--timeout=5m")

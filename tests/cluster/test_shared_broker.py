@@ -71,16 +71,14 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 def doctor(user: Reader, namespace: str) -> dict[str, str]:
     """Return the code of each of a service's findings, by its subject."""
     pod = f"--namespace {namespace} deploy/{namespace}-rabbitmq-workers-reconciler"
-    report = json.loads(user.runs(f"kubectl exec {pod} -- python3 -m admin doctor --json"))
+    report = json.loads(user.run(f"kubectl exec {pod} -- python3 -m admin doctor --json"))
     return {finding["subject"]: finding["code"] for finding in report["findings"]}
 
 
 def peek(user: Reader) -> dict[str, set[str]]:
     """Return the orders in each of billing's queues."""
     script = shlex.quote(f"exec({PEEK!r})")
-    printed = user.runs(
-        f"kubectl exec deploy/mq-rabbitmq-workers-reconciler -- python3 -c {script}"
-    )
+    printed = user.run(f"kubectl exec deploy/mq-rabbitmq-workers-reconciler -- python3 -c {script}")
     orders = defaultdict(set)
     for queue, order in map(str.split, printed.splitlines()):
         orders[queue].add(order)
@@ -97,30 +95,30 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
     uninstalling, deleting = section(page, "Retire a service").split("So `billing-invoices`")
     timeline = Timeline()
 
-    user.types(section(page, "1. Install the broker") + section(page, "2. Hand out the logins"))
+    user.run_page(section(page, "1. Install the broker") + section(page, "2. Hand out the logins"))
     with ExitStack() as stack:
         stack.enter_context(following(cluster.layout, "shop", ["*"], timeline.record))
-        user.types(section(page, "3. Install a service"))
+        user.run_page(section(page, "3. Install a service"))
         stack.enter_context(loses_nothing(Target(cluster, "shop", "shop")))
         start = time.time()
 
-        *_, dropping = user.types(section(page, "4. Take over an existing queue"))
+        *_, dropping = user.run_page(section(page, "4. Take over an existing queue"))
         assert "billing-invoices" not in dropping.printed, "nothing is wrong, so no warning"
         timeline.wait_for_more("placed", 4)  # Those were published before billing's binding.
         unbound = set(timeline.events["placed"])
         timeline.wait_for_more("billed", 15)
         wait_for(lambda: "dead-letters" in doctor(user, "billing").values())
 
-        user.types(uninstalling)
+        user.run_page(uninstalling)
         wait_for(lambda: doctor(user, "shop").get(INVOICES) == "abandoned")
         placed = set(timeline.events["placed"]) - unbound
         waiting = peek(user)
         lost = placed.difference(timeline.events["billed"], *waiting.values())
 
-        user.types(deleting)
+        user.run_page(deleting)
         wait_for(lambda: "abandoned" not in doctor(user, "shop").values())
         broker = "kubectl exec mq-rabbitmq-workers-broker-0 --"
-        assert "billing" not in user.runs(f"{broker} rabbitmqctl list_policies --vhost apps")
+        assert "billing" not in user.run(f"{broker} rabbitmqctl list_policies --vhost apps")
 
     assert lost == set()
     assert waiting["billing-invoices"]

@@ -10,7 +10,7 @@ import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import end
+from tests.cluster.support.releases import delete_namespace
 from tests.docs.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
@@ -39,17 +39,17 @@ spec:
 @pytest.fixture
 def shop(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
     """Provide a reader whose release has only the old broker."""
-    one = reader(cluster, "subchart", tmp_path)
+    user = reader(cluster, "subchart", tmp_path)
     (tmp_path / "shop/templates").mkdir(parents=True)
     (tmp_path / "shop/Chart.yaml").write_text("apiVersion: v2\nname: shop\nversion: 0.1.0\n")
     (tmp_path / "shop/templates/old.yaml").write_text(OLD_BROKER)
-    one.runs("helm install demo shop")
-    yield one
-    end(one.target)
+    user.run("helm install demo shop")
+    yield user
+    delete_namespace(user.target)
 
 
 def test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings(shop: Reader) -> None:
-    shop.types(section(PAGE, "Add the dependency"))
+    shop.run_page(section(PAGE, "Add the dependency"))
     file, old = shop.folder / "shop/values.yaml", shop.folder / "shop/templates/old.yaml"
     values = yaml.safe_load(file.read_text())
     values["mq"]["broker"] = {"resources": {"requests": {"cpu": "100m"}}}  # The nodes are shared.
@@ -57,14 +57,14 @@ def test_swap_from_bitnami_needs_consent_and_helm_test_shows_the_warnings(shop: 
     swap, _, side_by_side = section(PAGE, "Replace Bitnami's subchart").partition("Keep both")
 
     old.unlink()
-    assert shop.types(swap, code=1)
-    shop.runs("kubectl get statefulset demo-rabbitmq")
+    assert shop.run_page(swap, code=1)
+    shop.run("kubectl get statefulset demo-rabbitmq")
 
     old.write_text(OLD_BROKER)
-    assert shop.types(side_by_side)
-    shop.runs("kubectl get statefulset demo-rabbitmq demo-mq-broker")
+    assert shop.run_page(side_by_side)
+    shop.run("kubectl get statefulset demo-rabbitmq demo-mq-broker")
 
     old.unlink()
-    *_, doctor = shop.types(section(PAGE, "Install and check"))
+    *_, doctor = shop.run_page(section(PAGE, "Install and check"))
     assert "orders" in doctor.printed.split()
-    assert "NotFound" in shop.runs("kubectl get statefulset demo-rabbitmq", code=1)
+    assert "NotFound" in shop.run("kubectl get statefulset demo-rabbitmq", code=1)

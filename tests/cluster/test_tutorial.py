@@ -19,7 +19,7 @@ from devcluster.progress import Progress
 from devcluster.release.clients import write_clients
 from tests.cluster.support.everything import tag
 from tests.cluster.support.reader import FULLNAME
-from tests.cluster.support.releases import create_target, end, wait_for
+from tests.cluster.support.releases import create_target, delete_namespace, wait_for
 from tests.docs.commands import shell_lines
 from tests.docs.guide import File, read_page, section, steps
 from tests.docs.shell import Shell
@@ -38,7 +38,7 @@ def write_files(text: str, folder: Path) -> None:
 
 @contextmanager
 def port_forward(user: Shell, arguments: str) -> Iterator[None]:
-    command = [user.runs("command -v kubectl").strip(), *arguments.split()]
+    command = [user.run("command -v kubectl").strip(), *arguments.split()]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout
@@ -49,7 +49,7 @@ def port_forward(user: Shell, arguments: str) -> Iterator[None]:
 
 
 def wait_for_log(user: Shell, line: str) -> None:
-    wait_for(lambda: line in user.runs(f"kubectl logs deploy/{FULLNAME}-consumer"))
+    wait_for(lambda: line in user.run(f"kubectl logs deploy/{FULLNAME}-consumer"))
 
 
 @pytest.fixture
@@ -61,7 +61,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
     (tmp_path / "shop").mkdir()
     with closing(Shell(tmp_path / "shop")) as shell:
         yield shell
-    end(target)
+    delete_namespace(target)
 
 
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
@@ -76,21 +76,21 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     page = page.replace("8000:", f"{port}:").replace("localhost:8000", f"localhost:{port}")
 
     for command in shell_lines(section(page, "1. Install")):
-        user.runs(command)
-    user.types(section(page, "2. Write the service"))
-    user.types(section(page, "4. Test it"))
+        user.run(command)
+    user.run_page(section(page, "2. Write the service"))
+    user.run_page(section(page, "4. Test it"))
 
-    user.types(section(page, "5. Deploy it"))
+    user.run_page(section(page, "5. Deploy it"))
     wait_for_log(user, "mailed a receipt for 450 cents")
 
-    user.types(section(page, "6. Add a database and a nightly job"))
+    user.run_page(section(page, "6. Add a database and a nightly job"))
     wait_for_log(user, "cents in all")
 
     shop = tmp_path / "shop/shop.py"
     shop.write_text(shop.read_text().replace('"cup": 450', '"cup": 500'))
-    user.types(section(page, "7. Change it"))
+    user.run_page(section(page, "7. Change it"))
     order = """'{"id": 5, "item": "cup", "quantity": 2}'"""
-    user.runs(f"kubectl exec deploy/{FULLNAME}-consumer -- workers publish orders {order}")
+    user.run(f"kubectl exec deploy/{FULLNAME}-consumer -- workers publish orders {order}")
     wait_for_log(user, "mailed a receipt for 1000 cents")
 
     production = section(page, "8. Build an image for production")
@@ -98,18 +98,18 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     cluster.load([image])
     (pushed,) = re.findall(r"^docker push (\S+)$", production, re.M)
     tag(cluster, image.reference, pushed)
-    user.types(production)
-    deployment = yaml.safe_load(user.runs(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
+    user.run_page(production)
+    deployment = yaml.safe_load(user.run(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
     pod = deployment["spec"]["template"]["spec"]
     assert [each["image"] for each in pod["containers"]] == [pushed]
     assert [each["name"] for each in pod["initContainers"]] == ["wait-for-broker"]
 
-    user.runs(f"kubectl create job --from=cronjob/{FULLNAME}-total by-hand")
+    user.run(f"kubectl create job --from=cronjob/{FULLNAME}-total by-hand")
     wait_for_log(user, "cents in all")
 
     tag(cluster, image.reference, pushed.replace(":v1", ":v2"))
     deploying, forwarding, ordering = PORT_FORWARD.split(section(page, "Web"))
-    user.types(deploying)
+    user.run_page(deploying)
     with port_forward(user, forwarding):
-        user.types(ordering)
+        user.run_page(ordering)
     wait_for_log(user, "welcomed ada@example.com")

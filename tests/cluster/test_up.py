@@ -26,9 +26,15 @@ from devcluster.progress import Progress
 from devcluster.release.helm import Target
 from devcluster.release.ledger import auditing
 from devcluster.release.watch import COMPONENT, Watch
-from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, traces
-from tests.cluster.support.nodes import named
-from tests.cluster.support.releases import GENTLE_RATE, kill_pod, loses_nothing, sizes, wait_for
+from tests.cluster.conftest import CLUSTER_NAME, REPOSITORY, find_leftovers
+from tests.cluster.support.nodes import select_cluster
+from tests.cluster.support.releases import (
+    GENTLE_RATE,
+    count_ready_pods,
+    kill_pod,
+    loses_nothing,
+    wait_for,
+)
 from tests.docs.shell import Shell
 from tests.support.clones import clone_project
 from tests.support.make import make
@@ -63,13 +69,13 @@ def output(done: Done) -> str:
 @pytest.fixture(scope="module")
 def layout() -> Iterator[ClusterLayout]:
     """Name a cluster of its own; `make down` leaves nothing of it."""
-    with named(f"{CLUSTER_NAME}-up") as layout:
+    with select_cluster(f"{CLUSTER_NAME}-up") as layout:
         output(make("down"))  # what a run left that was killed
         try:
             yield layout
         finally:
             output(make("down"))
-        assert traces(layout.name) == []
+        assert find_leftovers(layout.name) == []
         assert not (REPOSITORY / "build" / layout.name).exists()
 
 
@@ -144,12 +150,12 @@ def test_readme_works_as_typed_in_one_shell(
     shutil.copytree(REPOSITORY / "build" / layout.name, clone / "build/devcluster")
 
     with closing(Shell(clone)) as shell:
-        printed = shell.types((REPOSITORY / "README.md").read_text("utf-8"))
+        printed = shell.run_page((REPOSITORY / "README.md").read_text("utf-8"))
         shop = Watch(replace(hello, release="shop"))
-        wait_for(lambda: sizes(shop) == {"broker": 1, "reconciler": 1, "consumer": 3})
+        wait_for(lambda: count_ready_pods(shop) == {"broker": 1, "reconciler": 1, "consumer": 3})
         logs = "kubectl logs deploy/shop-rabbitmq-workers-consumer --all-pods"
-        wait_for(lambda: "booked a cup: 450 cents" in shell.runs(logs))
-        shell.runs("helm uninstall shop")
+        wait_for(lambda: "booked a cup: 450 cents" in shell.run(logs))
+        shell.run("helm uninstall shop")
 
     assert len(set(re.findall(r"^\[pod/(\S+)\] .*Hello World", printed, re.M))) == 3
     assert "snapshots unchanged" in printed
@@ -161,7 +167,7 @@ def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(hello: Target) 
     with loses_nothing(hello, auditing):  # Through the kubelet, as `make up` reads the logs.
         for component in ("consumer", "broker"):
             kill_pod(hello, watch.pods(f"{COMPONENT}={component}")[-1])
-            wait_for(lambda component=component: sizes(watch)[component] == 1)
+            wait_for(lambda component=component: count_ready_pods(watch)[component] == 1)
 
 
 def rates(target: Target) -> set[str]:

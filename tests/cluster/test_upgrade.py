@@ -23,14 +23,14 @@ from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     certificate,
+    count_ready_pods,
     create_target,
-    end,
+    delete_namespace,
     helm,
     loses_nothing,
     rabbitmqctl,
-    sizes,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM4, KUBECTL
@@ -64,7 +64,7 @@ ONLY_TLS = "broker.tls.plainListeners=false"
 
 def install(target: Target, chart: Path, *options: str) -> None:
     """Install a chart with the worker image and audited traffic."""
-    image = worker_image(target.cluster)
+    image = worker_image_values(target.cluster)
     arguments: Words = ["install", target.release, chart, "-f", image, *TRAFFIC, *options, *WAIT]
     helm(HELM4, target.cluster, target.namespace, *arguments)
 
@@ -144,7 +144,7 @@ def production(cluster: NodeCluster, earlier_chart: Path) -> Iterator[Target]:
     target = create_target(cluster, "production")
     install(target, earlier_chart, "--set-json", json.dumps(VALUES))
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 @pytest.fixture(scope="module")
@@ -163,7 +163,7 @@ def single(cluster: NodeCluster) -> Iterator[Target]:
     """Provide a namespace for a release with one broker."""
     target = create_target(cluster, "rolled-back")
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 @pytest.fixture
@@ -171,7 +171,7 @@ def external(cluster: NodeCluster) -> Iterator[Target]:
     """Provide a namespace for workers without a broker."""
     target = create_target(cluster, "external")
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 def test_upgrade_and_rollback_that_replace_every_pod_lose_nothing(
@@ -189,7 +189,7 @@ def test_upgrade_and_rollback_that_replace_every_pod_lose_nothing(
 
 def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None:
     watch = Watch(upgraded)
-    assert sizes(watch) == {"broker": 3, "reconciler": 1, "producer": 1, "consumer": 2}
+    assert count_ready_pods(watch) == {"broker": 3, "reconciler": 1, "producer": 1, "consumer": 2}
     assert "Success" in rabbitmqctl(watch, "authenticate_user", "app", "kept")
     report = helm_test(upgraded)
     assert report.count(" days left") == 3
@@ -247,7 +247,7 @@ def test_claim_grows_by_the_runbook_without_a_restart(
 
     runbook = section(read_page("operations/runbooks.md"), "Grow the volumes")
     statefulset = f"{upgraded.release}-rabbitmq-workers-broker"
-    reader(cluster, upgraded.namespace, tmp_path).types(runbook, B=statefulset, BROKERS=BROKERS)
+    reader(cluster, upgraded.namespace, tmp_path).run_page(runbook, B=statefulset, BROKERS=BROKERS)
     upgrade(upgraded, "--set", larger)
     size = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.resources.requests.storage}")
     assert size == "40Gi"

@@ -107,10 +107,10 @@ def check_production_page(folder: Path) -> None:
     script = " && ".join(line for line in lines if line.startswith("docker "))
     script = script.replace("amd64", oci.ARCHITECTURES[platform.machine()])
     with registry(folder / "registry") as address, closing(Shell(shop)) as shell:
-        shell.runs("export DOCKER_BUILDKIT=0")
-        assert "v1: digest: sha256:" in shell.runs(script.replace("registry.example.com", address))
-        shell.runs(f"docker tag {address}/shop:v1 shop:1")
-        shell.runs("docker run --rm --entrypoint python3 shop:1 -c 'import shop, sqlalchemy'")
+        shell.run("export DOCKER_BUILDKIT=0")
+        assert "v1: digest: sha256:" in shell.run(script.replace("registry.example.com", address))
+        shell.run(f"docker tag {address}/shop:v1 shop:1")
+        shell.run("docker run --rm --entrypoint python3 shop:1 -c 'import shop, sqlalchemy'")
 
 
 def check_export(folder: Path) -> None:

@@ -48,7 +48,7 @@ def test_broker_that_starts_is_chosen_silently_and_tried_only_once(
     assert capsys.readouterr().err == ""
 
 
-def test_broker_that_cannot_start_gives_way_to_conda_forge_and_says_so(
+def test_broker_that_cannot_start_falls_back_to_conda_forge_and_says_so(
     package: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     break_bytecode(package)
@@ -59,7 +59,7 @@ def test_broker_that_cannot_start_gives_way_to_conda_forge_and_says_so(
     assert f"doesn't start on Erlang {broker.ERLANG.version}" in notice
 
 
-def test_package_with_another_layout_gives_way_to_conda_forge_and_says_so(
+def test_package_with_another_layout_falls_back_to_conda_forge_and_says_so(
     package: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (package / "usr/lib").rename(package / "usr/libexec")
@@ -69,7 +69,7 @@ def test_package_with_another_layout_gives_way_to_conda_forge_and_says_so(
 
 
 @pytest.mark.usefixtures("package")
-def test_erlang_that_cannot_be_had_gives_way_to_conda_forge_and_says_so(
+def test_unavailable_erlang_falls_back_to_conda_forge_and_says_so(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(broker, "ERLANG", Program("erl", "erlang", "0.0.1"))

@@ -62,13 +62,13 @@ def test_machine_with_everything_has_no_problem() -> None:
     assert NodeEngine().problem() is None
 
 
-def test_machine_without_linux_is_sent_to_docker(machine: pytest.MonkeyPatch) -> None:
+def test_error_without_linux_suggests_docker(machine: pytest.MonkeyPatch) -> None:
     machine.setattr(sys, "platform", "darwin")
     expected = Problem("needs Linux, this is darwin", "install or start Docker")
     assert NodeEngine().problem() == expected
 
 
-def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
+def test_error_without_root_suggests_sudo(machine: pytest.MonkeyPatch) -> None:
     machine.setattr("devcluster.engines.node.check.namespaces_problem", namespaces_problem)
     machine.setattr(os, "geteuid", lambda: 1000)
     assert NodeEngine().problem() == Problem("needs root, this is user 1000", "run it with sudo")
@@ -76,14 +76,14 @@ def test_user_without_root_is_sent_to_sudo(machine: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.needs("namespaces")
 @pytest.mark.parametrize("capability", ["sys_admin", "net_admin"])
-def test_root_without_a_capability_is_sent_to_a_privileged_container(capability: str) -> None:
+def test_error_for_a_missing_capability_suggests_a_privileged_container(capability: str) -> None:
     ask = "from devcluster.engines.node import check; print(check.namespaces_problem())"
     without = ["setpriv", f"--bounding-set=-{capability}", "--inh-caps=-all"]
     output = subprocess.check_output([*without, sys.executable, "-c", ask], text=True)
     assert "use a privileged container" in output
 
 
-def test_cache_on_overlayfs_is_sent_to_a_volume(machine: pytest.MonkeyPatch) -> None:
+def test_error_for_a_cache_on_overlayfs_suggests_a_volume(machine: pytest.MonkeyPatch) -> None:
     machine.setattr("devcluster.engines.node.check.file_system", lambda _: "overlayfs")
     problem = NodeEngine().problem()
     assert problem

@@ -31,26 +31,26 @@ class Shell:
             text=True,
         )
 
-    def types(self, page: str) -> str:
+    def run_page(self, page: str) -> str:
         """Save a page's files and type its commands. Returns all that they printed."""
         printed = ""
         for step in steps(page):
             if isinstance(step, File):
-                step.write(Path(self.runs("pwd").strip()))
+                step.write(Path(self.run("pwd").strip()))
             else:
-                printed += self._type(step)
+                printed += self._run_and_check(step)
         return printed
 
-    def runs(self, command: str) -> str:
+    def run(self, command: str) -> str:
         """Type one command, and return what it printed."""
-        return self._type(Command(command, ()))
+        return self._run_and_check(Command(command, ()))
 
     def close(self) -> None:
         """End the shell."""
         with self._process as process:
             process.kill()
 
-    def _type(self, command: Command) -> str:
+    def _run_and_check(self, command: Command) -> str:
         """Assert that a command succeeds, and prints what its page shows."""
         assert self._process.stdin
         assert self._process.stdout

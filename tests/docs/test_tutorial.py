@@ -35,16 +35,16 @@ def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
     )
     assert "workers dev shop:app\n" in publishing
     with dev(tmp_path) as terminal, closing(Shell(tmp_path)) as second:
-        second.runs(terminal.expect(r"export MQ_URL=\S+")[0])
+        second.run(terminal.expect(r"export MQ_URL=\S+")[0])
         terminal.expect("connected")
-        second.types(publishing)
+        second.run_page(publishing)
         terminal.expect("dead_lettered")
         assert [line for line in shown.splitlines() if line not in terminal.text] == []
         assert "retry=1 of 10" in terminal.text
         assert "no_dead_letters" not in terminal.text, "its policy leads to orders.dead"
         (tmp_path / "shop.py").write_text(FIRST_SHOP.replace("450}", '450, "spoon": 120}'))
         terminal.expect("Reloading(.|\n)*connected")
-        second.types(redriving)
+        second.run_page(redriving)
         terminal.expect("mailed a receipt for 120 cents")
     check_page(section(PAGE, "4. Test it"), tmp_path)
 

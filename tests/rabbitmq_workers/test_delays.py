@@ -42,7 +42,7 @@ def test_invalid_delay_is_refused_everywhere(delay: Any) -> None:
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize("delay", [0, -0.001, timedelta(days=-1)], ids=str)
-def test_delay_that_is_over_is_none(harness: WorkerHarness, delay: Duration) -> None:
+def test_delay_in_the_past_means_no_delay(harness: WorkerHarness, delay: Duration) -> None:
     with Publisher(harness.broker.url()) as publisher:
         publisher.publish("job", harness.queue, delay=delay)
 

@@ -192,7 +192,7 @@ def takes_quoted(messages: "list[Message]") -> None:  # noqa: UP037 (the case th
     """Take many, in the words of a string."""
 
 
-def takes_as_of_old(messages: List[Message]) -> None:  # noqa: UP006 (the case that is tested)
+def takes_typing_list(messages: List[Message]) -> None:  # noqa: UP006 (the case that is tested)
     """Take many, in the way of Python 3.8."""
 
 
@@ -213,7 +213,7 @@ def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
     [
         (Counting(), True),
         (takes_quoted, True),
-        (takes_as_of_old, True),
+        (takes_typing_list, True),
         (takes_for_checkers, True),
         (takes_strings, True),
         (takes_anything, False),

@@ -405,7 +405,9 @@ def test_decorator_that_the_worker_would_skip_is_refused(load: Callable[[str], A
         check_app(load(source.format("@atomic()", "@app.task('jobs')")).app)
 
 
-def test_namesakes_are_refused_on_one_queue_but_not_on_two(load: Callable[[str], Any]) -> None:
+def test_tasks_with_the_same_name_are_refused_on_one_queue_but_not_on_two(
+    load: Callable[[str], Any],
+) -> None:
     source = "@app.task('a')\ndef job(): ...\n@app.task({!r})\ndef job(): ..."
 
     check_app(load(source.format("b")).app)

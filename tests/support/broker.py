@@ -30,10 +30,10 @@ START_TIMEOUT_SECONDS = 180
 STOP_TIMEOUT_SECONDS = 30
 # RabbitMQ 4.3 saves new quorum queues to disk with a delay. A queue declared less than a second
 # before a kill comes back empty, even if its messages were confirmed.
-REGISTERED_SECONDS = 1.5
+QUEUE_SAVED_SECONDS = 1.5
 POLL_SECONDS = 0.1
 LAST_LINES = 30
-NO_SPINNING = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+NO_BUSY_WAIT = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
 """Erlang's flags for rabbitmqctl, as in the chart."""
 SERVER_NAME = "broker.example"
 """The name in the broker's certificate, besides localhost."""
@@ -70,7 +70,7 @@ class Broker:
         self.authority = Authority(folder / "certificates")
         """Signs the broker's certificate and those of its TLS clients."""
         self._node = Node(installation, folder, self.amqp_port, self.management_port, self.address)
-        self._node.environment["RABBITMQ_CTL_ERL_ARGS"] += f" {NO_SPINNING}"
+        self._node.environment["RABBITMQ_CTL_ERL_ARGS"] += f" {NO_BUSY_WAIT}"
         (self._node.settings / "tests.conf").write_text(self._configuration())
         (self._node.settings / "enabled_plugins").write_text(f"[{', '.join(self.plugins)}].\n")
         self._prepare()
@@ -185,14 +185,16 @@ class Broker:
 
         return self._inside(get)
 
-    def add_user(self, name: str, password: str, configure: str = "^$", others: str = ".*") -> None:
+    def add_user(
+        self, name: str, password: str, configure: str = "^$", read_write: str = ".*"
+    ) -> None:
         """Add or update a user with these permissions in the first virtual host."""
         self._change("PUT", f"users/{name}", {"password": password, "tags": ""})
-        self.permit(name, configure, others)
+        self.permit(name, configure, read_write)
 
-    def permit(self, user: str, configure: str, others: str = ".*", vhost: str = "/") -> None:
-        """Let a user configure some names, and write and read `others`."""
-        rights = {"configure": configure, "write": others, "read": others}
+    def permit(self, user: str, configure: str, read_write: str = ".*", vhost: str = "/") -> None:
+        """Let a user configure some names, and write and read `read_write`."""
+        rights = {"configure": configure, "write": read_write, "read": read_write}
         self._change("PUT", f"permissions/{quote(vhost, safe='')}/{user}", rights)
 
     def delete_user(self, name: str) -> None:
@@ -223,7 +225,7 @@ class Broker:
 
     def kill(self) -> None:
         """Kill all the broker's processes and keep its data."""
-        time.sleep(max(0, self._declared_at + REGISTERED_SECONDS - time.monotonic()))
+        time.sleep(max(0, self._declared_at + QUEUE_SAVED_SECONDS - time.monotonic()))
         self._end(signal.SIGKILL)
 
     @property

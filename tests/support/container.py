@@ -63,7 +63,7 @@ class Container:
 
         for mount in sorted(self.mounts, key=lambda mount: mount.target):
             try:
-                _place(Path(mount.source), ROOT / mount.target.lstrip("/"), mount.read_only)
+                _bind_mount(Path(mount.source), ROOT / mount.target.lstrip("/"), mount.read_only)
             except OSError as error:
                 raise ChartproofError(f"cannot mount {mount.target}: {error.strerror}") from error
 
@@ -156,7 +156,7 @@ def _print_error(error: Exception) -> None:
     print(f"container: {error}", file=sys.stderr, flush=True)
 
 
-def _place(source: Path, target: Path, read_only: bool) -> None:
+def _bind_mount(source: Path, target: Path, read_only: bool) -> None:
     target.parent.mkdir(parents=True, exist_ok=True)
     if source.is_symlink():
         target.symlink_to(source.readlink())
@@ -172,7 +172,7 @@ def _make_devices(folder: Path) -> None:
     (folder / "shm").mkdir(parents=True)
     linux.mount("tmpfs", folder / "shm", "mode=1777")
     for name in DEVICES:
-        _place(Path("/dev", name), folder / name, read_only=False)
+        _bind_mount(Path("/dev", name), folder / name, read_only=False)
     (folder / "fd").symlink_to("/proc/self/fd")
     for number, name in enumerate(("stdin", "stdout", "stderr")):
         (folder / name).symlink_to(f"/proc/self/fd/{number}")

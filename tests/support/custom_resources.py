@@ -51,23 +51,23 @@ def definition(group: str, kind: str) -> dict[str, Any]:
 def _schemas(group: str, kind: str) -> dict[str, Schema]:
     found = {}
     for version in definition(group, kind)["spec"]["versions"]:
-        schema = _closed(version["schema"]["openAPIV3Schema"])
+        schema = _strict(version["schema"]["openAPIV3Schema"])
         # The API server validates metadata itself; the CRD only says `object`.
         schema["properties"]["metadata"] = {"type": "object"}
         found[version["name"]] = schema
     return found
 
 
-def _closed(schema: Any) -> Any:
+def _strict(schema: Any) -> Any:
     """Reject unknown fields, which the API server would drop silently."""
     if isinstance(schema, list):
-        return [_closed(each) for each in schema]
+        return [_strict(each) for each in schema]
     if not isinstance(schema, dict):
         return schema
-    closed = {key: _closed(value) for key, value in schema.items()}
-    if isinstance(closed.get("properties"), dict) and "type" in closed:
-        closed.setdefault("additionalProperties", False)
-    if isinstance(pattern := closed.get("pattern"), str) and "(?i)" in pattern:
+    strict = {key: _strict(value) for key, value in schema.items()}
+    if isinstance(strict.get("properties"), dict) and "type" in strict:
+        strict.setdefault("additionalProperties", False)
+    if isinstance(pattern := strict.get("pattern"), str) and "(?i)" in pattern:
         # Go allows regex flags anywhere, Python only at the start.
-        closed["pattern"] = "(?i)" + pattern.replace("(?i)", "")
-    return closed
+        strict["pattern"] = "(?i)" + pattern.replace("(?i)", "")
+    return strict

@@ -48,7 +48,7 @@ class GoModule:
         def build(part: Path) -> None:
             part.mkdir()
             with tempfile.TemporaryDirectory() as copy:
-                folder = _with(self.folder(), files, Path(copy))
+                folder = _patched_copy(self.folder(), files, Path(copy))
                 _share_dependencies(folder)
                 flags = [*BUILD_FLAGS, "-mod=mod", "-buildvcs=false"]
                 command: Words = [go(), "build", *flags, "-o", f"{part}{os.sep}", *packages]
@@ -57,7 +57,7 @@ class GoModule:
         return once(cache_dir() / "tools" / f"{name}-{self.version}-{key}", build)
 
 
-def _with(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
+def _patched_copy(folder: Path, files: Mapping[str, str | None], copy: Path) -> Path:
     """Patch a copy of a module, because Go's cache is read-only."""
     shutil.copytree(folder, copy, copy_function=shutil.copyfile, dirs_exist_ok=True)
     for path, text in files.items():

@@ -17,7 +17,7 @@ _HOP_BY_HOP = {"connection", "transfer-encoding", "content-length", "keep-alive"
 @contextmanager
 def relay(host: str, act: Act) -> Iterator[str]:
     """Forward requests to `host` one at a time, and yield the relay's HOST:PORT."""
-    turn = threading.Lock()
+    lock = threading.Lock()
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -25,7 +25,7 @@ def relay(host: str, act: Act) -> Iterator[str]:
         def handle_any(self) -> None:
             content = self.rfile.read(int(self.headers.get("Content-Length") or 0))
             self.close_connection = True
-            with turn, suppress(ConnectionError):
+            with lock, suppress(ConnectionError):
                 self._pass_on(content)
                 self.close_connection = False
 

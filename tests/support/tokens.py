@@ -23,7 +23,7 @@ from cryptography.x509.oid import NameOID
 from tests.support.servers import NAME, PASSWORD
 
 SERVICE, ISSUER = "charts", "tokens"
-SECONDS = 300
+TOKEN_SECONDS = 300
 
 
 @contextmanager
@@ -42,7 +42,7 @@ def with_tokens(folder: Path) -> Iterator[Mapping[str, Any]]:
                 return
             scopes = parse_qs(urlsplit(self.path).query).get("scope", [])
             token = _token(key, certificate, scopes)
-            body = json.dumps({"token": token, "expires_in": SECONDS}).encode()
+            body = json.dumps({"token": token, "expires_in": TOKEN_SECONDS}).encode()
             self.send_response(200)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
@@ -101,17 +101,17 @@ def _token(
         "aud": SERVICE,
         "sub": NAME,
         "nbf": now - 5,
-        "exp": now + SECONDS,
+        "exp": now + TOKEN_SECONDS,
         "access": [
             {"type": kind, "name": name, "actions": actions.split(",")}
             for kind, name, actions in (scope.split(":") for scope in " ".join(scopes).split())
         ],
     }
-    signed = f"{_part(json.dumps(header).encode())}.{_part(json.dumps(claims).encode())}"
+    signed = f"{_base64url(json.dumps(header).encode())}.{_base64url(json.dumps(claims).encode())}"
     numbers = decode_dss_signature(key.sign(signed.encode(), ec.ECDSA(hashes.SHA256())))
     signature = b"".join(number.to_bytes(32, "big") for number in numbers)
-    return f"{signed}.{_part(signature)}"
+    return f"{signed}.{_base64url(signature)}"
 
 
-def _part(content: bytes) -> str:
+def _base64url(content: bytes) -> str:
     return base64.urlsafe_b64encode(content).rstrip(b"=").decode()

@@ -23,7 +23,7 @@ from tests.benchmarks.chaos.release import Release
 from tests.benchmarks.chaos.timeline import Timeline
 from tests.cluster.support.node_logs import log_files
 from tests.cluster.support.nodes import private_cluster
-from tests.cluster.support.operators import Operator
+from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import create_target
 
 NAME = "chaos"
@@ -41,7 +41,7 @@ def main() -> int:
     OUTPUT.mkdir(parents=True, exist_ok=True)
     has_recovered = True
     with private_cluster(NAME) as cluster:
-        release = Release(cluster, Operator(create_target(cluster, NAME)))
+        release = Release(cluster, ReleaseClient(create_target(cluster, NAME)))
         release.install(RATE)
         experiment = Experiment(release, random)
         with experiment.observing():
@@ -50,7 +50,7 @@ def main() -> int:
             except AssertionError as error:
                 has_recovered = False
                 print(f"The release did not recover: {error}")
-                print(release.operator.kubectl("get", "pods", "--output=wide"))
+                print(release.client.kubectl("get", "pods", "--output=wide"))
             result = experiment.settle()
         has_failed = result.handled < result.confirmed or result.unmarked_duplicates > 0
         has_failed |= not has_recovered

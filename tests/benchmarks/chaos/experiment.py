@@ -16,7 +16,7 @@ from tests.benchmarks.chaos.faults import FAULTS
 from tests.benchmarks.chaos.release import PRODUCERS, Release
 from tests.benchmarks.chaos.timeline import Band, Sample, Timeline
 from tests.cluster.support.node_logs import following
-from tests.cluster.support.releases import sizes, wait_for
+from tests.cluster.support.releases import count_ready_pods, wait_for
 
 SAMPLE_S = 2.0
 CALM_S = 5.0
@@ -40,7 +40,7 @@ class Experiment:
         """Read the workers' logs and sample the pods while the block runs."""
         stop = threading.Event()
         sampler = threading.Thread(target=self._sample, args=[stop])
-        namespace = self._release.operator.target.namespace
+        namespace = self._release.client.target.namespace
         with following(self._release.cluster.layout, namespace, CONTAINERS, self._record):
             sampler.start()
             try:
@@ -89,10 +89,10 @@ class Experiment:
             self._confirming.add(line.source)
 
     def _sample(self, stop: threading.Event) -> None:
-        watch = Watch(self._release.operator.target)
+        watch = Watch(self._release.client.target)
         while not stop.wait(SAMPLE_S):
             with suppress(*API_ERRORS):
-                ready = sizes(watch)
+                ready = count_ready_pods(watch)
                 messages = self._ledger.confirmed(), self._ledger.handled()
                 sample = Sample(self._now(), *messages, ready["broker"], ready["consumer"])
                 self.timeline.samples.append(sample)

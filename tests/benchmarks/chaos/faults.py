@@ -28,13 +28,13 @@ def kill_broker(release: Release, random: Random) -> None:
     """Kill a broker without warning."""
     broker = random.choice(_pods(release, "broker"))
     _make_leader(release, broker)
-    kill_pod(release.operator.target, broker)
+    kill_pod(release.client.target, broker)
 
 
 def kill_workers(release: Release, random: Random) -> None:
     """Kill a consumer and a producer without warning."""
     for component in ("consumer", "producer"):
-        kill_pod(release.operator.target, random.choice(_pods(release, component)))
+        kill_pod(release.client.target, random.choice(_pods(release, component)))
 
 
 def cut_off_node(release: Release, random: Random) -> None:
@@ -59,14 +59,14 @@ def delete_volume(release: Release, random: Random) -> None:
     """Kill a broker, and delete its data."""
     broker = random.choice(_pods(release, "broker"))
     _make_leader(release, broker)
-    release.operator.kubectl("delete", "pvc", f"data-{name(broker)}", "--wait=false")
-    kill_pod(release.operator.target, broker)
+    release.client.kubectl("delete", "pvc", f"data-{name(broker)}", "--wait=false")
+    kill_pod(release.client.target, broker)
 
 
 def restart_everything(release: Release, _random: Random) -> None:
     """Delete all pods at once, with a second's notice."""
-    selector = f"--selector=app.kubernetes.io/instance={release.operator.target.release}"
-    release.operator.delete_pods(selector, "--now")
+    selector = f"--selector=app.kubernetes.io/instance={release.client.target.release}"
+    release.client.delete_pods(selector, "--now")
 
 
 def upgrade(release: Release, random: Random) -> None:
@@ -88,7 +88,7 @@ def rotate_passwords(release: Release, random: Random) -> None:
     password = f"p{random.randrange(10**12)}"
     release.upgrade(f"--set=broker.auth.workerPassword={password},broker.auth.password={password}")
     close = ("rabbitmqctl", "close_all_user_connections", "worker", "rotation")
-    release.operator.kubectl("exec", name(_pods(release, "broker")[0]), "--", *close)
+    release.client.kubectl("exec", name(_pods(release, "broker")[0]), "--", *close)
 
 
 def scale_brokers(release: Release, _random: Random) -> None:
@@ -136,13 +136,13 @@ def draw_faults(random: Random) -> Iterator[str]:
 
 
 def _pods(release: Release, component: str) -> list[Object]:
-    pods = Watch(release.operator.target).pods(f"{COMPONENT}={component}")
+    pods = Watch(release.client.target).pods(f"{COMPONENT}={component}")
     return sorted((pod for pod in pods if "deletionTimestamp" not in pod["metadata"]), key=name)
 
 
 def _make_leader(release: Release, broker: Object) -> None:
     transfer = 'rabbitmq-queues transfer_leadership test "$RABBITMQ_NODENAME"'
-    code, output = release.operator.run(KUBECTL, "exec", name(broker), "--", "bash", "-c", transfer)
+    code, output = release.client.run(KUBECTL, "exec", name(broker), "--", "bash", "-c", transfer)
     assert code == 0 or "already the leader" in output, output
 
 

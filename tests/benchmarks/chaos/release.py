@@ -8,9 +8,9 @@ from pathlib import Path
 
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
-from tests.cluster.support.releases import wait_for, worker_image, worker_image_name
-from tests.cluster.support.visitors import RESTRICTED
+from tests.cluster.support.probe_pods import RESTRICTED
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
+from tests.cluster.support.releases import wait_for, worker_image_name, worker_image_values
 
 BROKERS = 3
 PRODUCERS = 2
@@ -53,7 +53,7 @@ class Release:
     """Changes the release, and waits for it to recover."""
 
     cluster: NodeCluster
-    operator: Operator
+    client: ReleaseClient
     good_revisions: list[int] = field(default_factory=list)
 
     def install(self, rate: int) -> None:
@@ -78,38 +78,38 @@ class Release:
             },
             "consumer": {"handler": "shop:good", "prefetch": 100},
         }
-        files = [CHART / "profiles/ha.yaml", worker_image(self.cluster)]
+        files = [CHART / "profiles/ha.yaml", worker_image_values(self.cluster)]
         options = [f"--values={file}" for file in files]
         self.upgrade("--install", *options, f"--set-json={json.dumps(values)}")
         self.recover()
 
     def upgrade(self, *options: str) -> None:
         """Upgrade it, and keep its other values."""
-        self.operator.helm(
+        self.client.helm(
             "upgrade", CHART, "--reuse-values", EVERY_REVISION, *WAIT_OPTIONS, *options
         )
 
     def roll_back(self, revision: int) -> None:
         """Go back to a revision."""
-        self.operator.helm("rollback", str(revision), EVERY_REVISION, *WAIT_OPTIONS)
+        self.client.helm("rollback", str(revision), EVERY_REVISION, *WAIT_OPTIONS)
 
     def recover(self) -> None:
         """Wait until all pods are ready, doctor passes, and every replica has caught up."""
         wait_for(self._is_rolled_out)
-        self.operator.doctor()
-        wait_for(lambda: self.operator.in_reconciler("-c", HAVE_CAUGHT_UP)[0] == 0)
-        if (revision := self.operator.revision()) not in self.good_revisions:
+        self.client.doctor()
+        wait_for(lambda: self.client.in_reconciler("-c", HAVE_CAUGHT_UP)[0] == 0)
+        if (revision := self.client.revision()) not in self.good_revisions:
             self.good_revisions.append(revision)
 
     def _is_rolled_out(self) -> bool:
-        listing = self.operator.kubectl("get", "statefulsets,deployments", "--output=json")
+        listing = self.client.kubectl("get", "statefulsets,deployments", "--output=json")
         return all(
             each["status"].get("readyReplicas", 0) == each["spec"]["replicas"]
             for each in json.loads(listing)["items"]
         )
 
     def _plain_url(self) -> str:
-        host = f"{self.operator.target.release}-rabbitmq-workers-broker"
+        host = f"{self.client.target.release}-rabbitmq-workers-broker"
         return f"amqps://plain:plain@{host}/%2F?heartbeat=10"
 
 

@@ -16,8 +16,8 @@ from random import Random
 from time import monotonic, sleep
 
 from chartproof.errors import ChartproofError
-from tests.benchmarks.soak.crowd import IMPATIENT, Crowd
-from tests.benchmarks.soak.faults import FAULTS, Scene
+from tests.benchmarks.soak.faults import FAULTS, FaultContext
+from tests.benchmarks.soak.fleet import SHORT_TIMEOUTS, Fleet
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.broker import Broker
@@ -36,48 +36,48 @@ def main() -> None:
         sys.exit("usage: python -m tests.benchmarks.soak SECONDS SEED; expected two numbers")
     try:
         with Broker() as broker:
-            chance = Random(seed) if seed else None  # noqa: S311 - no secret
-            found, bad_ends = soak(broker, seconds, chance)
+            random = Random(seed) if seed else None  # noqa: S311 - no secret
+            found, bad_exit_codes = soak(broker, seconds, random)
     except ChartproofError as error:
         sys.exit(str(error))
-    if bad_ends:
-        print(f"ended with {', '.join(map(str, bad_ends))} in place of 0 when told to stop")
+    if bad_exit_codes:
+        print(f"ended with {', '.join(map(str, bad_exit_codes))} in place of 0 when told to stop")
     print(json.dumps(found))
     disconnected = found["disconnects"] and not found["faults"]
-    sys.exit(bool(found["lost"] or found["unmarked_duplicates"] or disconnected or bad_ends))
+    sys.exit(bool(found["lost"] or found["unmarked_duplicates"] or disconnected or bad_exit_codes))
 
 
-def soak(broker: Broker, seconds: float, chance: Random | None) -> tuple[dict[str, int], list[int]]:
+def soak(broker: Broker, seconds: float, random: Random | None) -> tuple[dict[str, int], list[int]]:
     """Return the figures, and the exit codes that should have been 0."""
     harness = WorkerHarness(broker, delivery_limit=DELIVERY_LIMIT)
     harness.declare()
     proxy = FaultProxy(broker.amqp_port)
-    crowd = Crowd(harness, proxy.url, *((IMPATIENT, 150) if chance else ({}, 100)))
+    fleet = Fleet(harness, proxy.url, *((SHORT_TIMEOUTS, 150) if random else ({}, 100)))
     counted: Counter[str] = Counter()
     try:
-        crowd.start(2 if chance else 1)
-        if chance:
-            counted = trouble(Scene(broker, proxy, crowd, chance), seconds)
+        fleet.start(2 if random else 1)
+        if random:
+            counted = inject_faults(FaultContext(broker, proxy, fleet, random), seconds)
         else:
             sleep(seconds)
-        crowd.finish()
+        fleet.finish()
         dead = broker.depth(harness.dead)
         print(f"{dead} dead letters; faults: {dict(counted.most_common())}")
-        return {**crowd.figures(), "faults": counted.total()}, crowd.bad_ends
+        return {**fleet.figures(), "faults": counted.total()}, fleet.bad_exit_codes
     finally:
         harness.end()
         proxy.close()
 
 
-def trouble(scene: Scene, seconds: float) -> Counter[str]:
+def inject_faults(context: FaultContext, seconds: float) -> Counter[str]:
     """Bring one fault after the other for so many seconds, and return how many of each."""
     counted: Counter[str] = Counter()
     began = monotonic()
     while monotonic() - began < seconds:
-        sleep(scene.random.uniform(0.5, PAUSE_S))
-        name = scene.random.choice(list(FAULTS))
+        sleep(context.random.uniform(0.5, PAUSE_S))
+        name = context.random.choice(list(FAULTS))
         print(f"{monotonic() - began:7.1f} s  {name}", flush=True)
-        FAULTS[name](scene)
+        FAULTS[name](context)
         counted[name] += 1
     return counted
 

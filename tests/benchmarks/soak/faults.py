@@ -8,19 +8,19 @@ from dataclasses import dataclass
 from random import Random
 from time import sleep
 
-from tests.benchmarks.soak.crowd import Crowd
+from tests.benchmarks.soak.fleet import Fleet
 from tests.rabbitmq_workers.fault_proxy import Direction, FaultProxy
 from tests.support.broker import Broker
 from tests.support.frozen import frozen
 
 
 @dataclass
-class Scene:
+class FaultContext:
     """What there is to break, and the chance that all choices come from."""
 
     broker: Broker
     proxy: FaultProxy
-    crowd: Crowd
+    fleet: Fleet
     random: Random
 
     def sleep(self, most: float) -> None:
@@ -28,93 +28,93 @@ class Scene:
         sleep(self.random.uniform(0.2, most))
 
 
-def network_down(scene: Scene) -> None:
+def network_down(context: FaultContext) -> None:
     """Reset every connection, and refuse new ones."""
-    scene.proxy.down()
-    scene.sleep(3)
-    scene.proxy.up()
+    context.proxy.down()
+    context.sleep(3)
+    context.proxy.up()
 
 
-def connections_cut(scene: Scene) -> None:
+def connections_cut(context: FaultContext) -> None:
     """Reset every connection."""
-    scene.proxy.cut()
+    context.proxy.cut()
 
 
-def connections_dead(scene: Scene) -> None:
+def connections_dead(context: FaultContext) -> None:
     """Swallow what goes over the connections there are, for good."""
-    scene.proxy.silence()
+    context.proxy.silence()
 
 
-def black_hole(scene: Scene) -> None:
+def black_hole(context: FaultContext) -> None:
     """Let nothing through, one way or both."""
-    ways = [scene.proxy.to_broker, scene.proxy.from_broker]
-    with scene.proxy.black_hole(*scene.random.choice([ways, ways[:1], ways[1:]])):
-        scene.sleep(6)
+    ways = [context.proxy.to_broker, context.proxy.from_broker]
+    with context.proxy.black_hole(*context.random.choice([ways, ways[:1], ways[1:]])):
+        context.sleep(6)
 
 
-def slow_network(scene: Scene) -> None:
+def slow_network(context: FaultContext) -> None:
     """Let little through."""
-    with changed(scene.proxy) as ways:
+    with restoring_traffic(context.proxy) as ways:
         for way in ways:
-            way.bytes_per_second = scene.random.choice([20_000.0, 100_000.0])
-        scene.sleep(4)
+            way.bytes_per_second = context.random.choice([20_000.0, 100_000.0])
+        context.sleep(4)
 
 
-def cut_frames(scene: Scene) -> None:
+def cut_frames(context: FaultContext) -> None:
     """Cut each connection in the midst of something."""
-    with changed(scene.proxy) as ways:
+    with restoring_traffic(context.proxy) as ways:
         for way in ways:
-            way.cut_after = scene.random.randrange(2_000, 40_000)
-        scene.sleep(4)
+            way.cut_after = context.random.randrange(2_000, 40_000)
+        context.sleep(4)
 
 
-def broker_killed(scene: Scene) -> None:
+def broker_killed(context: FaultContext) -> None:
     """Kill the broker, and start it again."""
-    scene.broker.kill()
-    scene.sleep(2)
-    scene.broker.start()
+    context.broker.kill()
+    context.sleep(2)
+    context.broker.start()
 
 
-def broker_restarted(scene: Scene) -> None:
+def broker_restarted(context: FaultContext) -> None:
     """Stop the broker in good order, and start it again."""
-    scene.broker.stop()
-    scene.broker.start()
+    context.broker.stop()
+    context.broker.start()
 
 
-def broker_frozen(scene: Scene) -> None:
+def broker_frozen(context: FaultContext) -> None:
     """Stop the broker's processes, and let them go on."""
-    with frozen(scene.broker.pid):
-        scene.sleep(8)
+    with frozen(context.broker.pid):
+        context.sleep(8)
 
 
-def memory_alarm(scene: Scene) -> None:
+def memory_alarm(context: FaultContext) -> None:
     """Have the broker block publishers."""
-    scene.broker.ctl("set_vm_memory_high_watermark", "0")
-    scene.sleep(3)
-    scene.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    context.broker.ctl("set_vm_memory_high_watermark", "0")
+    context.sleep(3)
+    context.broker.ctl("set_vm_memory_high_watermark", "0.6")
 
 
-def producer_killed(scene: Scene) -> None:
+def producer_killed(context: FaultContext) -> None:
     """Kill a producer."""
-    scene.crowd.kill("produce", scene.random.randrange(2))
+    context.fleet.kill("produce", context.random.randrange(2))
 
 
-def consumer_killed(scene: Scene) -> None:
+def consumer_killed(context: FaultContext) -> None:
     """Kill a consumer."""
-    scene.crowd.kill("run", scene.random.randrange(2))
+    context.fleet.kill("run", context.random.randrange(2))
 
 
-def producer_stopped(scene: Scene) -> None:
+def producer_stopped(context: FaultContext) -> None:
     """Tell a producer to stop."""
-    scene.crowd.stop("produce", scene.random.randrange(2))
+    context.fleet.stop("produce", context.random.randrange(2))
 
 
-def consumer_stopped(scene: Scene) -> None:
+def consumer_stopped(context: FaultContext) -> None:
     """Tell a consumer to stop."""
-    scene.crowd.stop("run", scene.random.randrange(2))
+    context.fleet.stop("run", context.random.randrange(2))
 
 
-FAULTS: Mapping[str, Callable[[Scene], None]] = {
+FAULTS: Mapping[str, Callable[[FaultContext], None]] = {
     fault.__name__.replace("_", " "): fault
     for fault in (
         network_down,
@@ -136,7 +136,7 @@ FAULTS: Mapping[str, Callable[[Scene], None]] = {
 
 
 @contextmanager
-def changed(proxy: FaultProxy) -> Iterator[list[Direction]]:
+def restoring_traffic(proxy: FaultProxy) -> Iterator[list[Direction]]:
     """Give both ways, and put right afterwards what was changed of them."""
     ways = [proxy.to_broker, proxy.from_broker]
     try:

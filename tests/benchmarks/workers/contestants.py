@@ -12,7 +12,7 @@ from pathlib import Path
 from chartproof.errors import ChartproofError
 from tests.benchmarks.workers import environment
 from tests.benchmarks.workers.broker import VHOST, check_quorum, fresh_queue
-from tests.benchmarks.workers.sample import Foreign, Sample
+from tests.benchmarks.workers.sample import BackgroundLoad, Sample
 from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH, Timing
 from tests.support.broker import Broker
 
@@ -49,11 +49,11 @@ class Contestant:
         if self.function == "consume":
             waiting = timing.messages(FASTEST.get(self.library, FASTEST_FRAMEWORK))
             self._fill(timing.variables(url), waiting)
-        foreign = Foreign.begin()
+        background = BackgroundLoad.begin()
         variables = timing.variables(url, waiting, self.prefetch)
         output = _run(self.library, self.function, self.argument, variables)
         sample = Sample(**json.loads(output.splitlines()[-1]))
-        sample = replace(sample, foreign_cores=foreign.cores())
+        sample = replace(sample, background_cores=background.cores())
         check_quorum(broker, self.library)
         return sample
 

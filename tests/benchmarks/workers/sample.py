@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -15,7 +14,7 @@ from typing import Self
 from tests.benchmarks.measure import descendants
 
 TICKS = os.sysconf("SC_CLK_TCK")
-TOLERATED = 0.2
+MAX_BACKGROUND_CORES = 0.2
 """Cores that others may use during a run before it says more of them than of the contestant."""
 
 
@@ -27,7 +26,7 @@ class Sample:
     seconds: float
     cpu: float
     rss_mb: float
-    foreign_cores: float = 0.0
+    background_cores: float = 0.0
 
     @property
     def rate(self) -> float:
@@ -42,7 +41,7 @@ class Sample:
     @property
     def is_clean(self) -> bool:
         """The machine did little else."""
-        return self.foreign_cores < TOLERATED
+        return self.background_cores < MAX_BACKGROUND_CORES
 
 
 def clean(samples: Sequence[Sample]) -> Sequence[Sample]:
@@ -60,7 +59,7 @@ def typical(samples: Sequence[Sample]) -> Sample:
         seconds=1.0,
         cpu=cpu_10k * round(rate) / 10_000,
         rss_mb=median(sample.rss_mb for sample in kept),
-        foreign_cores=median(sample.foreign_cores for sample in kept),
+        background_cores=median(sample.background_cores for sample in kept),
     )
 
 
@@ -72,14 +71,7 @@ def processor_seconds(process: int) -> float:
     return 0.0
 
 
-def memory_mb(process: int, field: str = "VmRSS") -> float:
-    """Return a process's resident memory, or by VmHWM the most that it was."""
-    status = Path(f"/proc/{process}/status").read_text()
-    found = re.search(rf"{field}:\s+(\d+)", status)
-    return int(found[1]) / 1024 if found else 0.0
-
-
-class Foreign:
+class BackgroundLoad:
     """Sees how many cores are used by processes that are not part of the benchmark.
 
     The benchmark's own are this process and all that it has started, ended ones included.
@@ -106,10 +98,10 @@ def _own_seconds() -> float:
     times = os.times()
     ended = times.children_user + times.children_system
     running: Iterable[int] = (os.getpid(), *descendants(os.getpid()))
-    return ended + sum(map(processor_seconds, running)) + _ended_below(running)
+    return ended + sum(map(processor_seconds, running)) + _exited_children_seconds(running)
 
 
-def _ended_below(processes: Iterable[int]) -> float:
+def _exited_children_seconds(processes: Iterable[int]) -> float:
     """Sum up what the children used that these processes have seen end, this one's apart."""
     total = 0.0
     for process in processes:

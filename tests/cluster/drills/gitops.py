@@ -14,7 +14,13 @@ import yaml
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.watch import Watch
 from tests.cluster.support.application import Application, application
-from tests.cluster.support.releases import GENTLE_RATE, loses_nothing, sizes, wait_for, worker_image
+from tests.cluster.support.releases import (
+    GENTLE_RATE,
+    count_ready_pods,
+    loses_nothing,
+    wait_for,
+    worker_image_values,
+)
 from tests.support.certificates import Authority
 
 pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")
@@ -37,8 +43,8 @@ def step(app: Application, title: str) -> Iterator[None]:
         state = app.wait_until_healthy()
         seconds = time.monotonic() - started
 
-    assert "DeadlineExceeded" not in app.operator.kubectl("get", "events"), "a hook hung"
-    app.operator.doctor()
+    assert "DeadlineExceeded" not in app.client.kubectl("get", "events"), "a hook hung"
+    app.client.doctor()
     print(f"{title}: {state} after {seconds:.0f} s; doctor passes; lost 0", flush=True)
 
 
@@ -46,10 +52,10 @@ def test_changes_and_reverted_mistakes_under_argo_cd_lose_no_message(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with application(cluster, "argo-changes", tmp_path) as app:
-        app.commit(yaml.safe_load(worker_image(cluster).read_text()) | TRAFFIC)
+        app.commit(yaml.safe_load(worker_image_values(cluster).read_text()) | TRAFFIC)
         app.apply()
         print(f"\nthe defaults: refused; {app.wait_until_refused()}")
-        app.follows("Create the Secrets")
+        app.follow_section("Create the Secrets")
         print(f"the page's commands and values: {app.wait_until_healthy()}")
 
         commit_something_unrelated(app)
@@ -63,25 +69,25 @@ def test_changes_and_reverted_mistakes_under_argo_cd_lose_no_message(
 
 
 def commit_something_unrelated(app: Application) -> None:
-    before = app.secrets(), app.operator.broker_pods()
+    before = app.secrets(), app.client.broker_pods()
     with step(app, "an unrelated commit"):
         app.commit_file("README.md", "Our values.\n")
-    assert (app.secrets(), app.operator.broker_pods()) == before
+    assert (app.secrets(), app.client.broker_pods()) == before
 
 
 def revert_a_typo(app: Application) -> None:
-    before = app.operator.broker_pods()
+    before = app.client.broker_pods()
     with step(app, "its revert"):
         app.commit({"broker": TYPO})
         print(f"a typo: refused; {app.wait_until_refused()}")
         app.revert()
-    assert app.operator.broker_pods() == before
+    assert app.client.broker_pods() == before
 
 
 def revert_a_typo_that_stopped_the_broker(app: Application) -> None:
     with step(app, "its revert"):
         app.commit({"broker": TYPO | {"preflight": {"enabled": False}}})
-        wait_for(lambda: any(restarts for _, restarts in app.operator.broker_pods().values()))
+        wait_for(lambda: any(restarts for _, restarts in app.client.broker_pods().values()))
         state = app.wait_until(lambda state: state.phase == "Succeeded")
         print(f"a typo without the preflight: the broker crashes; {state}")
         app.revert()
@@ -91,8 +97,8 @@ def revert_a_refused_definition(app: Application) -> None:
     with step(app, "its revert"):
         app.commit(BAD_POLICY | {"reconciler": {"timeoutSeconds": 30}})
         print(f"a refused definition: {app.wait_until(lambda state: state.health == 'Degraded')}")
-        reconciler = app.operator.resource("deployment", "reconciler")
-        assert "policy chart:bad: the broker refuses" in app.operator.kubectl("logs", reconciler)
+        reconciler = app.client.resource("deployment", "reconciler")
+        assert "policy chart:bad: the broker refuses" in app.client.kubectl("logs", reconciler)
         app.revert()
 
 
@@ -105,7 +111,7 @@ def turn_on_tls(app: Application) -> None:
         certificate, key = authority.issue(BROKER, valid=CERTIFICATE_LIFE)
         files = {"ca.crt": authority.ca, "tls.crt": certificate, "tls.key": key}
         options = (f"--from-file={name}={file}" for name, file in files.items())
-        app.operator.kubectl("create", "secret", "generic", "tls", *options)
+        app.client.kubectl("create", "secret", "generic", "tls", *options)
         app.commit({"broker": {"tls": {"source": "existingSecret", "existingSecret": "tls"}}})
 
     with step(app, "only TLS"):
@@ -113,18 +119,18 @@ def turn_on_tls(app: Application) -> None:
 
 
 def revert_a_forgotten_size(app: Application) -> None:
-    before = app.operator.broker_pods()
+    before = app.client.broker_pods()
     with step(app, "its revert"):
         app.commit({"broker": {"replicas": None}})
         print(f"broker.replicas unset: refused; {app.wait_until_refused()}")
         app.revert()
-    assert app.operator.broker_pods() == before
+    assert app.client.broker_pods() == before
 
 
 def scale(app: Application, size: int) -> None:
     with step(app, f"broker.replicas {size}"):
         app.commit({"broker": {"replicas": size}})
-    assert [len(broker["members"]) for broker in app.operator.doctor()["brokers"]] == [size] * size
+    assert [len(broker["members"]) for broker in app.client.doctor()["brokers"]] == [size] * size
 
 
 def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credentials(
@@ -140,27 +146,27 @@ def test_advice_for_a_running_release_under_argo_cd_keeps_its_generated_credenti
 
         app.apply("current")
         app.wait_until_refused()
-        app.follows("Keep the Secrets of a running release")
+        app.follow_section("Keep the Secrets of a running release")
         print(f"\nthe upgrade: {app.wait_until_healthy()}")
-        app.operator.doctor()
+        app.client.doctor()
         assert app.secrets().items() >= live.items()
 
 
-def test_sync_without_hooks_under_argo_cd_passes_a_full_quota(
+def test_sync_without_hooks_under_argo_cd_succeeds_despite_a_full_quota(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
     with application(cluster, "argo-quota", tmp_path) as app:
-        app.commit(yaml.safe_load(worker_image(cluster).read_text()))
+        app.commit(yaml.safe_load(worker_image_values(cluster).read_text()))
         app.apply()
-        app.follows("Create the Secrets")
+        app.follow_section("Create the Secrets")
         app.wait_until_healthy()
 
-        app.operator.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
+        app.client.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
         app.commit({"producer": {"enabled": False}})
         # Five retries take longer than one wait may.
         app.wait_until(lambda state: "attempt #4" in state.message)
         print(f"\na full quota: {app.wait_until(lambda state: state.phase == 'Failed')}")
-        app.types("Sync without hooks")
+        app.run_section("Sync without hooks")
         print(f"a sync without hooks: {app.wait_until_healthy()}")
 
-        wait_for(lambda: sizes(Watch(app.reader.target))["producer"] == 0)
+        wait_for(lambda: count_ready_pods(Watch(app.reader.target))["producer"] == 0)

@@ -12,8 +12,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from tests.cluster.drills.runbooks import OnCall
 from tests.cluster.support.mistakes import GIVE_UP_SOON, MISTAKES, NOT_READY, Maintainer, installed
-from tests.cluster.support.operators import WAIT_OPTIONS
-from tests.cluster.support.releases import create_target, end, loses_nothing
+from tests.cluster.support.release_client import WAIT_OPTIONS
+from tests.cluster.support.releases import create_target, delete_namespace, loses_nothing
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 
@@ -29,14 +29,14 @@ def size(request: pytest.FixtureRequest) -> str:
 def maintainer(cluster: NodeCluster, size: str) -> Iterator[Maintainer]:
     target = create_target(cluster, f"mistakes-{uuid.uuid4().hex[:4]}")
     yield installed(target, size)
-    end(target)
+    delete_namespace(target)
 
 
 @pytest.fixture
 def empty(cluster: NodeCluster) -> Iterator[Target]:
     target = create_target(cluster, f"mistakes-{uuid.uuid4().hex[:4]}")
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 @pytest.mark.parametrize("name", MISTAKES)
@@ -44,7 +44,7 @@ def test_mistake_in_an_upgrade_is_repaired_by_corrected_values(
     maintainer: Maintainer, size: str, name: str
 ) -> None:
     with loses_nothing(maintainer.target):
-        maintainer.errs_and_corrects(size, MISTAKES[name])
+        maintainer.make_and_fix_mistake(size, MISTAKES[name])
 
 
 def test_forgotten_values_file_keeps_the_brokers_and_lists_what_it_deletes(
@@ -72,12 +72,12 @@ def test_wrong_class_in_a_first_install_is_repaired_by_the_runbook(
     try:
         assert NOT_READY in maintainer.apply(wrong, code=1)
 
-        on_call.follows_link(maintainer.apply(size, code=1))
+        on_call.run_linked_runbook(maintainer.apply(size, code=1))
         maintainer.apply(size, *WAIT_OPTIONS)
         with loses_nothing(on_call.target):
             maintainer.doctor()
     finally:
-        end(on_call.target)
+        delete_namespace(on_call.target)
 
 
 @pytest.mark.parametrize("advice", ["printed", "runbook"])
@@ -92,14 +92,14 @@ def test_brokers_stuck_on_an_old_revision_are_freed(
         print(output)
 
         if advice == "printed":
-            maintainer.follows(output, "delete pod")
+            maintainer.run_advised_commands(output, "delete pod")
         else:
-            on_call.types_runbook("Brokers stuck on an old revision")
+            on_call.run_runbook("Brokers stuck on an old revision")
         maintainer.apply("broker.replicas=3", *WAIT_OPTIONS)
         with loses_nothing(on_call.target):
             maintainer.doctor()
     finally:
-        end(on_call.target)
+        delete_namespace(on_call.target)
 
 
 def test_rollback_fits_into_the_quota_that_the_upgrade_did(empty: Target) -> None:

@@ -12,7 +12,7 @@ import yaml
 
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.reader import FULLNAME, Reader, reader
-from tests.cluster.support.releases import end, wait_for, worker_image
+from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
 from tests.docs.guide import read_files
 from tests.rabbitmq_workers.test_periodic import ACCEPTED, REFUSED, USELESS
 
@@ -34,20 +34,20 @@ RUNS_WITHOUT_WORKERS = 4
 def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     user = reader(cluster, "periodic", tmp_path_factory.mktemp("periodic"))
     (user.folder / "shop.py").write_text(SHOP)
-    (user.folder / "image.yaml").write_text(worker_image(cluster).read_text())
-    user.runs("workers values shop:app > values.yaml")
+    (user.folder / "image.yaml").write_text(worker_image_values(cluster).read_text())
+    user.run("workers values shop:app > values.yaml")
     yield user
-    end(user.target)
+    delete_namespace(user.target)
 
 
 def upgrade(user: Reader, options: str, code: int = 0) -> None:
     files = "-f values.yaml -f image.yaml --set broker.resources.requests.cpu=100m"
-    user.runs(f"helm upgrade --install demo ./chart {files} --wait {options}", code)
+    user.run(f"helm upgrade --install demo ./chart {files} --wait {options}", code)
 
 
 def find(user: Reader, kind: str, component: str) -> list[Any]:
     selector = f"app.kubernetes.io/component={component}"
-    return list(json.loads(user.runs(f"kubectl get {kind} -l {selector} -o json"))["items"])
+    return list(json.loads(user.run(f"kubectl get {kind} -l {selector} -o json"))["items"])
 
 
 def test_api_server_judges_schedules_as_the_decorator_does(user: Reader) -> None:
@@ -60,7 +60,7 @@ def test_api_server_judges_schedules_as_the_decorator_does(user: Reader) -> None
             "spec": {"schedule": schedule, "jobTemplate": {"spec": {"template": {"spec": spec}}}},
         }
         command = f"echo {shlex.quote(json.dumps(cron_job))} | kubectl create --dry-run=server -f -"
-        user.runs(command, code=int(schedule in REFUSED))
+        user.run(command, code=int(schedule in REFUSED))
 
 
 def test_three_minutes_without_workers_leave_one_run(user: Reader) -> None:
@@ -74,12 +74,12 @@ def test_three_minutes_without_workers_leave_one_run(user: Reader) -> None:
         return len(published) >= RUNS_WITHOUT_WORKERS
 
     wait_for(has_published_enough)
-    user.runs(f"kubectl scale deploy/{FULLNAME}-consumer --replicas=1")
-    user.runs(f"kubectl rollout status deploy/{FULLNAME}-consumer")
+    user.run(f"kubectl scale deploy/{FULLNAME}-consumer --replicas=1")
+    user.run(f"kubectl rollout status deploy/{FULLNAME}-consumer")
 
     logs = f"kubectl logs deploy/{FULLNAME}-consumer -c consumer"
-    wait_for(lambda: "\nran " in user.runs(logs))
-    lines = user.runs(logs).splitlines()
+    wait_for(lambda: "\nran " in user.run(logs))
+    lines = user.run(logs).splitlines()
     print(*lines, sep="\n")
 
     ran = {line.split()[1] for line in lines if line.startswith("ran ")}
@@ -88,7 +88,7 @@ def test_three_minutes_without_workers_leave_one_run(user: Reader) -> None:
     assert stale <= skipped
     assert not ran & stale
 
-    dead = user.runs(f"kubectl exec deploy/{FULLNAME}-consumer -- workers dead list mails")
+    dead = user.run(f"kubectl exec deploy/{FULLNAME}-consumer -- workers dead list mails")
     assert "0 dead letters" in dead
 
 
@@ -108,7 +108,7 @@ def test_failed_migration_leaves_the_old_worker_and_the_fixed_one_rolls_out(user
         }
 
     upgrade(user, "--force-conflicts")
-    user.runs("kubectl create secret generic shop --from-literal=DATABASE_URL=postgresql://db")
+    user.run("kubectl create secret generic shop --from-literal=DATABASE_URL=postgresql://db")
     old = ready_pods()
 
     migrate("raise SystemExit(1)", "--timeout 40s", code=1)

@@ -12,9 +12,15 @@ import pytest
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import GENTLE_RATE, end, loses_nothing, wait_for, worker_image
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
+from tests.cluster.support.releases import (
+    GENTLE_RATE,
+    delete_namespace,
+    loses_nothing,
+    wait_for,
+    worker_image_values,
+)
 from tests.cluster.test_rollback import (
     BAD_POLICY,
     BROKER,
@@ -40,59 +46,59 @@ REFUSAL = "the classic queue stray lives only on"
 def user(cluster: NodeCluster, tmp_path: Path, helm: Program) -> Iterator[Reader]:
     user = replace(reader(cluster, f"drill-{uuid.uuid4().hex[:4]}", tmp_path), helm=helm)
     yield user
-    end(user.target)
+    delete_namespace(user.target)
 
 
 def test_pending_rollback_to_fewer_brokers_is_cleared_whatever_came_before(user: Reader) -> None:
-    operator = Operator(user.target, user.helm)
+    client = ReleaseClient(user.target, user.helm)
     traffic = f"--set=audit=true,producer.rate={GENTLE_RATE}"
-    values = (CHART, f"--values={worker_image(user.target.cluster)}", traffic, *WAIT_OPTIONS)
-    operator.helm("install", *values)
+    values = (CHART, f"--values={worker_image_values(user.target.cluster)}", traffic, *WAIT_OPTIONS)
+    client.helm("install", *values)
 
     with loses_nothing(user.target):
         # After a failed upgrade, the deployed revision has one broker.
-        operator.helm("upgrade", *values, "--set=broker.replicas=3", BAD_POLICY, code=1)
-        operator.kubectl("exec", f"{BROKER}-2", "--", "rabbitmqctl", "eval", DECLARE_CLASSIC_QUEUE)
-        brokers = operator.broker_pods()
-        assert REFUSAL in operator.helm("rollback", "1", code=1)
-        assert statuses(operator) == ["deployed", "failed", "pending-rollback"]
+        client.helm("upgrade", *values, "--set=broker.replicas=3", BAD_POLICY, code=1)
+        client.kubectl("exec", f"{BROKER}-2", "--", "rabbitmqctl", "eval", DECLARE_CLASSIC_QUEUE)
+        brokers = client.broker_pods()
+        assert REFUSAL in client.helm("rollback", "1", code=1)
+        assert statuses(client) == ["deployed", "failed", "pending-rollback"]
         clear_pending_rollback(user)
 
         # After a second attempt, the revision before the last has one broker.
-        operator.helm("upgrade", *values, "--set=broker.replicas=3")
+        client.helm("upgrade", *values, "--set=broker.replicas=3")
         for _ in range(2):
-            assert REFUSAL in operator.helm("rollback", "1", code=1)
+            assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)
 
         # So it has after a refused upgrade.
-        assert REFUSAL in operator.helm("upgrade", *values, "--set=broker.replicas=1", code=1)
-        assert REFUSAL in operator.helm("rollback", "1", code=1)
+        assert REFUSAL in client.helm("upgrade", *values, "--set=broker.replicas=1", code=1)
+        assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)
-        assert operator.broker_pods() == brokers
+        assert client.broker_pods() == brokers
 
-        operator.kubectl("exec", f"{BROKER}-2", "--", "rabbitmqctl", "delete_queue", "stray")
-        operator.helm("rollback", "1", *WAIT_OPTIONS)
+        client.kubectl("exec", f"{BROKER}-2", "--", "rabbitmqctl", "delete_queue", "stray")
+        client.helm("rollback", "1", *WAIT_OPTIONS)
 
-    wait_for(lambda: len(operator.broker_pods()) == 1)
-    operator.doctor()
+    wait_for(lambda: len(client.broker_pods()) == 1)
+    client.doctor()
 
 
 def test_pending_rollback_under_a_full_quota_is_cleared_or_finished(user: Reader) -> None:
-    operator = Operator(user.target, user.helm)
-    operator.helm("install", CHART, NO_WORKERS, *WAIT_OPTIONS)
-    operator.helm("upgrade", CHART, NO_WORKERS, "--set=queues.orders.maxLength=5", *WAIT_OPTIONS)
+    client = ReleaseClient(user.target, user.helm)
+    client.helm("install", CHART, NO_WORKERS, *WAIT_OPTIONS)
+    client.helm("upgrade", CHART, NO_WORKERS, "--set=queues.orders.maxLength=5", *WAIT_OPTIONS)
 
     # The guard's pod can't start.
-    operator.kubectl("create", "quota", "full", "--hard=pods=0")
-    operator.helm("rollback", "1", "--timeout=10s", code=1)
+    client.kubectl("create", "quota", "full", "--hard=pods=0")
+    client.helm("rollback", "1", "--timeout=10s", code=1)
     clear_pending_rollback(user)
-    operator.kubectl("delete", "quota", "full")
+    client.kubectl("delete", "quota", "full")
 
     # The guard passes, but there is no room for await's Service.
-    operator.kubectl("create", "quota", "full", "--hard=services=0")
-    assert "exceeded quota" in operator.helm("rollback", "1", code=1)
-    assert statuses(operator)[-1] == "pending-rollback"
-    operator.kubectl("delete", "quota", "full")
+    client.kubectl("create", "quota", "full", "--hard=services=0")
+    assert "exceeded quota" in client.helm("rollback", "1", code=1)
+    assert statuses(client)[-1] == "pending-rollback"
+    client.kubectl("delete", "quota", "full")
 
-    operator.helm("rollback", "1", *WAIT_OPTIONS)
-    operator.doctor()
+    client.helm("rollback", "1", *WAIT_OPTIONS)
+    client.doctor()

@@ -18,11 +18,11 @@ from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.releases import (
     GENTLE_RATE,
     create_target,
-    end,
+    delete_namespace,
     helm,
     loses_nothing,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
 from tests.support.tools import HELM4
 
@@ -71,7 +71,7 @@ def remind(job: Remind, message: Message) -> None:
 def target(cluster: NodeCluster) -> Iterator[Target]:
     target = create_target(cluster, "rollout")
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 def deploy(target: Target, file: Path, *, publisher: str, workers: str) -> None:
@@ -86,7 +86,7 @@ def deploy(target: Target, file: Path, *, publisher: str, workers: str) -> None:
     }
     file.write_text(yaml.safe_dump(values))
 
-    options = ("--install", "--wait", "-f", worker_image(target.cluster), "-f", file)
+    options = ("--install", "--wait", "-f", worker_image_values(target.cluster), "-f", file)
     chart = REPOSITORY / "chart"
     helm(HELM4, target.cluster, target.namespace, "upgrade", target.release, chart, *options)
 

@@ -29,17 +29,17 @@ from devcluster.host import standin
 from devcluster.host.programs import Program
 from devcluster.release.watch import COMPONENT, name
 from tests.cluster.support.nodes import private_cluster
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
 from tests.cluster.support.reader import FULLNAME, Reader, reader
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import (
     BROKERS,
     TIMEOUT_SECONDS,
-    end,
+    count_ready_pods,
+    delete_namespace,
     kill_pod,
     loses_nothing,
-    sizes,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
 from tests.docs.guide import Command, headings_by_anchor, read_page, section, steps
 from tests.support.tools import KUBECTL
@@ -63,16 +63,19 @@ class OnCall:
         self.cluster = cluster
         self.reader: Reader = reader(cluster, namespace, folder)
         self.target = self.reader.target
-        self.operator = Operator(self.target)
-        self.kubectl = self.operator.kubectl
+        self.client = ReleaseClient(self.target)
+        self.kubectl = self.client.kubectl
 
     def install(self, brokers: int, sets: str, *options: str) -> None:
         """Install the chart."""
-        values = (f"--values={worker_image(self.cluster)}", f"--set=broker.replicas={brokers}")
+        values = (
+            f"--values={worker_image_values(self.cluster)}",
+            f"--set=broker.replicas={brokers}",
+        )
         chart = self.reader.folder / "chart"
-        self.operator.helm("install", chart, *values, f"--set={sets}", *options, *WAIT_OPTIONS)
+        self.client.helm("install", chart, *values, f"--set={sets}", *options, *WAIT_OPTIONS)
 
-    def types(self, page: str, heading: str) -> Iterator[str]:
+    def run_section(self, page: str, heading: str) -> Iterator[str]:
         """Type a section's commands. Yields each one before it is typed."""
         text = read_page(f"operations/{page}")
         definitions = steps(text.partition("\n## ")[0])
@@ -82,44 +85,44 @@ class OnCall:
                 (self.reader.folder / step.name).write_text(step.text)
                 continue
             yield step.words
-            printed = self.reader.runs(prelude + step.words)
+            printed = self.reader.run(prelude + step.words)
             print(f"$ {step.words}\n{printed}")
             assert all(line in printed for line in step.shows)
 
-    def types_runbook(self, heading: str) -> None:
+    def run_runbook(self, heading: str) -> None:
         """Type all of a runbook."""
-        list(self.types("runbooks.md", heading))
+        list(self.run_section("runbooks.md", heading))
 
     def upgrade(self, sets: str, *options: str, code: int = 0) -> str:
         """Change some values, and return what Helm printed."""
         words = (self.reader.folder / "chart", "--reset-then-reuse-values", f"--set={sets}")
-        return self.operator.helm("upgrade", *words, *options, code=code)
+        return self.client.helm("upgrade", *words, *options, code=code)
 
-    def follows(self, advice: str) -> None:
+    def run_advised_commands(self, advice: str) -> None:
         """Type the commands in a message that change something."""
         commands = re.findall(r"`(kubectl (?:annotate|delete|patch) [^`]+)`", advice)
         assert commands, advice
         for command in dict.fromkeys(commands):
-            self.reader.runs(command)
+            self.reader.run(command)
 
-    def follows_link(self, error: str) -> None:
+    def run_linked_runbook(self, error: str) -> None:
         """Type the runbook that an error links to."""
         (anchor,) = set(re.findall(r"runbooks\.md#([-\w]+)", error))
         headings = headings_by_anchor(read_page("operations/runbooks.md"))
-        self.types_runbook(headings[anchor])
+        self.run_runbook(headings[anchor])
 
-    def upgrades_as_advised(self, sets: str) -> None:
+    def upgrade_as_advised(self, sets: str) -> None:
         """Have an upgrade refused, follow the advice, and upgrade again."""
-        self.follows_link(self.upgrade(sets, code=1))
+        self.run_linked_runbook(self.upgrade(sets, code=1))
         self.upgrade(sets, *WAIT_OPTIONS)
 
     def diagnosis(self) -> str:
         """Return what doctor says right now."""
-        return self.operator.in_reconciler("-m", "admin", "doctor", "--timeout=0")[1]
+        return self.client.in_reconciler("-m", "admin", "doctor", "--timeout=0")[1]
 
     def log(self, ordinal: int) -> str:
         """Return a broker's log, or why there is none."""
-        return self.operator.run(KUBECTL, "logs", f"{BROKER}-{ordinal}")[1]
+        return self.client.run(KUBECTL, "logs", f"{BROKER}-{ordinal}")[1]
 
     def rabbitmqctl(self, *words: str) -> str:
         """Run rabbitmqctl on the first broker."""
@@ -130,13 +133,13 @@ class OnCall:
         queues = json.loads(self.rabbitmqctl("list_queues", "name", "messages", "--formatter=json"))
         return {it["name"]: it["messages"] for it in queues if it["name"] in ("test", "events")}
 
-    def builds_backlog(self) -> dict[str, int]:
+    def build_backlog(self) -> dict[str, int]:
         """Install three brokers, fill a quorum queue and a stream, and return their depths."""
         self.install(3, BACKLOG)
         wait_for(lambda: min(self.depths().values()) > 100)
         no_producers = "--set=producer.enabled=false,workers.streamer.enabled=false"
         chart = self.reader.folder / "chart"
-        self.operator.helm("upgrade", chart, "--reuse-values", no_producers, *WAIT_OPTIONS)
+        self.client.helm("upgrade", chart, "--reuse-values", no_producers, *WAIT_OPTIONS)
         wait_for(lambda: self.depths() == self.depths() == self.depths())
         return self.depths()
 
@@ -144,7 +147,7 @@ class OnCall:
         """Return the name of a claim's volume and folder."""
         return self.kubectl("get", "pvc", claim, "--output=jsonpath={.spec.volumeName}")
 
-    def claims(self, name: str, **spec: object) -> Path:
+    def create_claim(self, name: str, **spec: object) -> Path:
         """Create a claim that no pod uses, and return its folder."""
         claim = {
             "apiVersion": "v1",
@@ -165,7 +168,7 @@ class OnCall:
 def on_call(cluster: NodeCluster, tmp_path: Path) -> Iterator[OnCall]:
     on_call = OnCall(cluster, f"drill-{uuid.uuid4().hex[:4]}", tmp_path)
     yield on_call
-    end(on_call.target)
+    delete_namespace(on_call.target)
 
 
 def test_lost_volume_is_replaced_under_traffic(on_call: OnCall) -> None:
@@ -173,21 +176,21 @@ def test_lost_volume_is_replaced_under_traffic(on_call: OnCall) -> None:
     with loses_nothing(on_call.target):
         on_call.kubectl("exec", f"{BROKER}-1", "--", "rabbitmqctl", "stop_app")
         assert "runbooks.md#silent-broker" in on_call.diagnosis()
-        on_call.types_runbook("Silent broker")
-        on_call.types_runbook("Lost volume")
+        on_call.run_runbook("Silent broker")
+        on_call.run_runbook("Lost volume")
 
 
 @pytest.mark.parametrize("survivor", ["running", "restarted"])
 def test_lost_majority_is_recovered_from_the_last_broker(on_call: OnCall, survivor: str) -> None:
-    depths = on_call.builds_backlog()
+    depths = on_call.build_backlog()
     on_call.kubectl("delete", "pvc", f"data-{BROKER}-0", f"data-{BROKER}-1", "--wait=false")
     victims = range(3 if survivor == "restarted" else 2)
-    on_call.operator.delete_pods(*(f"{BROKER}-{ordinal}" for ordinal in victims), "--now")
+    on_call.client.delete_pods(*(f"{BROKER}-{ordinal}" for ordinal in victims), "--now")
     wait_for(lambda: all("#lost-majority" in on_call.log(ordinal) for ordinal in (0, 1)))
-    assert sizes(on_call.reader.watch)["broker"] <= 1
-    on_call.types_runbook("Lost majority")
+    assert count_ready_pods(on_call.reader.watch)["broker"] <= 1
+    on_call.run_runbook("Lost majority")
     wait_for(lambda: on_call.depths() == depths)
-    assert_whole(on_call, 3)
+    assert_fully_replicated(on_call, 3)
 
 
 def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None:
@@ -202,16 +205,16 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
     on_call.kubectl("wait", "--for=delete", f"pod/{BROKER}-0", "--timeout=5m")
     run([*in_node, "mount", "--types=tmpfs", "--options=size=700m", "tmpfs", disk])
     on_call.kubectl("scale", f"statefulset/{BROKER}", "--replicas=1")
-    on_call.operator.doctor()
+    on_call.client.doctor()
 
     with loses_nothing(on_call.target):
         run([*in_node, "fallocate", "--length=200m", f"{disk}/other"])
         wait_for(lambda: "runbooks.md#full-disk" in on_call.diagnosis())
-        on_call.types_runbook("Make room on a disk")
+        on_call.run_runbook("Make room on a disk")
 
         run([*in_node, "fallocate", "--length=450m", f"{disk}/other"])
         wait_for(lambda: "runbooks.md#full-disk" in on_call.diagnosis())
-        for command in on_call.types("runbooks.md", "Full disk"):
+        for command in on_call.run_section("runbooks.md", "Full disk"):
             if command.startswith("doctor"):  # Do the storage provider's part.
                 run([*in_node, "mount", "--options=remount,size=2g", disk])
     run([*in_node, "umount", "--lazy", disk])
@@ -220,11 +223,11 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
 def test_leaked_password_is_replaced_under_traffic(on_call: OnCall) -> None:
     on_call.install(1, f"{FLOWING},broker.auth.workerPassword=leaked")
     login = ("exec", f"{BROKER}-0", "--", "rabbitmqctl", "authenticate_user", "worker", "leaked")
-    assert on_call.operator.run(KUBECTL, *login)[0] == 0
+    assert on_call.client.run(KUBECTL, *login)[0] == 0
 
     with loses_nothing(on_call.target):
-        on_call.types_runbook("Leaked password")
-    assert on_call.operator.run(KUBECTL, *login)[0] != 0
+        on_call.run_runbook("Leaked password")
+    assert on_call.client.run(KUBECTL, *login)[0] != 0
 
 
 def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCall) -> None:
@@ -233,9 +236,9 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
     upgrade = f"helm upgrade demo ./chart --reuse-values --set {mistake} --wait"
     await_crash = f"until kubectl logs --previous {BROKER}-2 || ! kill -0 $!; do sleep 1; done"
     with loses_nothing(on_call.target):
-        on_call.reader.runs(f"{upgrade} & {await_crash}; kill -KILL $!")
-        assert "pending-upgrade" in on_call.operator.helm("history")
-        on_call.types_runbook("Rollback")
+        on_call.reader.run(f"{upgrade} & {await_crash}; kill -KILL $!")
+        assert "pending-upgrade" in on_call.client.helm("history")
+        on_call.run_runbook("Rollback")
 
 
 def test_scale_down_without_hooks_is_undone_as_doctor_and_the_hook_advise(on_call: OnCall) -> None:
@@ -244,20 +247,20 @@ def test_scale_down_without_hooks_is_undone_as_doctor_and_the_hook_advise(on_cal
     advice = "Set broker.replicas back to 3"
     with loses_nothing(on_call.target):
         on_call.upgrade("broker.replicas=1", "--no-hooks")
-        wait_for(lambda: len(on_call.operator.broker_pods()) == 1)
+        wait_for(lambda: len(on_call.client.broker_pods()) == 1)
         wait_for(lambda: advice in on_call.diagnosis())
-        assert advice in on_call.operator.in_reconciler("-m", "admin", "wait", "--timeout=5")[1]
+        assert advice in on_call.client.in_reconciler("-m", "admin", "wait", "--timeout=5")[1]
         on_call.upgrade("broker.replicas=3", *WAIT_OPTIONS)
-    assert_whole(on_call, 3)
+    assert_fully_replicated(on_call, 3)
 
 
 def test_doctor_runs_while_the_brokers_image_cannot_be_pulled(on_call: OnCall) -> None:
-    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
+    values = (f"--values={worker_image_values(on_call.cluster)}", "--no-hooks")
     mistake = "--set=broker.replicas=3,broker.image.tag=4.3.6-typo"
-    on_call.operator.helm("install", CHART, *values, mistake)
+    on_call.client.helm("install", CHART, *values, mistake)
     wait_for(lambda: on_call.diagnosis().count("no answer") == 3)
     assert "runbooks.md#silent-broker" in on_call.diagnosis()
-    on_call.types_runbook("Silent broker")
+    on_call.run_runbook("Silent broker")
 
 
 def test_certificates_are_renewed_and_all_brokers_stopped_as_advised(on_call: OnCall) -> None:
@@ -268,57 +271,59 @@ def test_certificates_are_renewed_and_all_brokers_stopped_as_advised(on_call: On
     volumes = list(map(on_call.volume, claims))
 
     with loses_nothing(on_call.target):
-        on_call.follows(on_call.diagnosis())
+        on_call.run_advised_commands(on_call.diagnosis())
         on_call.upgrade("broker.tls.validityDays=365", *WAIT_OPTIONS)
-        on_call.operator.delete_pods(f"{BROKER}-2")  # Its peers may still have the old CA.
+        on_call.client.delete_pods(f"{BROKER}-2")  # Its peers may still have the old CA.
         wait_for(lambda: on_call.diagnosis().count("364 days left") == 3)
-        on_call.operator.doctor()
+        on_call.client.doctor()
 
-        on_call.upgrades_as_advised("broker.tls.interNode=false")
+        on_call.upgrade_as_advised("broker.tls.interNode=false")
     assert list(map(on_call.volume, claims)) == volumes
-    assert_whole(on_call, 3)
+    assert_fully_replicated(on_call, 3)
 
 
 def test_immutable_settings_of_one_broker_are_changed_as_advised(on_call: OnCall) -> None:
-    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
+    values = (f"--values={worker_image_values(on_call.cluster)}", "--no-hooks")
     mistake = f"--set={FLOWING},broker.persistence.storageClass=typo,broker.service.type=NodePort"
-    on_call.operator.helm("install", CHART, *values, mistake)
-    wait_for(lambda: len(on_call.operator.broker_pods()) == 1)
-    on_call.upgrades_as_advised("broker.persistence.storageClass=")
+    on_call.client.helm("install", CHART, *values, mistake)
+    wait_for(lambda: len(on_call.client.broker_pods()) == 1)
+    on_call.upgrade_as_advised("broker.persistence.storageClass=")
 
     with loses_nothing(on_call.target):
-        on_call.upgrades_as_advised("broker.service.ports={amqp}")
-        on_call.upgrades_as_advised(f"broker.persistence.existingClaim=data-{BROKER}-0")
+        on_call.upgrade_as_advised("broker.service.ports={amqp}")
+        on_call.upgrade_as_advised(f"broker.persistence.existingClaim=data-{BROKER}-0")
 
 
 def test_generated_secret_is_kept_and_the_cookie_changed_as_advised(on_call: OnCall) -> None:
     on_call.install(3, f"{FLOWING},broker.terminationGracePeriodSeconds=60")
     with loses_nothing(on_call.target):
         assert "no such Secret" in on_call.upgrade("broker.auth.existingSecret=typo", code=1)
-        on_call.upgrades_as_advised(f"broker.auth.existingSecret={BROKER}")
-        on_call.operator.doctor()
-        on_call.upgrades_as_advised("broker.auth.existingSecret=,broker.auth.erlangCookie=another")
-    assert_whole(on_call, 3)
+        on_call.upgrade_as_advised(f"broker.auth.existingSecret={BROKER}")
+        on_call.client.doctor()
+        on_call.upgrade_as_advised("broker.auth.existingSecret=,broker.auth.erlangCookie=another")
+    assert_fully_replicated(on_call, 3)
 
 
-def test_series_that_never_ran_is_left_without_the_guard_as_advised(on_call: OnCall) -> None:
-    values = (f"--values={worker_image(on_call.cluster)}", "--no-hooks")
-    on_call.operator.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.0.66")
+def test_upgrade_from_a_version_that_never_ran_passes_with_the_guard_off_as_advised(
+    on_call: OnCall,
+) -> None:
+    values = (f"--values={worker_image_values(on_call.cluster)}", "--no-hooks")
+    on_call.client.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.0.66")
 
     corrected = "broker.image.tag=4.3.6-management"
     assert "set broker.upgradeGuard.enabled to false" in on_call.upgrade(corrected, code=1)
     on_call.upgrade(f"{corrected},broker.upgradeGuard.enabled=false", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
-        on_call.operator.doctor()
+        on_call.client.doctor()
 
 
-def test_one_broker_over_three_old_claims_is_reached_as_advised(on_call: OnCall) -> None:
-    depths = on_call.builds_backlog()
-    on_call.operator.helm("uninstall", "--cascade=foreground")
+def test_reinstall_over_three_old_claims_shrinks_to_one_broker_as_advised(on_call: OnCall) -> None:
+    depths = on_call.build_backlog()
+    on_call.client.helm("uninstall", "--cascade=foreground")
     wait_for(lambda: not on_call.kubectl("get", "statefulsets,deployments", "--output=name"))
 
-    values = f"--values={worker_image(on_call.cluster)}"
-    assert "Set broker.replicas to 3" in on_call.operator.helm("install", CHART, values, code=1)
+    values = f"--values={worker_image_values(on_call.cluster)}"
+    assert "Set broker.replicas to 3" in on_call.client.helm("install", CHART, values, code=1)
     on_call.install(3, "consumer.enabled=false,producer.enabled=false")
     on_call.upgrade("broker.replicas=1", *WAIT_OPTIONS)
     wait_for(lambda: on_call.depths() == depths)
@@ -329,7 +334,7 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
     watch = on_call.reader.watch
     leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
     with ThreadPoolExecutor() as pool:
-        upgrade = pool.submit(on_call.operator.helm, "upgrade", *SCALE_DOWN, code=1)
+        upgrade = pool.submit(on_call.client.helm, "upgrade", *SCALE_DOWN, code=1)
         log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=TIMEOUT_SECONDS)
         assert any("RabbitMQ is asked to stop" in line for line in log), upgrade.result()
         (hook,) = watch.pods(f"{COMPONENT}=guard")
@@ -341,9 +346,9 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
     return node[0]
 
 
-def assert_whole(on_call: OnCall, size: int) -> None:
+def assert_fully_replicated(on_call: OnCall, size: int) -> None:
     """Wait until every queue has a replica on each of `size` members."""
-    doctor = on_call.operator.doctor
+    doctor = on_call.client.doctor
     wait_for(lambda: {queue["replicas_online"] for queue in doctor()["queues"]} == {size})
     assert [len(broker["members"]) for broker in doctor()["brokers"]] == [size] * size
 
@@ -353,8 +358,8 @@ def test_killed_scale_down_is_finished_by_a_second_run(on_call: OnCall, ordinal:
     on_call.install(3, f"{FLOWING},queues.events.type=stream")
     with loses_nothing(on_call.target):
         kill_scale_down(on_call, ordinal)
-        on_call.operator.helm("upgrade", *SCALE_DOWN)
-    assert_whole(on_call, 1)
+        on_call.client.helm("upgrade", *SCALE_DOWN)
+    assert_fully_replicated(on_call, 1)
 
 
 @pytest.mark.parametrize("state", ["stopped", "forgotten"])
@@ -364,8 +369,8 @@ def test_killed_scale_down_is_undone_by_the_runbook(on_call: OnCall, state: str)
         node = kill_scale_down(on_call, 1)
         if state == "forgotten":  # As if the hook had come one step further.
             on_call.rabbitmqctl("forget_cluster_node", node)
-        on_call.types_runbook("Undo a scale-down")
-    assert_whole(on_call, 3)
+        on_call.run_runbook("Undo a scale-down")
+    assert_fully_replicated(on_call, 3)
 
 
 def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
@@ -376,13 +381,13 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
     with_mnesia = "--set=broker.env.RABBITMQ_FEATURE_FLAGS=-khepri_db"
     on_call.install(3, f"{FLOWING},broker.image.tag={old.tag}", with_mnesia)
     too_early = ("--reuse-values", "--set=broker.image.tag=4.3.6-management")
-    refusal = on_call.operator.helm("upgrade", tmp_path / "chart", *too_early, code=1)
+    refusal = on_call.client.helm("upgrade", tmp_path / "chart", *too_early, code=1)
     assert "khepri_db" in refusal
     assert "runbooks.md#upgrade-from-rabbitmq-42" in refusal
-    on_call.operator.helm("rollback", "1", *WAIT_OPTIONS)
+    on_call.client.helm("rollback", "1", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
-        on_call.types_runbook("Upgrade from RabbitMQ 4.2")
-    assert {broker["version"] for broker in on_call.operator.doctor()["brokers"]} == {"4.3.6"}
+        on_call.run_runbook("Upgrade from RabbitMQ 4.2")
+    assert {broker["version"] for broker in on_call.client.doctor()["brokers"]} == {"4.3.6"}
 
 
 def old_broker_image(folder: Path) -> Image:
@@ -411,22 +416,24 @@ def old_broker_image(folder: Path) -> Image:
 
 
 def test_backup_is_restored_into_a_new_cluster(on_call: OnCall, tmp_path: Path) -> None:
-    depths = on_call.builds_backlog()
+    depths = on_call.build_backlog()
     read_password = ("get", "secret", BROKER, "--template={{.data.password | base64decode}}")
     password = on_call.kubectl(*read_password)
     copies = {}
-    for command in on_call.types("backup.md", "Back up the brokers"):
+    for command in on_call.run_section("backup.md", "Back up the brokers"):
         if not command.endswith("--replicas=3"):
             continue
         for ordinal in range(3):
             source = {"kind": "PersistentVolumeClaim", "name": f"data-{BROKER}-{ordinal}"}
-            copies[f"monday-{ordinal}"] = on_call.claims(f"monday-{ordinal}", dataSource=source)
-    on_call.operator.doctor()
+            copies[f"monday-{ordinal}"] = on_call.create_claim(
+                f"monday-{ordinal}", dataSource=source
+            )
+    on_call.client.doctor()
 
     with private_cluster("restored") as cluster:
         elsewhere = OnCall(cluster, on_call.target.namespace, tmp_path)
         for name, copy in copies.items():
-            run(["cp", "--archive", "--no-target-directory", copy, elsewhere.claims(name)])
-        list(elsewhere.types("backup.md", "Restore the brokers"))
+            run(["cp", "--archive", "--no-target-directory", copy, elsewhere.create_claim(name)])
+        list(elsewhere.run_section("backup.md", "Restore the brokers"))
         wait_for(lambda: elsewhere.depths() == depths)
         elsewhere.rabbitmqctl("authenticate_user", "admin", password)

@@ -10,7 +10,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.support import addons
-from tests.cluster.support.releases import sizes, wait_for
+from tests.cluster.support.releases import count_ready_pods, wait_for
 from tests.cluster.support.shared_broker import platform_reader, read_guide
 from tests.docs.guide import section
 
@@ -34,11 +34,11 @@ def test_keda_scales_from_zero_with_the_management_login(
 
     with platform_reader(cluster, tmp_path) as user:
         for heading in ("1. Install the broker", "2. Hand out the logins", "3. Install a service"):
-            user.types(section(page, heading))
+            user.run_page(section(page, heading))
 
         shop = Watch(Target(cluster, "shop", "shop"))
-        wait_for(lambda: sizes(shop)["consumer"] == 0)
+        wait_for(lambda: count_ready_pods(shop)["consumer"] == 0)
 
         traffic = "--set producer.enabled=true,producer.queue=shop-orders"
-        user.runs(f"helm upgrade shop ./chart --namespace shop --reuse-values {traffic}")
-        wait_for(lambda: sizes(shop)["consumer"] > 0)
+        user.run(f"helm upgrade shop ./chart --namespace shop --reuse-values {traffic}")
+        wait_for(lambda: count_ready_pods(shop)["consumer"] > 0)

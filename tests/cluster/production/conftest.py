@@ -14,19 +14,19 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
+from tests.cluster.support.probe_pods import reachable, start_probe_pod
 from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
     certificate,
-    end,
+    count_ready_pods,
+    delete_namespace,
     helm,
-    sizes,
     wait_for,
-    worker_image,
+    worker_image_values,
 )
-from tests.cluster.support.rotation import rotates_without_loss
-from tests.cluster.support.visitors import reached, visitor
+from tests.cluster.support.rotation import rotate_password_without_loss
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM4
 
@@ -75,7 +75,7 @@ class PreservedState:
 def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
     """Provide a reader who follows docs/getting-started/install.md, with messages flowing."""
     guide_reader = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
-    values = merge(yaml.safe_load(worker_image(cluster).read_text()), FLOWING)
+    values = merge(yaml.safe_load(worker_image_values(cluster).read_text()), FLOWING)
     (guide_reader.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
     return guide_reader
 
@@ -86,13 +86,13 @@ def target(guide_reader: Reader) -> Iterator[Target]:
     target = guide_reader.target
     install(guide_reader)
     yield target
-    end(target)
+    delete_namespace(target)
 
 
 @pytest.fixture(scope="package")
 def neighbour(cluster: NodeCluster, target: Target) -> Pod:
     """Provide a pod in the release's namespace without the release's labels."""
-    return visitor(cluster, target.namespace, "neighbour")
+    return start_probe_pod(cluster, target.namespace, "neighbour")
 
 
 @pytest.fixture(scope="package")
@@ -102,7 +102,7 @@ def installed(target: Target) -> PreservedState:
 
 
 @pytest.fixture(scope="package")
-def closed(
+def firewalled(
     target: Target,
     neighbour: Pod,
     installed: PreservedState,
@@ -113,17 +113,19 @@ def closed(
     values = tmp_path_factory.mktemp("changes") / "changes.yaml"
     values.write_text(yaml.safe_dump(CHANGES))
     open_ports = addresses(target, "broker", *BROKER_PORTS)
-    assert reached(neighbour, *open_ports) == open_ports, "it is to be seen that they are closed"
+    assert reachable(neighbour, *open_ports) == open_ports, "it is to be seen that they are closed"
     words = ("upgrade", RELEASE, CHART, "--reuse-values", "-f", values, "--wait")
-    rotates_without_loss(target, lambda: helm(HELM4, target.cluster, NAMESPACE, *words), "second")
-    wait_for(lambda: not reached(neighbour, *open_ports))
+    rotate_password_without_loss(
+        target, lambda: helm(HELM4, target.cluster, NAMESPACE, *words), "second"
+    )
+    wait_for(lambda: not reachable(neighbour, *open_ports))
     return target
 
 
 def install(guide_reader: Reader) -> None:
     """Install the profile with a newly generated admin password and certificates."""
-    guide_reader.types(section(read_page("getting-started/install.md"), "Profiles"))
-    wait_for(lambda: sizes(guide_reader.watch) == SIZES)
+    guide_reader.run_page(section(read_page("getting-started/install.md"), "Profiles"))
+    wait_for(lambda: count_ready_pods(guide_reader.watch) == SIZES)
 
 
 def addresses(target: Target, component: str, *ports: int) -> set[str]:

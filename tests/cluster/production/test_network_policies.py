@@ -17,8 +17,8 @@ from tests.cluster.production.conftest import (
     SCRAPERS,
     addresses,
 )
+from tests.cluster.support.probe_pods import reachable, start_probe_pod
 from tests.cluster.support.releases import BROKERS, ask_broker
-from tests.cluster.support.visitors import reached, visitor
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
@@ -29,34 +29,40 @@ LIST_QUEUES = ("rabbitmqctl", "--quiet", "list_queues", "name", "state")
 @pytest.fixture(scope="module")
 def scraper(cluster: NodeCluster) -> Pod:
     """Give a pod of the namespace that may read metrics."""
-    return visitor(cluster, SCRAPERS, "scraper")
+    return start_probe_pod(cluster, SCRAPERS, "scraper")
 
 
-def test_every_broker_lists_all_queues_behind_network_policies(closed: Target) -> None:
-    watch = Watch(closed)
+def test_every_broker_lists_all_queues_behind_network_policies(firewalled: Target) -> None:
+    watch = Watch(firewalled)
     for broker in watch.pods(BROKERS):
         assert "test\trunning" in ask_broker(watch, broker, *LIST_QUEUES)
 
 
-def test_pod_outside_the_release_reaches_none_of_its_ports(closed: Target, neighbour: Pod) -> None:
+def test_pod_outside_the_release_reaches_none_of_its_ports(
+    firewalled: Target, neighbour: Pod
+) -> None:
     service = {f"{BROKER}:{port}" for port in (AMQP, MANAGEMENT, METRICS)}
-    brokers = addresses(closed, "broker", *BROKER_PORTS)
-    workers = addresses(closed, "consumer", WORKER_METRICS)
-    assert reached(neighbour, *service, *brokers, *workers) == set()
+    brokers = addresses(firewalled, "broker", *BROKER_PORTS)
+    workers = addresses(firewalled, "consumer", WORKER_METRICS)
+    assert reachable(neighbour, *service, *brokers, *workers) == set()
 
 
-def test_metrics_scraper_reaches_only_the_metrics_ports(closed: Target, scraper: Pod) -> None:
-    metrics = addresses(closed, "broker", METRICS) | addresses(closed, "consumer", WORKER_METRICS)
-    asked = metrics | addresses(closed, "broker", *BROKER_PORTS)
-    assert reached(scraper, *asked) == metrics
+def test_metrics_scraper_reaches_only_the_metrics_ports(firewalled: Target, scraper: Pod) -> None:
+    metrics = addresses(firewalled, "broker", METRICS) | addresses(
+        firewalled, "consumer", WORKER_METRICS
+    )
+    asked = metrics | addresses(firewalled, "broker", *BROKER_PORTS)
+    assert reachable(scraper, *asked) == metrics
 
 
 def test_a_worker_reaches_the_broker_by_name_and_no_neighbour(
-    closed: Target, neighbour: Pod, scraper: Pod
+    firewalled: Target, neighbour: Pod, scraper: Pod
 ) -> None:
-    watch = Watch(closed)
+    watch = Watch(firewalled)
     worker = Pod(dict(watch.pods("app.kubernetes.io/component=consumer")[0]), api=watch.api)
     broker = f"{BROKER}:{AMQP}"
     beside = f"{neighbour.status.podIP}:8000"
-    assert reached(scraper, beside) == {beside}
-    assert reached(worker, broker, beside, *addresses(closed, "broker", MANAGEMENT)) == {broker}
+    assert reachable(scraper, beside) == {beside}
+    assert reachable(worker, broker, beside, *addresses(firewalled, "broker", MANAGEMENT)) == {
+        broker
+    }

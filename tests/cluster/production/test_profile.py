@@ -16,9 +16,9 @@ from devcluster.release.watch import Watch, name
 from tests.benchmarks.chaos.experiment import Experiment
 from tests.benchmarks.chaos.release import Release
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, PreservedState
-from tests.cluster.support.operators import Operator
 from tests.cluster.support.reader import RELEASE
-from tests.cluster.support.releases import BROKERS, ask_broker, rabbitmqctl, sizes
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import BROKERS, ask_broker, count_ready_pods, rabbitmqctl
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.words import Words
 
@@ -47,42 +47,42 @@ def consumer(watch: Watch, *words: str) -> str:
 
 def test_each_broker_is_on_a_node_of_its_own(target: Target) -> None:
     watch = Watch(target)
-    assert sizes(watch) == SIZES
+    assert count_ready_pods(watch) == SIZES
     nodes = {pod["spec"]["nodeName"] for pod in watch.pods(BROKERS)}
     assert nodes == {"node1", "node2", "node3"}
 
 
 def test_an_upgrade_rotates_passwords_and_keeps_pods_and_certificates(
-    installed: PreservedState, closed: Target
+    installed: PreservedState, firewalled: Target
 ) -> None:
-    watch = Watch(closed)
-    assert PreservedState.read(closed) == installed
+    watch = Watch(firewalled)
+    assert PreservedState.read(firewalled) == installed
     assert "Success" in rabbitmqctl(watch, "authenticate_user", "admin", "second-too")
     old = rabbitmqctl(watch, "authenticate_user", "worker", "first")
     assert "failed to authenticate" in old
 
 
-def test_helm_3_test_passes_behind_policies_and_kubectl_shows_its_logs(closed: Target) -> None:
-    where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]
+def test_helm_3_test_passes_behind_policies_and_kubectl_shows_its_logs(firewalled: Target) -> None:
+    where: Words = ["--kubeconfig", firewalled.cluster.kubeconfig, "--namespace", NAMESPACE]
     command: Words = [HELM3.path(), "test", RELEASE, "--logs", *where]
     tested = subprocess.run(command, capture_output=True, text=True, check=False)
-    (pod,) = (name(pod) for pod in Watch(closed).pods("app.kubernetes.io/component=doctor"))
+    (pod,) = (name(pod) for pod in Watch(firewalled).pods("app.kubernetes.io/component=doctor"))
     command = [KUBECTL.path(), "logs", "--all-containers", pod, *where]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     assert tested.returncode == 0, lines
     assert len(re.findall(r"-broker-\d +4\.3\.6 +3/3 +none +\d+ days left", lines)) == 3
 
 
-def test_client_verifies_the_broker_and_refuses_another_ca(closed: Target) -> None:
-    watch = Watch(closed)
+def test_client_verifies_the_broker_and_refuses_another_ca(firewalled: Target) -> None:
+    watch = Watch(firewalled)
     client = ("python", "-c", TLS_HANDSHAKE, f"{BROKER}.{NAMESPACE}.svc:5671")
     (authority,) = re.findall("^MQ_TLS_CA=(.+)$", consumer(watch, "env"), re.MULTILINE)
     assert consumer(watch, *client, authority) == "TLSv1.3\n"
     assert "self-signed certificate" in consumer(watch, *client, "")
 
 
-def test_brokers_listen_only_with_tls(closed: Target) -> None:
-    watch = Watch(closed)
+def test_brokers_listen_only_with_tls(firewalled: Target) -> None:
+    watch = Watch(firewalled)
     # That this works at all shows that the command line speaks TLS to its broker.
     asked = ("rabbitmq-diagnostics", "-q", "listeners")
     output = ask_broker(watch, watch.pods(BROKERS)[0], *asked)
@@ -94,20 +94,22 @@ def test_brokers_listen_only_with_tls(closed: Target) -> None:
     }
 
 
-def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(closed: Target) -> None:
+def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(
+    firewalled: Target,
+) -> None:
     words: Words = [HELM4.path(), "upgrade", RELEASE, CHART, "--reuse-values"]
     words += ["--set", "broker.tls.enabled=false"]
-    where: Words = ["--kubeconfig", closed.cluster.kubeconfig, "--namespace", NAMESPACE]
+    where: Words = ["--kubeconfig", firewalled.cluster.kubeconfig, "--namespace", NAMESPACE]
     run = subprocess.run([*words, *where], capture_output=True, text=True, check=False)
     assert run.returncode != 0
     assert "runbooks.md#stop-all-brokers" in run.stderr
 
 
 def test_short_chaos_sequence_behind_policies_loses_no_message(
-    cluster: NodeCluster, closed: Target
+    cluster: NodeCluster, firewalled: Target
 ) -> None:
     """The faults of whole nodes would disturb other tests, so only `make chaos` has them."""
-    release = Release(cluster, Operator(closed))
+    release = Release(cluster, ReleaseClient(firewalled))
     release.install(rate=10)
     experiment = Experiment(release, Random(1))  # noqa: S311 - no secret
     with experiment.observing():

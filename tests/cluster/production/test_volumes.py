@@ -29,7 +29,7 @@ def test_reinstall_over_existing_volumes_keeps_the_messages(
         helm(HELM4, target.cluster, NAMESPACE, "uninstall", RELEASE, "--cascade", "foreground")
         # A StatefulSet that finds its predecessor's pods backs off for up to 1000 s. Helm 4.3's
         # --wait can't prevent that: on a busy cluster it returns or fails while they still stop.
-        guide_reader.runs(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
+        guide_reader.run(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
         claims = PersistentVolumeClaim.list(namespace=NAMESPACE, api=watch.api)
         names = sorted(claim.name for claim in claims)
         assert names == [f"data-{BROKER}-{ordinal}" for ordinal in range(3)]

@@ -38,7 +38,7 @@ KEDA_MANIFESTS = ("crd/bases", "rbac", "manager", "metrics-server", "service_acc
 KEDA_IMAGE = f"localhost/keda:{KEDA.version}"
 METRICS_SERVER_IMAGE = f"localhost/metrics-server:{METRICS_SERVER.version}"
 # The kubelet's certificate is the cluster's own, which every pod has the authority of.
-AUTHORITY = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
+CLUSTER_CA = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
 
 
 def network_policies(cluster: NodeCluster) -> None:
@@ -65,7 +65,7 @@ def keda(cluster: NodeCluster) -> None:
     """Run KEDA's operator and metrics API, with its definitions and rights, its webhooks apart."""
     built = programs.keda()
     load(cluster, KEDA_IMAGE, {"keda": built / "operator", "keda-adapter": built / "adapter"})
-    objects = [_of_image(each, KEDA_IMAGE) for each in manifests(KEDA, "config", KEDA_MANIFESTS)]
+    objects = [_with_image(each, KEDA_IMAGE) for each in manifests(KEDA, "config", KEDA_MANIFESTS)]
     install(cluster, "keda", objects)
 
 
@@ -76,7 +76,7 @@ def metrics_server(cluster: NodeCluster) -> None:
     repository, _, tag = METRICS_SERVER_IMAGE.rpartition(":")
     values = {
         "image": {"repository": repository, "tag": tag, "pullPolicy": "Never"},
-        "args": [f"--kubelet-certificate-authority={AUTHORITY}"],
+        "args": [f"--kubelet-certificate-authority={CLUSTER_CA}"],
     }
     chart = METRICS_SERVER.folder() / "charts" / "metrics-server"
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
@@ -142,7 +142,7 @@ def install(cluster: NodeCluster, name: str, objects: Sequence[Object]) -> None:
         helm(HELM4, cluster, name, "install", name, chart, "--wait")
 
 
-def _of_image(each: Object, reference: str) -> Object:
+def _with_image(each: Object, reference: str) -> Object:
     if each["kind"] == "Deployment":
         for container in each["spec"]["template"]["spec"]["containers"]:
             container |= {"image": reference, "imagePullPolicy": "Never"}

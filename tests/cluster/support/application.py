@@ -17,9 +17,9 @@ from chartproof.paths import dig
 from devcluster import CHART
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.argo_cd import argo_cd
-from tests.cluster.support.operators import Operator
 from tests.cluster.support.reader import reader
-from tests.cluster.support.releases import TIMEOUT_SECONDS, end, wait_for
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import TIMEOUT_SECONDS, delete_namespace, wait_for
 from tests.docs.guide import read_files, read_page, section
 from tests.support.clones import commit, git
 
@@ -45,10 +45,10 @@ class State:
 class Application:
     """The release `demo`. The chart's repository has the tags `unguarded` and `current`."""
 
-    def __init__(self, argo: Operator, namespace: str, folder: Path) -> None:
+    def __init__(self, argo: ReleaseClient, namespace: str, folder: Path) -> None:
         assert isinstance(argo.target.cluster, NodeCluster)
         self.reader = reader(argo.target.cluster, namespace, folder)
-        self.operator = Operator(self.reader.target)
+        self.client = ReleaseClient(self.reader.target)
         self.values: Mapping[str, Any] = {}
         self._argo = argo
         self._charts = _chart_repository(folder / "charts")
@@ -96,7 +96,7 @@ class Application:
         try:
             wait_for(is_met)
         except AssertionError:
-            pods = self.operator.kubectl("get", "pods")
+            pods = self.client.kubectl("get", "pods")
             raise AssertionError(f"{states[-1]!r} after {TIMEOUT_SECONDS} s\n{pods}") from None
         return states[-1]
 
@@ -108,21 +108,21 @@ class Application:
         """Wait until a sync has failed at least once."""
         return self.wait_until(lambda state: "Retrying" in state.message or state.phase == "Failed")
 
-    def types(self, heading: str) -> None:
+    def run_section(self, heading: str) -> None:
         """Type the commands in a section of the page."""
         text = section(PAGE, heading)
         text = text.replace("--namespace shop", f"--namespace {self.reader.target.namespace}")
         text = text.replace("--namespace argocd", f"--namespace {self._argo.target.namespace}")
-        self.reader.types(text)
+        self.reader.run_page(text)
 
-    def follows(self, heading: str) -> None:
+    def follow_section(self, heading: str) -> None:
         """Type a section's commands, and commit its values."""
-        self.types(heading)
+        self.run_section(heading)
         self.commit(yaml.safe_load((self.reader.folder / "values.yaml").read_text()))
 
     def secrets(self) -> dict[str, Any]:
         """Return the data of each Secret in the release's namespace."""
-        found = json.loads(self.operator.kubectl("get", "secrets", "--output=json"))
+        found = json.loads(self.client.kubectl("get", "secrets", "--output=json"))
         return {secret["metadata"]["name"]: secret["data"] for secret in found["items"]}
 
     def _refresh(self) -> None:
@@ -155,7 +155,7 @@ def application(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[
         try:
             yield app
         finally:
-            end(app.reader.target)
+            delete_namespace(app.reader.target)
 
 
 def _chart_repository(folder: Path) -> Path:

@@ -15,8 +15,8 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.machine import init_pid
 from devcluster.engines.node.pki import kubeconfig, save_secret
 from devcluster.host.forward import free_ports
-from tests.cluster.support.operators import Operator
-from tests.cluster.support.releases import create_target, end
+from tests.cluster.support.release_client import ReleaseClient
+from tests.cluster.support.releases import create_target, delete_namespace
 from tests.support.helm import homes
 from tests.support.tools import ARGO_CD, HELM3, REDIS
 from tests.support.words import Words
@@ -26,16 +26,16 @@ SERVER = "https://kubernetes.default.svc"
 
 
 @contextmanager
-def argo_cd(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[Operator]:
+def argo_cd(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[ReleaseClient]:
     """Run an Argo CD that manages one namespace, and yield an operator of its own namespace.
 
     Its logs are in `folder`.
     """
-    operator = Operator(create_target(cluster, f"{namespace}-argocd"))
+    client = ReleaseClient(create_target(cluster, f"{namespace}-argocd"))
     for objects in (_definitions(), _settings(namespace)):
-        operator.kubectl("apply", "--server-side", "--filename=-", text=yaml.safe_dump_all(objects))
+        client.kubectl("apply", "--server-side", "--filename=-", text=yaml.safe_dump_all(objects))
         crds = (f"crd/{plural}.{GROUP}" for plural in ("applications", "appprojects"))
-        operator.kubectl("wait", "--for=condition=Established", *crds)
+        client.kubectl("wait", "--for=condition=Established", *crds)
 
     layout = cluster.layout
     folder.mkdir()
@@ -43,10 +43,10 @@ def argo_cd(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[Oper
     save_secret(folder / "kubeconfig", login.encode())
 
     with ExitStack() as stack:
-        stack.callback(end, operator.target)
-        for name, command in _commands(operator.target.namespace).items():
+        stack.callback(delete_namespace, client.target)
+        for name, command in _commands(client.target.namespace).items():
             stack.enter_context(_running(cluster, name, command, folder))
-        yield operator
+        yield client
 
 
 def _commands(namespace: str) -> Mapping[str, Words]:

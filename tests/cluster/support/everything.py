@@ -32,7 +32,7 @@ from tests.support.custom_resources import definition
 
 CHART = REPOSITORY / "chart"
 CASE = CHART / "ci/everything-on-values.yaml"
-HERE = Path(__file__).with_name("everything-on-here.yaml")
+OVERRIDES = Path(__file__).with_name("everything-on-here.yaml")
 BROKER_IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
 PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
 # Of kinds that their operators bring, the definitions are enough: nobody acts on the objects.
@@ -56,7 +56,7 @@ def set_up_case(cluster: NodeCluster, namespace: str) -> list[Path]:
     prepare_namespace(cluster, namespace)
     digests = cluster.kubeconfig.with_name(f"digests-{namespace}.yaml")
     digests.write_text(yaml.safe_dump(tag_images(cluster)))
-    return [CASE, HERE, digests]
+    return [CASE, OVERRIDES, digests]
 
 
 def prepare(cluster: NodeCluster) -> None:

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from devcluster import CHART
 from devcluster.release.helm import Target
-from tests.cluster.support.operators import WAIT_OPTIONS, Operator
-from tests.cluster.support.releases import GENTLE_RATE, worker_image
+from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
+from tests.cluster.support.releases import GENTLE_RATE, worker_image_values
 
 # Where Helm must wait in vain, it needn't wait for minutes.
 GIVE_UP_SOON = "reconciler.timeoutSeconds=45"
@@ -48,16 +48,16 @@ MISTAKES = {
 }
 
 
-class Maintainer(Operator):
+class Maintainer(ReleaseClient):
     """Changes one release. Every command has all of its values, as from files in a repository."""
 
     def apply(self, sets: str, *options: str, code: int = 0) -> str:
         """Install or upgrade the release with traffic, and return Helm's output."""
-        image = f"--values={worker_image(self.target.cluster)}"
+        image = f"--values={worker_image_values(self.target.cluster)}"
         words = ("--install", image, f"--set={TRAFFIC},{sets}", *options)
         return self.helm("upgrade", CHART, *words, code=code)
 
-    def errs_and_corrects(self, sets: str, mistake: Mistake) -> None:
+    def make_and_fix_mistake(self, sets: str, mistake: Mistake) -> None:
         """Upgrade with a mistake and then without, and check how many brokers it stopped."""
         before = self.broker_pods()
         output = self.apply(f"{sets},{mistake.sets}", code=1)
@@ -68,7 +68,7 @@ class Maintainer(Operator):
         assert len(stopped) == mistake.stops_a_broker
         self.apply(sets, *WAIT_OPTIONS)
 
-    def follows(self, output: str, verb: str) -> None:
+    def run_advised_commands(self, output: str, verb: str) -> None:
         """Run the kubectl commands in a message that have a verb, as they are printed."""
         commands = [words for words in re.findall(r"`kubectl ([^`]+)`", output) if verb in words]
         assert commands, output

@@ -16,11 +16,11 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.engine import NodeEngine
 from devcluster.engines.node.layout import ClusterLayout, cluster_layout
 from devcluster.progress import Progress
-from tests.cluster.support.releases import worker_image
+from tests.cluster.support.releases import worker_image_values
 
 
 @contextmanager
-def named(name: str) -> Iterator[ClusterLayout]:
+def select_cluster(name: str) -> Iterator[ClusterLayout]:
     """Select the named cluster for this process and its children."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("DEVCLUSTER_NAME", name)
@@ -36,14 +36,14 @@ def start_nodes() -> NodeCluster:
     cluster.load([worker, *others])
     values = image_values(worker)
     values["broker"] = {"resources": {"requests": {"cpu": "100m"}}}
-    worker_image(cluster).write_text(yaml.safe_dump(values))
+    worker_image_values(cluster).write_text(yaml.safe_dump(values))
     return cluster
 
 
 @contextmanager
 def private_cluster(name: str) -> Iterator[NodeCluster]:
     """Provide a new cluster that nobody else uses, and remove it afterwards."""
-    with named(name):
+    with select_cluster(name):
         NodeEngine().stop()  # A killed run leaves it behind.
         try:
             yield start_nodes()

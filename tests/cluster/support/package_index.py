@@ -13,8 +13,8 @@ from devcluster.engines.node.images import PYTHON_VERSION
 from devcluster.host.cache import locked
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
+from tests.cluster.support.probe_pods import NON_ROOT_USER, RESTRICTED
 from tests.cluster.support.releases import TIMEOUT_SECONDS, worker_image_name
-from tests.cluster.support.visitors import NON_ROOT_USER, RESTRICTED
 from tests.support.tools import KUBECTL
 from tests.support.wheels import index_folder
 

@@ -37,7 +37,7 @@ class Reader:
         """What there is to see of the release."""
         return Watch(self.target)
 
-    def types(self, page: str, code: int = 0, **environment: str) -> Sequence[Outcome]:
+    def run_page(self, page: str, code: int = 0, **environment: str) -> Sequence[Outcome]:
         """Do what a page says; every command has to end with `code` and print what is shown."""
         programs = (self.helm.path().parent, KUBECTL.path().parent, JQ.path().parent)
         with pytest.MonkeyPatch.context() as patch:
@@ -51,9 +51,9 @@ class Reader:
             assert not outcome.missing, transcript
         return outcomes
 
-    def runs(self, command: str, code: int = 0) -> str:
+    def run(self, command: str, code: int = 0) -> str:
         """Type one command, and return what it printed."""
-        (outcome,) = self.types(f"```console\n$ {command}\n```\n", code)
+        (outcome,) = self.run_page(f"```console\n$ {command}\n```\n", code)
         return outcome.printed
 
 

@@ -49,18 +49,18 @@ def helm(tool: Program, cluster: Cluster, namespace: str, *words: str | Path) ->
     return run.stdout
 
 
-def worker_image(cluster: Cluster) -> Path:
+def worker_image_values(cluster: Cluster) -> Path:
     """Return the values file that names the worker image which the cluster has."""
     return cluster.kubeconfig.with_name("image-values.yaml")
 
 
 def worker_image_name(cluster: Cluster) -> str:
     """Return the name under which the nodes have the worker image."""
-    image = yaml.safe_load(worker_image(cluster).read_text())["workerDefaults"]["image"]
+    image = yaml.safe_load(worker_image_values(cluster).read_text())["workerDefaults"]["image"]
     return f"{image['registry']}/{image['repository']}:{image['tag']}"
 
 
-def sizes(watch: Watch) -> Counter[str]:
+def count_ready_pods(watch: Watch) -> Counter[str]:
     """Count the ready pods of each component."""
     return Counter(pod.component for pod in watch.statuses() if pod.ready)
 
@@ -98,14 +98,14 @@ def auditing_on_nodes(target: Target) -> Iterator[Ledger]:
 def loses_nothing(target: Target, audit: Audit = auditing_on_nodes) -> Iterator[None]:
     """Check that messages flow before and after the block, and that none is lost in it."""
     with audit(target) as ledger:
-        _flows(ledger)
+        _wait_for_traffic(ledger)
         yield
-        _flows(ledger)
+        _wait_for_traffic(ledger)
         result = ledger.settle(TIMEOUT_SECONDS)
     assert result.lost_lines() == []
 
 
-def _flows(ledger: Ledger) -> None:
+def _wait_for_traffic(ledger: Ledger) -> None:
     confirmed = ledger.confirmed()
     wait_for(lambda: ledger.confirmed() > confirmed + 10)
 
@@ -130,7 +130,7 @@ def create_target(cluster: Cluster, namespace: str) -> Target:
     return Target(cluster, namespace, namespace)
 
 
-def end(target: Target) -> None:
+def delete_namespace(target: Target) -> None:
     """Take a release away with its namespace, at once: others need its share of the machine."""
     api = connect(target.cluster.kubeconfig, None)
     namespace = Namespace(target.namespace, api=api)

@@ -9,7 +9,7 @@ from devcluster.release.watch import Watch
 from tests.cluster.support.releases import loses_nothing, rabbitmqctl, wait_for
 
 
-def rotates_without_loss(target: Target, change: Any, password: str) -> None:
+def rotate_password_without_loss(target: Target, change: Any, password: str) -> None:
     """Change the workers' password, have every worker log in anew, and hold the books."""
     watch = Watch(target)
     before = _worker_pods(watch)

@@ -9,7 +9,7 @@ from pathlib import Path
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from tests.cluster.support.reader import Reader, reader
-from tests.cluster.support.releases import end, worker_image
+from tests.cluster.support.releases import delete_namespace, worker_image_values
 from tests.docs.guide import read_page
 
 
@@ -20,12 +20,12 @@ def platform_reader(cluster: NodeCluster, folder: Path) -> Iterator[Reader]:
         yield reader(cluster, "platform", folder)
     finally:
         for namespace in ("billing", "shop", "platform"):
-            end(Target(cluster, namespace, namespace))
+            delete_namespace(Target(cluster, namespace, namespace))
 
 
 def read_guide(cluster: NodeCluster) -> str:
     """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
     page = read_page("guides/chart/shared-broker.md")
-    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image(cluster)}")
+    page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image_values(cluster)}")
     small = "--set broker.resources.requests.cpu=100m"
     return page.replace("-f platform.yaml", f"-f platform.yaml {small}")

@@ -38,7 +38,7 @@ MAY_GROW = 16 * 1024
 """Bytes, for all sessions after these."""
 
 
-class Unlucky(Role):
+class FlakyRole(Role):
     """A role that loses each of its connections as soon as it works, in one way or another.
 
     It finishes in the last of its `sessions`. `after` is called with the number of those so far
@@ -134,15 +134,15 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     settings = settings.model_copy(update={"refusal_grace": 0.0})  # Any refusal fails the test.
     footprint = Footprint(SESSIONS)
     role, metrics = role_of(settings, harness.queue)
-    unlucky = Unlucky(role, SESSIONS, footprint.take)
+    flaky = FlakyRole(role, SESSIONS, footprint.take)
     tracemalloc.start()
     try:
         with keep_raw_properties():
-            end = Worker(settings, unlucky, Drain(1.0), metrics).run()
+            end = Worker(settings, flaky, Drain(1.0), metrics).run()
     finally:
         tracemalloc.stop()
     assert end is Exit.DRAINED
-    assert unlucky.sessions == SESSIONS
+    assert flaky.sessions == SESSIONS
     (before, *things), (after, *things_after) = footprint.taken.values()
     assert after - before < MAY_GROW
     # Fewer where a thread of an earlier test has ended meanwhile.

@@ -56,7 +56,7 @@ def run_sleeper(shop: AppHarness, bodies: list[bytes]) -> WorkerProcess:
 
 
 @pytest.mark.parametrize("handler", ["scripted:handle", "scripted:handle_async"])
-def test_deadly_message_is_named_before_the_fifth_crash_and_dies_alone(
+def test_poison_message_is_logged_before_the_fifth_crash_and_dead_lettered_alone(
     harness: WorkerHarness, handler: str
 ) -> None:
     harness.redeclare(delivery_limit=LIMIT)

@@ -113,7 +113,7 @@ def test_failed_message_returns_unchanged_from_delay_queue(
     assert harness.dead_letters == 1, "the copy was sent again"
 
 
-def runs(process: int) -> bool:
+def is_running(process: int) -> bool:
     """Tell whether a process has not ended; nobody may ask for the end of an orphan."""
     with suppress(OSError):
         return "(zombie)" not in Path(f"/proc/{process}/status").read_text()
@@ -142,9 +142,9 @@ def test_no_process_of_a_handler_outlives_its_worker(
     handler = "trial:have_another_program_take_long"
     consumer = harness.start("run", handler=handler, pool=pool, shutdown_timeout=0.2)
     processes = consumer.wait_for("ran")["processes"]
-    assert all(map(runs, processes))
+    assert all(map(is_running, processes))
     end(consumer)
-    consumer.until(lambda: not any(map(runs, processes)), "end of the handler's processes")
+    consumer.until(lambda: not any(map(is_running, processes)), "end of the handler's processes")
 
 
 def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(

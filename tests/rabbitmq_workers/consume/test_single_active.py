@@ -89,7 +89,7 @@ def test_worker_wide_concurrency_and_prefetch_do_not_reorder_messages(
     assert_no_overlap([worker])
 
 
-def test_retry_that_only_headers_claim_does_not_hold_up_the_queue(
+def test_retry_that_this_worker_did_not_schedule_does_not_block_the_queue(
     harness: WorkerHarness, kind: str
 ) -> None:
     declare(harness, kind)

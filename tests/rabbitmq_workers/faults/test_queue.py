@@ -18,7 +18,7 @@ BACK_WITHIN = 10.0
 
 
 @contextmanager
-def nothing_on_its_way(
+def nothing_in_flight(
     flow: Flow, producer: WorkerProcess, consumer: WorkerProcess
 ) -> Iterator[None]:
     """Hold the producer while all it has sent is handled: what is deleted then takes nothing along.
@@ -41,7 +41,7 @@ def nothing_on_its_way(
 
 def test_the_queue_is_deleted(flow: Flow) -> None:
     producer, consumer = flow.start()
-    with nothing_on_its_way(flow, producer, consumer):
+    with nothing_in_flight(flow, producer, consumer):
         flow.harness.broker.delete(flow.harness.queue)
         consumer.wait_for("disconnected", reason="cancelled")
     consumer.wait_for("disconnected", reason="no_queue")
@@ -73,7 +73,7 @@ def make(harness: WorkerHarness, vhost: str) -> None:
 
 def test_the_virtual_host_is_removed(flow: Flow, vhost: str) -> None:
     producer, consumer = flow.start()
-    with nothing_on_its_way(flow, producer, consumer):
+    with nothing_in_flight(flow, producer, consumer):
         flow.harness.broker.delete_vhost(vhost)
     for worker in (producer, consumer):
         worker.wait_for("disconnected", reason="refused")

@@ -31,7 +31,7 @@ def refusal(worker: WorkerProcess) -> Line:
 def user(harness: WorkerHarness) -> Iterator[str]:
     """Give a user who may read and write nothing."""
     name = f"user-{harness.queue}"
-    harness.broker.add_user(name, "s3cret", others="^$")
+    harness.broker.add_user(name, "s3cret", read_write="^$")
     yield name
     harness.broker.delete_user(name)
 

@@ -47,7 +47,7 @@ def test_first_error_is_raised_at_the_end_even_if_a_view_swallows_exceptions() -
         view()
 
 
-def test_error_is_shown_with_the_assertion_that_it_has_failed() -> None:
+def test_handler_error_is_shown_with_the_assertion_failure_that_it_caused() -> None:
     def run_test() -> None:
         with MemoryBroker({"q": crash}, eager=True):
             publish("one", "q")

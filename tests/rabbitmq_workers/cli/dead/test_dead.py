@@ -118,7 +118,9 @@ def test_redriven_letter_gets_all_its_retries_again(harness: WorkerHarness) -> N
     assert [line["attempt"] for line in consumer.find("started")] == [1, 2, 3, 1, 2, 3]
 
 
-def test_looking_and_redriving_some_keep_the_order_of_the_rest(harness: WorkerHarness) -> None:
+def test_reading_and_redriving_some_letters_keep_the_order_of_the_rest(
+    harness: WorkerHarness,
+) -> None:
     planted = [f"m{number}" for number in range(2 * BATCH + 50)]
     plant(harness, planted)
     for words in (["list"], ["show"], ["redrive", "--limit", "2"], ["redrive", "--id", "m300"]):
@@ -384,7 +386,7 @@ def test_show_and_limit_leave_the_later_letters_unread(harness: WorkerHarness) -
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("limit", "restored"), [(1, True), (-1, False)])
-def test_looking_restores_a_letter_that_a_delivery_limit_drops(
+def test_reading_restores_a_letter_that_a_delivery_limit_drops(
     harness: WorkerHarness, limit: int, restored: bool
 ) -> None:
     harness.broker.delete(harness.dead)

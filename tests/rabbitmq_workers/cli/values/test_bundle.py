@@ -233,7 +233,7 @@ def test_include_that_names_nothing_in_the_folder_is_refused(folder: Path, patte
         collect(folder, [pattern])
 
 
-def test_files_that_the_requirements_refer_to_ship_or_are_missed(folder: Path) -> None:
+def test_files_that_the_requirements_refer_to_ship_or_are_reported_missing(folder: Path) -> None:
     lists = {
         "requirements.txt": "# a \\\n--pre -r deps/base",
         "deps/base": "--constraint=../pins # a",

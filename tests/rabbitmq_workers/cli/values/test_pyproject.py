@@ -50,13 +50,13 @@ def test_dependencies_keep_their_extras_and_markers_and_groups_stay_out(tmp_path
         POETRY + 'python = "^3.11"',
     ],
 )
-def test_settings_that_name_no_origin_are_no_obstacle(tmp_path: Path, settings: str) -> None:
+def test_settings_that_name_no_package_source_are_accepted(tmp_path: Path, settings: str) -> None:
     (tmp_path / "uv.toml").write_text("native-tls = true")
     code = bundle(tmp_path, project("a") + settings)
     assert (installed(code), code.warnings) == ([Requirement("a")], [])
 
 
-def test_source_of_a_package_that_pods_do_not_need_is_no_obstacle(tmp_path: Path) -> None:
+def test_source_of_a_package_that_pods_do_not_need_is_accepted(tmp_path: Path) -> None:
     code = bundle(tmp_path, project("a") + UV + 'linter = {path = "../linter"}')
     assert installed(code) == [Requirement("a")]
 

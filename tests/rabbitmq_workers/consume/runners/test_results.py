@@ -68,7 +68,7 @@ def test_handler_return_value_is_ignored() -> None:
     assert results(lambda _message: False, Message(b"")) == [HANDLED]
 
 
-class UnspeakableError(Exception):
+class UnprintableError(Exception):
     """An exception that cannot be shown."""
 
     def __str__(self) -> str:
@@ -78,13 +78,13 @@ class UnspeakableError(Exception):
     __repr__ = __str__
 
 
-def spoil(message: Message) -> None:
+def corrupt_and_fail(message: Message) -> None:
     """Fail, and leave nothing of the message to tell of."""
     message.properties = None  # type: ignore[assignment]
     raise ValueError("spoilt")
 
 
-@pytest.mark.parametrize("handler", [raising(UnspeakableError()), spoil])
+@pytest.mark.parametrize("handler", [raising(UnprintableError()), corrupt_and_fail])
 def test_error_that_cannot_be_logged_still_fails_message(
     handler: Callable[[object], None],
 ) -> None:

@@ -31,7 +31,7 @@ RESTRICTED = {
 NON_ROOT_USER = {"securityContext": {"runAsUser": 10001}}
 
 
-def visitor(cluster: NodeCluster, namespace: str, name: str) -> Pod:
+def start_probe_pod(cluster: NodeCluster, namespace: str, name: str) -> Pod:
     """Start a pod with Python in a namespace, made if it is not there, and wait for it."""
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, namespace)
@@ -50,7 +50,7 @@ def visitor(cluster: NodeCluster, namespace: str, name: str) -> Pod:
     return pod
 
 
-def reached(pod: Pod, *addresses: str) -> set[str]:
+def reachable(pod: Pod, *addresses: str) -> set[str]:
     """Return those of the addresses, HOST:PORT each, that a pod with Python can connect to."""
     done = pod.exec(
         ["python", "-c", PRINT_REACHABLE, *addresses], container=pod.spec.containers[0].name

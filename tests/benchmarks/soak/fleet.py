@@ -11,15 +11,15 @@ from typing import Any
 from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
-IMPATIENT = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
+SHORT_TIMEOUTS = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
 """Variables of workers that find out soon what is wrong."""
-PATIENCE_S = 120.0
+DRAIN_TIMEOUT_S = 120.0
 """Time for what is on its way when the faults are over."""
-LOOK_S = 0.5
+POLL_S = 0.5
 
 
 @dataclass
-class Crowd:
+class Fleet:
     """Producers and consumers; those of `gone` were killed or told to stop."""
 
     harness: WorkerHarness
@@ -31,7 +31,7 @@ class Crowd:
         default_factory=lambda: {"produce": [], "run": []}
     )
     gone: dict[str, list[WorkerProcess]] = field(default_factory=lambda: {"produce": [], "run": []})
-    bad_ends: list[int] = field(default_factory=list)
+    bad_exit_codes: list[int] = field(default_factory=list)
     """Exit codes, other than 0, of workers that were told to stop."""
 
     def start(self, count: int) -> None:
@@ -59,20 +59,20 @@ class Crowd:
         """Tell one to stop, and start another when it has."""
         code = self._end(role, number, signal.SIGTERM)
         if code:
-            self.bad_ends.append(code)
+            self.bad_exit_codes.append(code)
         self.add(role)
 
     def finish(self) -> None:
         """Stop the producers, wait until all is handled, and stop the consumers."""
         while self.alive["produce"]:
             if code := self._end("produce", 0, signal.SIGTERM):
-                self.bad_ends.append(code)
-        deadline = monotonic() + PATIENCE_S
+                self.bad_exit_codes.append(code)
+        deadline = monotonic() + DRAIN_TIMEOUT_S
         while self.lost() and monotonic() < deadline:
-            sleep(LOOK_S)
+            sleep(POLL_S)
         while self.alive["run"]:
             if code := self._end("run", 0, signal.SIGTERM):
-                self.bad_ends.append(code)
+                self.bad_exit_codes.append(code)
 
     def confirmed(self) -> set[str]:
         """Return the ids of all that was confirmed."""

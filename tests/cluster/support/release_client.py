@@ -20,7 +20,7 @@ WAIT_OPTIONS = ("--wait", "--timeout=15m")
 
 
 @dataclass(frozen=True)
-class Operator:
+class ReleaseClient:
     """Runs Helm and kubectl on one release."""
 
     target: Target
