@@ -1,4 +1,4 @@
-"""Test requirements, test order and the shared broker."""
+"""Shared setup: skips tests whose requirements are missing, orders tests, and starts a broker."""
 
 from __future__ import annotations
 
@@ -26,10 +26,11 @@ if TYPE_CHECKING:
 pytest_plugins = ["pytester"]
 # pytest-xdist sets these variables in its workers.
 XDIST_VARIABLES = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_XDIST_TESTRUNUID")
-# Contains no tests, and pytest would import its package as `workers`.
+# tests/benchmarks has no tests, and pytest would import its workers/ folder as the top-level
+# package `workers`.
 collect_ignore = ["benchmarks"]
 
-# An example's duration depends on the machine's load, so deadlines would be flaky.
+# The duration of a Hypothesis example depends on the machine's load, so deadlines would be flaky.
 settings.register_profile("without deadline", deadline=None)
 settings.load_profile("without deadline")
 
@@ -47,7 +48,7 @@ def pytest_configure() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Skip, or under CHARTPROOF_REQUIRE=all fail, a test whose needs are not met."""
+    """Skip a test whose requirements are missing. Under CHARTPROOF_REQUIRE=all, fail it."""
     for what in needs.requirements(item):
         if reason := needs.missing_reason(what):
             if needs.all_required():
@@ -57,7 +58,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """End with each reason for a skip, and the files whose tests it concerns."""
+    """End the report with each reason for a skip, and the number of skipped tests by file."""
     skipped: defaultdict[str, Counter[str]] = defaultdict(Counter)
     for report in terminalreporter.stats.get("skipped", []):
         _file, _line, reason = report.longrepr
@@ -71,7 +72,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Give a test its tier, and the group that it shares a process with."""
+    """Mark a test as slow if a requirement is slow, and assign the test to an xdist group."""
     if needs.SLOW.intersection(needs.requirements(item)):
         item.add_marker("slow")
     if not item.get_closest_marker("xdist_group"):
@@ -85,7 +86,11 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
-    """Spare the garbage collector the modules and tests, which live as long as the run."""
+    """Speed up collection by pausing the garbage collector.
+
+    The collected modules and tests live until the run ends, so `gc.freeze` also excludes them from
+    later garbage collections.
+    """
     gc.disable()
     try:
         return (yield)
@@ -96,7 +101,7 @@ def pytest_collection() -> Generator[None, object, object]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _hide_xdist_from_nested_runs() -> Iterator[None]:
-    """Isolate nested pytest runs, so that they report normally."""
+    """Remove xdist's variables, so that a pytest that a test starts doesn't act as a worker."""
     with pytest.MonkeyPatch.context() as patch:
         for name in XDIST_VARIABLES:
             patch.delenv(name, raising=False)

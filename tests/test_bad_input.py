@@ -14,7 +14,8 @@ import pytest
 from tests.support.inline import write_chart
 
 BIN = Path(sys.executable).parent
-# Nobody, who may still read this interpreter where it lives in root's home.
+# Runs a command as the user `nobody`, with the capability to read any file, because this Python may
+# be installed in root's home.
 UNPRIVILEGED = (
     *("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"),
     *("--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"),
@@ -74,7 +75,7 @@ def test_up_that_needs_a_cluster_without_root_or_an_engine_says_what_would_help(
 
 
 def assert_up_without_root_is_refused(cluster: str) -> None:
-    """Ask for three nodes of this cluster as a user who has no tools."""
+    """Check that `up` refuses three nodes for a user without root or any cluster tool."""
     with tempfile.TemporaryDirectory() as home:
         Path(home).chmod(0o777)
         no_tools = {"PATH": home, "HOME": home, "DEVCLUSTER_NAME": cluster}

@@ -25,7 +25,7 @@ SAMPLE = (
     "tests/docs/test_readme.py::test_pip_installs_both_commands_from_a_clone",
     "tests/cluster/test_node_network.py",
 )
-"""Tests that use variables, signals, ports, git, their own path or the clusters' folder."""
+"""A sample of tests that depend on variables, signals, ports, git, paths or the cluster cache."""
 
 
 @pytest.mark.slow
@@ -51,7 +51,7 @@ def test_background_run_in_a_private_source_archive_passes_and_spares_the_users_
     command = shlex.join([str(tmp_path / "my venv/bin/python"), "-m", "pytest", *SAMPLE])
 
     with ExitStack() as stack:
-        with suppress(OSError):  # It is busy already.
+        with suppress(OSError):  # The port may be in use already, which is just as good.
             stack.enter_context(socket.create_server(("127.0.0.1", 5672)))
         (cluster / "node").mkdir(parents=True)
         stack.callback(shutil.rmtree, cluster)

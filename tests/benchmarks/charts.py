@@ -1,4 +1,4 @@
-"""The charts a benchmark works on, each in a project of its own with any number of cases."""
+"""Creates the projects that chartproof's benchmarks run on: a chart with any number of cases."""
 
 from __future__ import annotations
 
@@ -32,14 +32,15 @@ def make_project(folder: Path, kind: str, cases: int) -> None:
 
 
 def make_scaffold(chart: Path) -> None:
-    """Make what `helm create` makes."""
-    # In another process: what this one holds counts towards the peak of every process it starts.
+    """Create the chart that `helm create` generates."""
+    # Load Helm in a subprocess. This process's memory counts towards the measured peak of every
+    # process that it starts.
     script = "import sys, helm_python; helm_python.Chart.create(sys.argv[1], sys.argv[2])"
     run([sys.executable, "-c", script, chart.name, chart.parent])
 
 
 def scaffold_cases() -> Iterator[dict[str, Any]]:
-    """Vary what people vary: image, scale, and features that are on or off."""
+    """Yield values that vary the usual settings: image, replicas and feature switches."""
     for number in count():
         yield {
             "replicaCount": number % 7 + 1,
@@ -57,9 +58,10 @@ def copy_own_chart(chart: Path) -> None:
 
 
 def own_cases() -> Iterator[dict[str, Any]]:
-    """Take the chart's own cases in turn, each time at another scale."""
-    cases = [case for case in ci_cases(OWN_CHART).values() if case.name != "own-images"]  # no rate
-    # By yamlio and not by Helm, for the reason that the scaffold has.
+    """Yield the values of our chart's cases in a cycle, each time with other rates and replicas."""
+    # Leave out own-images, whose producer has no rate to vary.
+    cases = [case for case in ci_cases(OWN_CHART).values() if case.name != "own-images"]
+    # Parse with yamlio, so that this process doesn't load Helm: see `make_scaffold`.
     own = [yamlio.load(case.files[0].read_text()) for case in cases]
     for number, values in enumerate(cycle(own)):
         scale = {
@@ -86,12 +88,12 @@ def make_large_chart(chart: Path) -> None:
 
 
 def component(number: int) -> str:
-    """Name a component of the large chart; after the last one comes the first."""
+    """Return the name of a component of the large chart. The numbers wrap around."""
     return f"part{number % COMPONENTS:02}"
 
 
 def component_values(number: int) -> dict[str, Any]:
-    """Give the defaults of a component."""
+    """Return a component's default values."""
     return {
         "enabled": True,
         "replicas": 1,
@@ -102,7 +104,7 @@ def component_values(number: int) -> dict[str, Any]:
 
 
 def large_cases() -> Iterator[dict[str, Any]]:
-    """Change a few components in each case, and the image of all of them in every tenth."""
+    """Yield values that change three components. Every tenth also changes the shared image."""
     for number in count():
         yield {
             "image": {"tag": f"2.{number}" if number % 10 == 0 else "2.0"},

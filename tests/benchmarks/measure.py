@@ -1,4 +1,4 @@
-"""Whole processes, timed from outside: start-up is part of what they cost."""
+"""Measures the time and memory of whole processes, including their start-up."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from chartproof.shell import failure
 
 @dataclass(frozen=True)
 class Command:
-    """A command line, where it runs, and what it must print for its work to count as done."""
+    """A command, its working folder, and a text (`shows`) that proves that it did its work."""
 
     words: Sequence[str | Path]
     folder: Path
@@ -31,11 +31,10 @@ class Command:
 
 @dataclass(frozen=True)
 class Cost:
-    """Seconds on the clock, seconds of processor, and the peak of resident memory in MB.
+    """Wall-clock seconds, CPU seconds, and peak resident memory in MB.
 
-    The clock of a busy machine shows its other work too; the seconds of processor hardly do. The
-    peak is the sum of what each process had at most, those that a process has started included:
-    they may not have had it at the same time.
+    Other load on the machine inflates the wall-clock time, but hardly the CPU time. The memory
+    figure adds up the peaks of all processes and their children, even if the peaks didn't coincide.
     """
 
     wall: float
@@ -44,7 +43,10 @@ class Cost:
 
 
 def cost(*commands: Command) -> Cost:
-    """Run commands side by side. Raises ChartproofError where one fails or leaves work undone."""
+    """Run commands in parallel, and return their total cost.
+
+    Raises ChartproofError if a command fails or doesn't print its expected text.
+    """
     usages = []
     with ExitStack() as outputs, Peaks() as peaks:
         begin = time.perf_counter()
@@ -53,7 +55,7 @@ def cost(*commands: Command) -> Cost:
             output = outputs.enter_context(TemporaryFile())
             started.append((command, output, _start(command, output.fileno())))
         for _command, _output, process in started:
-            # Popen does not tell what its process used.
+            # Popen.wait doesn't return the resource usage.
             _, status, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(status)
             usages.append(usage)
@@ -72,7 +74,7 @@ def cost(*commands: Command) -> Cost:
 
 
 class Peaks:
-    """Looks at the memory of all descendants of this process, twenty times a second."""
+    """Samples the peak memory of this process's descendants, twenty times a second."""
 
     def __init__(self) -> None:
         self._in_kb: dict[int, int] = {}
@@ -94,7 +96,7 @@ class Peaks:
     def _look(self) -> None:
         while not self._ended.wait(0.05):
             for process in descendants(os.getpid()):
-                # The kernel keeps the peak, so that none is missed but of the last moments.
+                # VmHWM is the peak so far, so sampling misses only a process's last 50 ms.
                 with suppress(OSError):
                     status = Path(f"/proc/{process}/status").read_text()
                     if peak := re.search(r"VmHWM:\s+(\d+)", status):
@@ -102,7 +104,7 @@ class Peaks:
 
 
 def descendants(process: int) -> Iterator[int]:
-    """Find the processes that a process has started, and those that they have."""
+    """Yield the IDs of a process's children, grandchildren and so on."""
     with suppress(OSError):
         for thread in Path(f"/proc/{process}/task").iterdir():
             for child in map(int, (thread / "children").read_text().split()):
@@ -111,7 +113,7 @@ def descendants(process: int) -> Iterator[int]:
 
 
 def one_by_one(commands: Sequence[Command]) -> Cost:
-    """Run commands after each other."""
+    """Run commands one after another, and return their total time and highest memory peak."""
     costs = [cost(command) for command in commands]
     return Cost(
         sum(cost.wall for cost in costs),
@@ -121,7 +123,7 @@ def one_by_one(commands: Sequence[Command]) -> Cost:
 
 
 def in_turns(contestants: Mapping[str, Callable[[], Cost]], rounds: int) -> dict[str, list[Cost]]:
-    """Run every contestant once a round, so that a slow spell of the machine hits them all."""
+    """Run each contestant once per round, so that a slow period affects all of them alike."""
     costs: dict[str, list[Cost]] = {name: [] for name in contestants}
     for _ in range(rounds):
         for name, contestant in contestants.items():
@@ -139,7 +141,7 @@ def typical(costs: Sequence[Cost]) -> Cost:
 
 
 def noise(costs: Sequence[Cost]) -> float:
-    """Say by how much the slowest run took longer than the fastest: 0.1 is a tenth."""
+    """Return how much longer the slowest run took than the fastest: 0.1 means 10%."""
     walls = [cost.wall for cost in costs]
     return max(walls) / min(walls) - 1
 

@@ -25,14 +25,14 @@ def cases_in(project: Path) -> list[Path]:
 
 
 def check(project: Path, *options: str) -> Command:
-    """Compare the defaults and every case with their snapshots."""
+    """Return the command that compares the defaults and every case with their snapshots."""
     summary = f"chartproof: {len(cases_in(project)) + 1} cases"
     words: Words = [CHARTPROOF, "test", "chart", *options]
     return Command(words, project, summary, AS_INSTALLED)
 
 
 def lint(chart: Path) -> Command:
-    """Lint a chart with its defaults and every case, as after a change of it."""
+    """Return the command that lints a chart with its defaults and every case."""
     words: Words = [CHARTPROOF, "lint", chart]
     return Command(words, chart.parent, env=AS_INSTALLED)
 
@@ -48,9 +48,9 @@ def helm_unittest() -> Path:
 
 
 def write_suites(project: Path) -> None:
-    """Write a suite for helm-unittest that checks what chartproof checks: all of every case.
+    """Write a helm-unittest suite that, like chartproof, snapshots all manifests of every case.
 
-    It goes outside the chart, so that Helm doesn't load it as a chart file.
+    The suite is outside the chart, so that Helm doesn't load it as a chart file.
     """
     suite = {
         "suite": "cases",
@@ -64,11 +64,11 @@ def write_suites(project: Path) -> None:
 
 
 def run_suites(project: Path, *options: str) -> Command:
-    """Run that suite."""
+    """Return the command that runs the suite from `write_suites`."""
     words: Words = [helm_unittest(), *options, "-f", "../cases_test.yaml", "chart"]
     return Command(words, project, "Test Suites: 1 passed, 1 total")
 
 
 def helm_template(project: Path, case: Path) -> Command:
-    """Render a case with the Helm CLI; what a test would do with its output is left out."""
+    """Return the `helm template` command for a case. It only renders, and checks nothing."""
     return Command([HELM4.path(), "template", "chart", "-f", case], project)

@@ -66,7 +66,7 @@ PROGRAMS = {"broker": b"beam.smp", "producer": b"\0produce", "consumer": b"worke
 
 
 class Bench:
-    """A release, and what its workers log."""
+    """The release under test, with message counts from its workers' logs."""
 
     def __init__(self, client: ReleaseClient) -> None:
         self.client = client
@@ -94,7 +94,7 @@ class Bench:
         return count_ready_pods(Watch(self.client.target))["consumer"]
 
     def window(self) -> dict[str, float]:
-        """Return messages a second, and each program's CPU seconds a second, over WINDOW_S."""
+        """Measure for WINDOW_S, and return the messages per second and each program's CPU cores."""
         time.sleep(WARM_UP_S)
         before = self._totals()
         time.sleep(WINDOW_S)
@@ -120,7 +120,7 @@ def cpu_seconds() -> dict[str, float]:
 
 
 def measure_shares(bench: Bench) -> list[int]:
-    """Return the messages of each of four consumers that could handle twice as many."""
+    """Return how many messages each of four consumers gets, at half of their capacity."""
     bench.deploy({"producer": {"rate": 100}, "consumer": {"replicas": 4}})
     wait_for(lambda: bench.backlog() <= 0)
     pods = Watch(bench.client.target).pods(f"{COMPONENT}=consumer")
@@ -170,7 +170,8 @@ def measure_throughput(bench: Bench, brokers: int, queues: int) -> dict[str, int
         workers[f"consumer{number}"] = {**consumer, "replicas": 1}
     off = {"enabled": False}
     quiet = {"broker": {"replicas": brokers}, "producer": off, "consumer": off}
-    bench.deploy(quiet)  # Grow first: the new replicas would have to chase the traffic.
+    # Add the brokers before the traffic, so that new replicas needn't catch up under load.
+    bench.deploy(quiet)
     bench.deploy({**quiet, "workers": workers})
     rates = bench.window()
     messages = {

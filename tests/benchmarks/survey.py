@@ -21,7 +21,7 @@ CHARTPROOF = (sys.executable, "-c", "from chartproof.cli.main import main; main(
 
 @dataclass(frozen=True)
 class Outcome:
-    """What lint said of a chart; `state` is `FAILED` where it ended with anything but findings."""
+    """The result of linting one chart. `state` is FAILED if lint printed no JSON report."""
 
     chart: str
     version: str
@@ -32,7 +32,7 @@ class Outcome:
     said: str = ""
 
     def count(self, severity: str) -> int:
-        """Count its findings of a severity."""
+        """Count the findings of one severity."""
         return sum(finding["severity"] == severity for finding in self.findings)
 
 
@@ -68,7 +68,7 @@ def survey(chart: Path, seconds: float, command: Sequence[str] = CHARTPROOF) -> 
 
 
 def figures(outcomes: Sequence[Outcome]) -> dict[str, Any]:
-    """Sum up: counts of charts, cases and findings, and the time a chart takes."""
+    """Return the total charts, cases and findings, and the median and longest time per chart."""
     times = [outcome.seconds for outcome in outcomes] or [0.0]
     return {
         "charts": len(outcomes),

@@ -15,7 +15,7 @@ from tests.clients.workers import Workers
 
 @pytest.fixture(scope="session")
 def clients_broker(chart: Chart) -> Iterator[Deployment]:
-    """Provide the broker of a release. Use `workers` instead."""
+    """Provide a release's broker and reconciler. Tests use them through the fixture `workers`."""
     deployment = Deployment(chart)
     with closing(deployment.broker):
         yield deployment
@@ -23,7 +23,7 @@ def clients_broker(chart: Chart) -> Iterator[Deployment]:
 
 @pytest.fixture
 def workers(clients_broker: Deployment, tmp_path: Path) -> Iterator[Workers]:
-    """Provide workers to install and start, and remove what the test leaves."""
+    """Provide a `Workers`. Afterwards, kill its programs and reset the broker."""
     with closing(Workers(clients_broker, tmp_path)) as workers:
         yield workers
 

@@ -23,7 +23,8 @@ def test_go_consumer_that_rejects_gets_a_retry_or_a_dead_letter(workers: Workers
 
     workers.wait_for_output("handled 1", "handled 2")
     workers.wait_for_output("failed retry", times=2)
-    # Without a pause, "retry" would have used up its deliveries and be the first dead letter.
+    # The broker delays each redelivery of "retry". Otherwise that message would have used up its
+    # deliveries by now, and be the first dead letter.
     assert workers.take("hello.dead")["payload"] == "bad"
 
 

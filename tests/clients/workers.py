@@ -65,7 +65,7 @@ class Workers:
         self.start("consumer", [*program, "consume"])
 
     def start(self, worker: str, command: list[str]) -> Popen[bytes]:
-        """Start a command with a worker's variables."""
+        """Start a command with the environment that the chart gives this worker's container."""
         image = {
             "PATH": os.environ["PATH"],
             "PYTHONPATH": str(PROGRAMS / "python"),

@@ -1,4 +1,4 @@
-"""One real cluster, shared by the non-destructive tests. Each uses its own namespace."""
+"""One real cluster, shared by all tests that don't break it. Each test uses its own namespace."""
 
 from __future__ import annotations
 
@@ -21,9 +21,11 @@ from tests.cluster.support.nodes import select_cluster, start_nodes
 from tests.support import schedule
 
 REPOSITORY = Path(__file__).parents[2]
-# Use different names to isolate two runs on one machine. A run deletes the cluster of this name.
+# To run two suites on one machine, give each its own TEST_CLUSTER. A run deletes any cluster with
+# this name.
 CLUSTER_NAME = os.environ.get("TEST_CLUSTER", "tests")
-# Locks: one held by each user of the cluster, one while checking for other users.
+# Each process that uses the cluster holds USERS_LOCK in shared mode. A process holds SETUP_LOCK
+# while it checks for other users, and starts or removes the cluster.
 USERS_LOCK = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
 SETUP_LOCK = USERS_LOCK.with_suffix(".turn")
 # With an empty cache, a module's first test waits for KEDA or another add-on to build.
@@ -31,13 +33,16 @@ BUILD_TIMEOUT_SECONDS = 3600
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Give the tests of this folder time to build what they need."""
+    """Raise the timeout of this folder's tests, which may have to build an add-on first."""
     item.add_marker(pytest.mark.timeout(BUILD_TIMEOUT_SECONDS))
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """Let `--failed-first` move only whole groups here, whose tests are steps on one release."""
+    """Restore the source order within each group of cluster tests after `--failed-first`.
+
+    A group's tests are consecutive steps on one release, so a group may only move as a whole.
+    """
     starts: dict[str, int] = {}
     positions = {}
     for number, item in enumerate(session.items):
@@ -55,7 +60,7 @@ def cluster() -> Iterator[NodeCluster]:
     with _open_users_lock() as users_lock:
         with locked(SETUP_LOCK), select_cluster(CLUSTER_NAME) as layout:
             if _is_only_user(users_lock):
-                NodeEngine().stop()  # A killed run leaves it behind.
+                NodeEngine().stop()  # Remove any cluster that a killed run left behind.
                 addons.network_policies(start_nodes())
             fcntl.flock(users_lock, fcntl.LOCK_SH)
         yield NodeCluster(layout)
@@ -81,7 +86,7 @@ def _open_users_lock() -> Iterator[IO[str]]:
 
 
 def _is_only_user(users_lock: IO[str]) -> bool:
-    """Try to lock the cluster exclusively, and return whether that worked."""
+    """Return whether no other process uses the cluster. If so, the lock is now exclusive."""
     try:
         fcntl.flock(users_lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

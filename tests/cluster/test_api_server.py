@@ -1,4 +1,4 @@
-"""What a real API server refuses: for lint's offline verdicts, and for our chart."""
+"""Checks lint's offline rules and our chart against a real API server."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ spec:
 
 @pytest.fixture(scope="module")
 def kubectl(cluster: NodeCluster) -> Iterator[Kubectl]:
-    """Point kubectl at the cluster, and give it a namespace and the table's CRD."""
+    """Provide kubectl for the cluster, with a namespace and the Widget CRD that ROWS needs."""
 
     def run(*words: str | Path) -> str:
         return shell.run(["kubectl", *words]).stdout.strip()
@@ -138,7 +138,7 @@ def test_release_size_estimate_is_at_most_four_percent_below_helms(
     assert 0.96 < secret_size(render(chart)) / len(stored) < 1.01
 
 
-# No pod needs to run, so none finds a node.
+# These tests need no running pod, so the node selectors match no node.
 WITHOUT_PODS = (
     "--no-hooks",
     "--set=broker.nodeSelector.no=node,reconciler.nodeSelector.no=node",

@@ -29,7 +29,7 @@ from tests.cluster.support.releases import (
 from tests.support import programs
 from tests.support.tools import HELM4
 
-# The first build of KEDA takes its time.
+# With an empty cache, the first test also waits for KEDA to build.
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 CHART = REPOSITORY / "chart"
@@ -37,11 +37,11 @@ ScaledObject = new_class("ScaledObject", "keda.sh/v1alpha1", namespaced=True)
 CONSUMER, BUSY = "scaled-rabbitmq-workers-consumer", "scaled-rabbitmq-workers-busy"
 KEDA_HPA = f"keda-hpa-{CONSUMER}"
 MAX_REPLICAS = 3
-NEW_PASSWORD = "s/e:c@n%d?#"  # no address could hold it as it is
-# A consumer handles two messages a second, and all of them little more than come: the backlog stays
-# for as long as the producer does.
+NEW_PASSWORD = "s/e:c@n%d?#"  # These characters must be escaped in a URL.
+# Each consumer handles two messages a second. All three together are only slightly faster than the
+# producer, so the backlog lasts until the producer stops.
 HANDLER = "import time\n\n\ndef handle(message):\n    time.sleep(0.5)\n"
-# A quarter of a processor, where a pod asks for a twentieth.
+# At five messages a second, this uses 250m of CPU, while the pod requests 50m.
 BUSY_HANDLER = """\
 import hashlib
 import time
@@ -53,7 +53,7 @@ def handle(message):
         hashlib.sha256(message.body).digest()
 """
 MAX_BUSY_REPLICAS = 2
-TARGET_CPU = 80  # percent of what a pod asks for, by default
+TARGET_CPU = 80  # The default target, in percent of the CPU request.
 SCALE_DOWN_AT_ONCE = {"scaleDown": {"stabilizationWindowSeconds": 0}}
 VALUES = {
     "audit": True,
@@ -149,18 +149,18 @@ def current_metric(watch: Watch, name: str, source: str) -> Any:
 
 
 def scaled_object(watch: Watch) -> dict[str, str]:
-    """Return what KEDA says of its work: whether it can do it, and whether there is any."""
+    """Return the ScaledObject's conditions, such as Ready and Active."""
     return conditions(watch, ScaledObject, CONSUMER)
 
 
 def queue_length(watch: Watch) -> int:
-    """Return the messages for each consumer that KEDA's HorizontalPodAutoscaler was told of."""
+    """Return the queue length per consumer, as KEDA's HorizontalPodAutoscaler last saw it."""
     value = str(current_metric(watch, KEDA_HPA, "external").get("averageValue", "0"))
     return int(value.removesuffix("m")) // (1000 if value.endswith("m") else 1)
 
 
 def wait_for_consumers(watch: Watch, count: int) -> None:
-    """Wait until there are so many consumers, all of them ready."""
+    """Wait until there are exactly `count` consumers, and all are ready."""
     consumers = "app.kubernetes.io/component=consumer"
     wait_for(lambda: len(watch.pods(consumers)) == count_ready_pods(watch)["consumer"] == count)
 
@@ -195,14 +195,14 @@ def test_keda_scales_consumers_with_the_backlog_also_after_a_password_change(
 
 
 def is_at_rest(watch: Watch) -> bool:
-    """Return whether one busy consumer is enough, and known to be under its target."""
+    """Return whether the worker `busy` has one pod, with a measured CPU usage below the target."""
     used = current_metric(watch, BUSY, "resource").get("averageUtilization")
     return used is not None and used < TARGET_CPU and count_ready_pods(watch)["busy"] == 1
 
 
 def test_hpa_adds_a_consumer_when_cpu_usage_passes_its_target(target: Target) -> None:
     watch = Watch(target)
-    wait_for(lambda: is_at_rest(watch))  # A consumer's start looks like work.
+    wait_for(lambda: is_at_rest(watch))  # Starting up uses CPU too, so wait that out.
     change(target, "producer.enabled=true,producer.queue=work")
     wait_for(lambda: count_ready_pods(watch)["busy"] == MAX_BUSY_REPLICAS)
 

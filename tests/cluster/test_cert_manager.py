@@ -1,4 +1,4 @@
-"""A release whose Secrets come from others: certificates by cert-manager, and its passwords."""
+"""A release with certificates from cert-manager, and passwords from an existing Secret."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ API = "cert-manager.io/v1"
 Certificate = new_class("Certificate", API, namespaced=True)
 Issuer = new_class("Issuer", API, namespaced=True)
 
-# An authority of the namespace's own, which itself has signed.
+# A self-signed CA in the release's namespace, and an Issuer that signs with it.
 AUTHORITY = [
     (Issuer, "itself", {"selfSigned": {}}),
     (
@@ -74,7 +74,7 @@ VALUES = {
         "auth": {"existingSecret": EXISTING},
     },
 }
-# Shows the certificate of a broker, to a client that trusts one authority and has a certificate.
+# Connects with a client certificate, verifies the broker, and prints the broker's certificate.
 PRINT_CERTIFICATE = f"""\
 import socket, ssl
 host = "{FULLNAME}-broker"
@@ -88,7 +88,7 @@ with socket.create_connection((host, 5671), 10) as plain:
 
 @pytest.fixture(scope="module")
 def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
-    """Install an authority, and a release that has it sign for brokers and workers."""
+    """Install a CA, and a release whose broker and worker certificates that CA signs."""
     target = create_target(cluster, NAMESPACE)
     values = tmp_path_factory.mktemp("certified") / "values.yaml"
     values.write_text(yaml.safe_dump(VALUES))
@@ -106,7 +106,7 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
 
 
 def is_ready(watch: Watch, name: str) -> bool:
-    """Tell whether cert-manager says that a certificate is there, and up to date."""
+    """Return whether a Certificate has the condition Ready."""
     (found,) = watch.api.get(Certificate, name, namespace=NAMESPACE)
     conditions = found.raw.get("status", {}).get("conditions", [])
     ready = {"type": "Ready", "status": "True"}.items()
@@ -120,7 +120,7 @@ def issued(watch: Watch) -> str:
 
 
 def served(watch: Watch) -> str:
-    """Return the certificate that the broker shows to a consumer who verifies it, as PEM."""
+    """Return the certificate that the broker presents to a consumer, as PEM."""
     consumer = watch.pods("app.kubernetes.io/component=consumer")[0]
     result = Pod(dict(consumer), api=watch.api).exec(
         ["python", "-c", PRINT_CERTIFICATE], container="consumer"
@@ -157,7 +157,7 @@ def test_a_renewed_certificate_is_served_without_a_restart(target: Target) -> No
     watch = Watch(target)
     before = issued(watch)
     pods = {pod.name: pod.restarts for pod in watch.statuses()}
-    # As cert-manager's own command asks for a renewal.
+    # Request a renewal in the same way as `cmctl renew`.
     renew = {"type": "Issuing", "status": "True", "reason": "Renewal", "message": "by a test"}
     (certificate,) = watch.api.get(Certificate, SERVER, namespace=NAMESPACE)
     conditions = certificate.raw["status"]["conditions"]

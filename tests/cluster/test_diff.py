@@ -1,4 +1,4 @@
-"""A real API server refuses the upgrades that `chartproof diff` says fail, and takes the others."""
+"""A real API server refuses exactly the upgrades that `chartproof diff` predicts will fail."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ Done = subprocess.CompletedProcess[str]
 def upgraded(
     tool: Program, cluster: NodeCluster, name: str, folder: Path
 ) -> Iterator[tuple[Done, Target]]:
-    """Install the old chart of a planted upgrade and upgrade it; take the release away at last."""
+    """Install a sample's old chart, and upgrade to its new one. Uninstall it afterwards."""
     target = create_target(cluster, f"diff-{name}-{tool.version[0]}")
     upgrade = planted(name)
     where: Words = ["--kubeconfig", cluster.kubeconfig]
@@ -60,7 +60,7 @@ def upgraded(
     try:
         yield helm("upgrade", "release-name", chart("new", upgrade.new)), target
     finally:
-        helm("uninstall", "release-name")  # what is in no namespace would be in the next one's way
+        helm("uninstall", "release-name")  # Cluster-scoped objects would block the next test.
 
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))

@@ -1,6 +1,7 @@
-"""The case everything-on for real: every value that can differ from its default does, at once.
+"""Installs the case everything-on, which changes as many values as possible at once.
 
-The release starts with the case's broker and default workers.
+The release starts with the case's broker and the default workers, and is then upgraded to the whole
+case.
 """
 
 from __future__ import annotations
@@ -34,7 +35,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3")]
 EVERYTHING = "everything"
 WAIT_OPTIONS = ("--wait", "--timeout", "15m")
 KEEP_DEFAULT_QUEUE = {
-    # Cannot be changed under messages: nobody would read those that are left in the old queue.
+    # Keep the queue's name during the upgrade. After a rename under traffic, nobody would consume
+    # the messages that are left in the old queue.
     "producer": {"queue": "test"},
     "consumer": {"queues": ["test"]},
 }
@@ -42,9 +44,9 @@ KEEP_DEFAULT_QUEUE = {
 
 @pytest.fixture(scope="module")
 def wanted(cluster: NodeCluster) -> dict[str, Any]:
-    """Give the values of the case, but for what an upgrade cannot change."""
+    """Provide the case's values, except those that an upgrade can't change."""
     values = merge(load_values(everything.set_up_case(cluster, EVERYTHING)), KEEP_DEFAULT_QUEUE)
-    for fixed in ("labels", "annotations"):  # of the claims, as Kubernetes keeps them
+    for fixed in ("labels", "annotations"):  # Volume claim templates are immutable.
         del values["broker"]["persistence"][fixed]
     return values
 
@@ -72,7 +74,7 @@ def upgraded(
 
 
 def first_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:
-    """Return the values of the install, whose workers have no image."""
+    """Return the values for the first install, in which the workers run without an image."""
     names = ("nameOverride", "fullnameOverride", "commonLabels", "commonAnnotations")
     kept = {key: wanted[key] for key in (*names, "audit", "extraObjects", "broker")}
     changes = {

@@ -1,4 +1,4 @@
-"""The chart under a real Argo CD. drills/gitops.py goes on to changes and mistakes."""
+"""The chart under a real Argo CD. drills/gitops.py also covers changes and mistakes."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""docs/guides/chart/from-bitnami.md, from a broker that runs as that chart sets one up.
+"""Follows docs/guides/chart/from-bitnami.md, from a broker that is set up like Bitnami's.
 
-pytest's -s shows each step's output, and the counts of messages.
+Run pytest with -s to see each step's output and the message counts.
 """
 
 from __future__ import annotations
@@ -86,7 +86,7 @@ spec:
 
 @pytest.fixture
 def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
-    """Provide a reader who has the release `old`."""
+    """Provide a Reader in a namespace with the Bitnami-like release `old`."""
     user = reader(cluster, NAMESPACE, tmp_path)
     (broker,) = filter(is_broker, image_references(render(Chart.load(REPOSITORY / "chart"))))
     old = write_chart(tmp_path / "old", {"templates/all.yaml": MANIFESTS.replace("IMAGE", broker)})
@@ -103,7 +103,7 @@ def test_migration_under_traffic_with_waiting_retries_loses_nothing(
 ) -> None:
     client = start_probe_pod(cluster, NAMESPACE, "client")
     run = partial(run_in, client)
-    user.run(f"{OLD_CTL} add_user admin kept")  # the chart's default name
+    user.run(f"{OLD_CTL} add_user admin kept")  # The chart's admin has the same name.
     run(clients.declare_routes)
     run(clients.fill, OLD, LIVE, BACKLOG)
     run(clients.fill, OLD, IDLE, BACKLOG)
@@ -167,7 +167,7 @@ def move_within_the_new_broker(user: Reader, run: Callable[..., Any]) -> None:
 
 
 def follow_step(user: Reader, heading: str, is_done: Callable[[], bool] = lambda: True) -> None:
-    """Type a section's commands, wait until they have had their effect, and type its check."""
+    """Run a section's commands, wait until `is_done`, and then run the section's check."""
     began = monotonic()
     commands, _, checks = section(PAGE, heading).partition("**Check")
     outcomes = [*user.run_page(commands)]

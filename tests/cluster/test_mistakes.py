@@ -1,4 +1,4 @@
-"""Three cells of the table in docs/operations/upgrade.md. drills/mistakes.py has all."""
+"""Three of the mistakes in docs/operations/upgrade.md. drills/mistakes.py covers them all."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The nodes, for real: three of them, and what becomes of them when they are ended."""
+"""The `node` engine on three real nodes: networking, volumes, security, kills and restarts."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster")]
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[NodeCluster]:
-    """Give three nodes with a Python image."""
+    """Provide a separate cluster of three nodes, with a Python image."""
     with select_cluster(f"{CLUSTER_NAME}-node"):
         engine = NodeEngine(nodes=3)
         engine.stop()
@@ -49,7 +49,7 @@ def cluster() -> Iterator[NodeCluster]:
 
 @pytest.fixture(scope="module")
 def api(cluster: NodeCluster) -> kr8s.Api:
-    """Give a client of the cluster, which trusts only the cluster's own authority."""
+    """Provide an API client that trusts only the cluster's own CA."""
     config = yaml.safe_load(cluster.kubeconfig.read_text())
     assert list(config["clusters"][0]["cluster"]) == ["server", "certificate-authority-data"]
     return connect(cluster.kubeconfig, cluster.context)
@@ -95,7 +95,7 @@ def ready_nodes(api: kr8s.Api) -> set[str]:
 
 
 def python(pod: Pod, program: str) -> str:
-    """Run a Python program in a pod and return what it prints, faults included."""
+    """Run a Python program in a pod, and return its stdout and stderr."""
     done = pod.exec(["python", "-c", program], check=False)
     return str((done.stdout + done.stderr).decode())
 
@@ -107,7 +107,7 @@ def fetch(url: str) -> str:
 
 @pytest.fixture(scope="module")
 def web(api: kr8s.Api) -> Pod:
-    """Give a web server on node2, behind the Service `site`."""
+    """Provide a web server on node2, behind the Service `site`."""
     Service(
         {
             "metadata": {"name": "site", "namespace": "default"},
@@ -120,7 +120,7 @@ def web(api: kr8s.Api) -> Pod:
 
 @pytest.fixture(scope="module")
 def client(api: kr8s.Api) -> Pod:
-    """Give a pod on node3."""
+    """Provide a pod on node3."""
     return start_pod(api, "client", "sleep", "infinity", nodeName="node3")
 
 
@@ -279,7 +279,7 @@ def test_a_second_start_changes_nothing() -> None:
 
 def test_a_stopped_cluster_leaves_no_trace_and_can_start_again(cluster: NodeCluster) -> None:
     engine = NodeEngine()
-    for _ in range(2):  # With nothing to stop, it is no error.
+    for _ in range(2):  # Stopping a stopped cluster is not an error.
         engine.stop()
     assert not engine.running()
     assert find_leftovers(cluster.context or "") == []

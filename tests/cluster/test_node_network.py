@@ -1,4 +1,4 @@
-"""The cables between nodes, in real network namespaces."""
+"""The virtual network links between nodes, in real network namespaces."""
 
 from __future__ import annotations
 

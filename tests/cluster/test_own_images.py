@@ -26,7 +26,10 @@ DOCTOR = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
 
 @pytest.fixture(scope="module")
 def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
-    """Provide a reader who has replaced a broken image under the same tag, and has installed."""
+    """Provide a Reader after the guide's install step.
+
+    A crashing image is loaded first, to prove that `make load` replaces an image with the same tag.
+    """
     load_images(cluster, consumer_command="crash")
     load_images(cluster)
 
@@ -48,7 +51,7 @@ def wait_for_messages_in_three_consumers(user: Reader) -> None:
         log = user.run(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
         return len({line.split()[0] for line in log.splitlines() if "handled" in line})
 
-    # Old pods would go on with their old login.
+    # Wait for the rollouts, so that messages in old pods with the old login don't count.
     for role in ("producer", "consumer"):
         user.run(f"kubectl rollout status deploy/{FULLNAME}-{role}")
     wait_for(lambda: len(consumer_pods(user)) == 3)

@@ -1,4 +1,4 @@
-"""What chart/README.md and docs/ have a reader type at a cluster, typed at one."""
+"""Runs the commands of chart/README.md and docs/ against a real cluster."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tests.support.servers import registry
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 
 BROKER, CONSUMER = f"{FULLNAME}-broker-0", f"deploy/{FULLNAME}-consumer"
-# Rejects what the producer of the chart's defaults sends, until it is mended.
+# A broken handler that rejects every message. The test later replaces it with FIXED_HANDLER.
 REJECTING_HANDLER = """\
 from rabbitmq_workers import Message, Reject
 
@@ -87,10 +87,11 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
 
 
 def restart_consumer(demo: Reader) -> None:
-    """Restart the consumer's container, so that it has a previous log.
+    """Restart the consumer's container, so that `kubectl logs --previous` has a log to show.
 
-    The kubelet's garbage collector keeps one container that isn't running. If it looks while the
-    new container is created but not yet started, it removes the old one, so we restart again.
+    The kubelet's garbage collector keeps only one container that isn't running. If it runs while
+    the new container is created but not yet started, it removes the old container. In that case,
+    restart again.
     """
     (pod,) = demo.watch.pods("app.kubernetes.io/component=consumer")
     stop = "import os, signal; os.kill(1, signal.SIGTERM)"

@@ -1,7 +1,7 @@
-"""A chart is installed and upgraded from where it is, as from-a-repository.md says.
+"""Installs and upgrades the published chart, as from-a-repository.md says.
 
-The only value is the address of a package index, so the workers run without an image.
-By Helm 3: test_pages.py installs from a registry by Helm 4.
+The values name no worker image, so the pods install the workers from a package index. This test
+uses Helm 3, and test_pages.py installs from a registry with Helm 4.
 """
 
 from __future__ import annotations
@@ -41,14 +41,14 @@ VERSIONS = ("1.0.0", "1.0.1")
 
 @pytest.fixture(scope="module")
 def key() -> Iterator[Key]:
-    """Give the maintainer's key."""
+    """Provide the maintainer's key."""
     with new_key() as key:
         yield key
 
 
 @pytest.fixture(scope="module")
 def archives(tmp_path_factory: pytest.TempPathFactory, key: Key) -> Sequence[Path]:
-    """Give two signed versions of the chart."""
+    """Provide two signed versions of the chart."""
     folder = tmp_path_factory.mktemp("archives")
     chart = REPOSITORY / "chart"
     signing_key = SigningKey(OWNER, key.secret)

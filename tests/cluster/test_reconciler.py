@@ -27,12 +27,13 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
 CHART = REPOSITORY / "chart"
 NO_WORKERS = "producer.enabled=false,consumer.enabled=false"
-# Without dead letters, the TTL is all that the queue's policy holds.
+# With dead letters off, the queue's policy contains only the TTL.
 AUDIT_QUEUE = "queues.audit.messageTtlSeconds=3,queues.audit.deadLetter.enabled=false"
 FIRST = f"users.app.password=one,{AUDIT_QUEUE}"
 POLICIES = "networkPolicy.enabled=true"
 BAD_POLICY = "policies.bad.pattern=^x,policies.bad.definition.bogus=1"
-# The reconciler's own client, which costs far less than rabbitmqctl.
+# Prints the broker's users and policies. It uses the reconciler's API client, which needs far less
+# CPU time than rabbitmqctl.
 READ_DEFINITIONS = """
 import json, os
 from admin.common.management import log_in
@@ -57,7 +58,7 @@ print(json.dumps({
 
 
 class UpgradeClient(ReleaseClient):
-    """Upgrades a release, and looks at its broker."""
+    """Upgrades a release, and reads its broker's users and policies."""
 
     def upgrade(self, sets: str, *words: str | Path, code: int = 0) -> str:
         """Install or upgrade, keeping the earlier values."""
@@ -66,7 +67,7 @@ class UpgradeClient(ReleaseClient):
         return self.helm("upgrade", CHART, *usual, image, *words, f"--set={sets}", code=code)
 
     def broker(self) -> Any:
-        """Return the broker's users, with the passwords that we know, and its policies."""
+        """Return the broker's policies, and for each user the test passwords that match."""
         return json.loads(self.in_reconciler("-c", READ_DEFINITIONS)[1])
 
 
@@ -82,7 +83,7 @@ def client(cluster: NodeCluster) -> Iterator[UpgradeClient]:
 
 @pytest.fixture(scope="module")
 def without_workers(client: UpgradeClient) -> UpgradeClient:
-    """Remove that release's workers, and go back to its first users and queues."""
+    """Remove the workers from `client`'s release, and restore its first users and queues."""
     client.upgrade(f"{NO_WORKERS},{FIRST}", "--reset-values")
     return client
 

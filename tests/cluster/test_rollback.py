@@ -1,4 +1,7 @@
-"""A rollback passes, or has a way out. drills/rollback.py goes on to three brokers and a quota."""
+"""A rollback either succeeds, or the runbook clears the pending state that it leaves.
+
+drills/rollback.py also covers three brokers and a full quota.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ def statuses(client: ReleaseClient) -> list[str]:
 
 
 def clear_pending_rollback(user: Reader) -> None:
-    """Type the runbook, and check that it touches no broker."""
+    """Run the runbook "Pending rollback", and check that it changes no broker."""
     client = ReleaseClient(user.target, user.helm)
     assert "another operation" in client.helm("upgrade", CHART, "--reuse-values", code=1)
 

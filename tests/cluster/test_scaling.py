@@ -71,7 +71,7 @@ class ScalingClient(ReleaseClient):
             print(f"replicas online: {online}")
             return online.items() >= expected.items()
 
-        wait_for(has_all_replicas)  # The broker's figures are seconds old.
+        wait_for(has_all_replicas)  # The broker's statistics lag by a few seconds.
 
     def python(self, program: str, *arguments: str) -> str:
         """Run a Python program beside the producer."""
@@ -84,7 +84,10 @@ class ScalingClient(ReleaseClient):
 
     @contextmanager
     def losing_nothing(self, step: str) -> Iterator[None]:
-        """Check the workers' queue, and the stream on each broker. Print the step's seconds."""
+        """Check that the block loses no message in the workers' queue or any stream replica.
+
+        Also print how long the block took.
+        """
         with loses_nothing(self.target):
             started = time.monotonic()
             yield
@@ -219,7 +222,8 @@ def clone(client: ScalingClient, source: str, name: str, folder: Path) -> None:
     claim = {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
-        # No pod will use it, so name the node that the scheduler would.
+        # A volume is provisioned only once a node is selected. No pod will use this claim, so
+        # select the node by hand.
         "metadata": {"name": name, "annotations": {SELECTED_NODE: "node1"}},
         "spec": {
             "accessModes": ["ReadWriteOnce"],

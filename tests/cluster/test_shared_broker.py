@@ -46,18 +46,18 @@ for queue in ("billing-invoices.delay.5s", "billing-invoices", "billing-invoices
 
 
 class Timeline:
-    """When shop's log first had each event of each order, as Unix time."""
+    """The Unix time at which shop first logged each event (placed, billed) of each order."""
 
     def __init__(self) -> None:
         self.events: dict[str, dict[str, float]] = defaultdict(dict)
 
     def record(self, when: float, line: Line) -> None:
-        """Take a line of the log."""
+        """Record the event in a log line, if it has one."""
         if match := EVENT.search(line.text):
             self.events[match[1]].setdefault(match[2].rstrip('",'), when)
 
     def wait_for_more(self, event: str, count: int) -> None:
-        """Wait until that many more orders have an event."""
+        """Wait until `count` more orders have logged this event."""
         before = len(self.events[event])
         wait_for(lambda: len(self.events[event]) >= before + count)
 
@@ -104,7 +104,7 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
 
         *_, dropping = user.run_page(section(page, "4. Take over an existing queue"))
         assert "billing-invoices" not in dropping.printed, "nothing is wrong, so no warning"
-        timeline.wait_for_more("placed", 4)  # Those were published before billing's binding.
+        timeline.wait_for_more("placed", 4)  # These may predate billing's binding.
         unbound = set(timeline.events["placed"])
         timeline.wait_for_more("billed", 15)
         wait_for(lambda: "dead-letters" in doctor(user, "billing").values())

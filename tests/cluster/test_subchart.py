@@ -1,4 +1,4 @@
-"""docs/guides/chart/subchart.md, typed at a release that has a stand-in for Bitnami's subchart."""
+"""Follows docs/guides/chart/subchart.md on a release with a stand-in for Bitnami's subchart."""
 
 from __future__ import annotations
 

@@ -61,16 +61,16 @@ def devcluster(*words: str | Path) -> Done:
 
 
 def output(done: Done) -> str:
-    """Return what a command printed that has to end well."""
+    """Assert that a command succeeded, and return its output."""
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 
 
 @pytest.fixture(scope="module")
 def layout() -> Iterator[ClusterLayout]:
-    """Name a cluster of its own; `make down` leaves nothing of it."""
+    """Select a separate cluster. Afterwards, check that `make down` leaves nothing behind."""
     with select_cluster(f"{CLUSTER_NAME}-up") as layout:
-        output(make("down"))  # what a run left that was killed
+        output(make("down"))  # Remove any cluster that a killed run left behind.
         try:
             yield layout
         finally:
@@ -88,7 +88,7 @@ def up_output(layout: ClusterLayout) -> str:
 
 @pytest.fixture
 def hello(layout: ClusterLayout, up_output: str) -> Target:
-    """Give the release that came up."""
+    """Provide the release that `make up` installed."""
     assert up_output
     return Target(NodeCluster(layout), "rabbitmq-workers", "hello")
 
@@ -144,7 +144,7 @@ def test_second_make_up_upgrades_the_release(hello: Target) -> None:
 def test_readme_works_as_typed_in_one_shell(
     hello: Target, layout: ClusterLayout, tmp_path: Path
 ) -> None:
-    # A copy of the clone, with what `make up` has left in it.
+    # Copy the repository, and add the .venv and the build/ files that `make up` creates.
     clone = clone_project(tmp_path / "clone")
     (clone / ".venv").symlink_to(sys.prefix)
     shutil.copytree(REPOSITORY / "build" / layout.name, clone / "build/devcluster")

@@ -1,4 +1,4 @@
-"""Upgrades and rollbacks: between two versions of the chart, to one broker, and refused ones."""
+"""Upgrades and rollbacks between two chart versions, a scale-down, and refused upgrades."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ VALUES: dict[str, Any] = {
     "consumer": {"replicas": 2, "queues": ["orders"]},
 }
 
-# As docs/guides/chart/broker.md has it for brokers that run without TLS.
+# The first step that docs/guides/chart/broker.md gives for adding TLS to running brokers.
 ADD_TLS = "broker.tls.enabled=true,broker.tls.interNode=false,broker.tls.plainListeners=true"
 ONLY_TLS = "broker.tls.plainListeners=false"
 
@@ -92,7 +92,7 @@ def refused(target: Target, *sets: str) -> str:
 
 
 def logs_of_the_guard(target: Target) -> str:
-    """Return what kubectl shows of the upgrade guard, as docs/operations/upgrade.md says."""
+    """Return the upgrade guard's log, using the command in docs/operations/upgrade.md."""
     page = read_page("operations/upgrade.md")
     (typed,) = re.findall(r"`kubectl (logs .*?guard)`", page)
     return run_kubectl(target, typed)
@@ -149,7 +149,7 @@ def production(cluster: NodeCluster, earlier_chart: Path) -> Iterator[Target]:
 
 @pytest.fixture(scope="module")
 def upgraded(production: Target) -> Target:
-    """Upgrade that release to this chart and to TLS, and check that no message is lost."""
+    """Upgrade `production` to this chart and to TLS, and check that no message is lost."""
     before = read_topology(production)
     with loses_nothing(production):
         upgrade(production, "--set", ADD_TLS)

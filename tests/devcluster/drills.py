@@ -1,4 +1,4 @@
-"""Our Docker commands on a real engine: Debian's, in namespaces of its own, with no network.
+"""Runs our Docker commands against Debian's real Docker, in separate namespaces and offline.
 
 `make drills` runs this, and CI doesn't. The images are our stand-ins for the official ones.
 """
@@ -44,7 +44,7 @@ from tests.support.waiting import wait_until
 pytestmark = pytest.mark.needs("cluster")
 
 PACKAGES = ("base-files", "dash", "docker-buildx", "docker-cli", "docker.io", "iptables")
-# The package's install script would make this choice.
+# The package's install script would select iptables-nft, but we only unpack the package.
 IPTABLES = {"usr/sbin/iptables": '#!/bin/sh\nexec iptables-nft "$@"\n'}
 DOCKER = Root("docker", "trixie", PACKAGES, IPTABLES)
 PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
@@ -94,7 +94,7 @@ def test_docker_builds_both_images_runs_workers_dev_and_leaves_nothing_behind(
 
 
 def check_production_page(folder: Path) -> None:
-    """Type the page's Docker commands, with a real registry and without buildx."""
+    """Run the Docker commands of production.md, with a real registry and without buildx."""
     shop = folder / "shop"
     shop.mkdir()
     (folder / "rabbitmq-workers").symlink_to(REPOSITORY)
@@ -125,7 +125,7 @@ def check_export(folder: Path) -> None:
 
 
 def check_workers_dev(folder: Path) -> None:
-    """Handle an order through a broker in Docker, which Ctrl-C then removes."""
+    """Check that `workers dev` handles an order on a broker in Docker, and Ctrl-C removes it."""
     with dev(folder / "shop") as terminal:
         terminal.expect("Starting RabbitMQ with docker")
         url = terminal.expect(r"export MQ_URL=(\S+)")[1]
@@ -158,14 +158,14 @@ def own_network() -> Iterator[None]:
 
 @contextmanager
 def dockerd(root: Path, folder: Path) -> Iterator[None]:
-    """Run the daemon under our nodes' init, which gives it its own files and processes."""
+    """Run dockerd under the `node` engine's init, with its own root folder and PID namespace."""
     layout = NodeLayout(f"docker-drill-{os.getpid()}", 1, folder)
     for name in ("upper", "work", "target", "data"):
         (folder / name).mkdir(parents=True)
 
     command = ["dockerd", "--data-root=/data/docker", "--host=unix:///data/docker.sock"]
     command += [f"--cgroup-parent=/{layout.namespace}", "--config-file=/data/daemon.json"]
-    command += ["--dns-opt=attempts:0"]  # Or pip waits for a name server, for each package.
+    command += ["--dns-opt=attempts:0"]  # Otherwise pip waits for DNS for each package.
     # The older image store can't load the stand-ins' OCI archives.
     (folder / "data/daemon.json").write_text('{"features": {"containerd-snapshotter": true}}')
     overlay = {name: str(folder / name) for name in ("upper", "work", "target")}

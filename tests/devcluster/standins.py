@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-# A path in the first line can't have a space, so the shell starts Python.
+# A shebang can't contain a path with a space, so /bin/sh starts Python.
 SCRIPT = """#!/bin/sh
 "exec" "{python}" "$0" "$@"
 import json, sys
@@ -51,7 +51,7 @@ class StandIns:
             command.chmod(0o755)
 
     def answer(self, answers: Mapping[str, tuple[int, str]]) -> None:
-        """Set the exit code and the output by the start of the command line."""
+        """Set the replies: each command line prefix maps to an exit code and an output."""
         (self.folder / "answers").write_text(json.dumps(answers))
 
     def calls(self) -> list[str]:

@@ -1,4 +1,4 @@
-"""Which RabbitMQ runs as a plain process, as Debian testing changes."""
+"""The choice between Debian testing's RabbitMQ and conda-forge's, if Debian's package breaks."""
 
 import shutil
 from pathlib import Path
@@ -28,12 +28,12 @@ def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def install_newest() -> Installation:
-    """Choose as a new process would."""
+    """Call `install_newest` without its cache, as a new process would."""
     return broker.install_newest.__wrapped__()
 
 
 def break_bytecode(package: Path) -> None:
-    """Make a module unloadable, as one is that a much newer Erlang has compiled."""
+    """Make an Erlang module unloadable, as if a much newer Erlang had compiled it."""
     (module,) = package.rglob("rabbit.beam")
     module.write_bytes(b"newer")
 

@@ -1,4 +1,4 @@
-"""What is made once, and shared between processes."""
+"""The cache's private folders and locks, and `once`, which creates a file only once."""
 
 import multiprocessing
 import os

@@ -47,7 +47,7 @@ Offer = Callable[..., list[Any]]
 
 @pytest.fixture
 def offer(monkeypatch: pytest.MonkeyPatch) -> Offer:
-    """Give a function that replaces the real engines."""
+    """Provide a function that replaces the real engines."""
 
     def put(*engines: Recorded) -> list[Any]:
         makers = {engine.name: lambda _, engine=engine: engine for engine in engines}

@@ -1,4 +1,4 @@
-"""Debian packages: file systems made once, tools installed or asked for."""
+"""Building root file systems from Debian packages, and installing missing tools."""
 
 import os
 import platform

@@ -21,7 +21,7 @@ WORKERS = Image("localhost/workers", "1a2b", Path("/cache/workers.tar"))
 
 
 def listed(*, running: int = 1) -> str:
-    """What k3d lists: our cluster, and someone else's."""
+    """Return k3d's list of clusters, with our cluster and an unrelated one."""
     ours = {"name": "demo", "serversRunning": running, "serversCount": 1}
     other = {"name": "other", "serversRunning": 1, "serversCount": 1}
     return json.dumps([other, ours])
@@ -29,7 +29,7 @@ def listed(*, running: int = 1) -> str:
 
 @pytest.fixture(autouse=True)
 def docker(cache: Path, stand_ins: StandIns, monkeypatch: pytest.MonkeyPatch) -> StandIns:
-    """Give a machine with all three commands, and a cluster named demo of each kind."""
+    """Provide fake docker, k3d and kind commands. Both k3d and kind have a cluster `demo`."""
     assert not cache.exists()
     monkeypatch.setenv("DEVCLUSTER_NAME", "demo")
     stand_ins.install("docker", "k3d", "kind")
@@ -159,7 +159,7 @@ def test_docker_without_k3d_or_kind_downloads_kind_only_to_start_our_kubernetes(
     engine.stop()
     assert not KIND.prefix.exists()
 
-    # The real kind gets as far as the fake Docker lets it.
+    # The real kind runs until it fails on the fake Docker.
     create = f"kind create cluster .* --image kindest/node:v{DEFAULT_KUBERNETES}"
     with pytest.raises(ChartproofError, match=f"(?s){create}.*failed to create cluster"):
         engine.start(progress)

@@ -23,7 +23,7 @@ from tests.devcluster.standins import StandIns
 
 @pytest.fixture
 def context(tmp_path: Path) -> Path:
-    """Give a build context."""
+    """Provide a build context."""
     folder = tmp_path / "apps"
     (folder / "rabbitmq_workers" / "__pycache__").mkdir(parents=True)
     shutil.copy(Path(__file__).parents[2] / "apps/.dockerignore", folder)
@@ -56,7 +56,7 @@ def test_context_hash_changes_only_with_files_that_the_build_sees(
 
 @pytest.fixture
 def docker(stand_ins: StandIns) -> StandIns:
-    """Give a Docker engine that saves whatever it is asked for."""
+    """Provide a Docker engine that saves whatever it is asked for."""
     stand_ins.install("docker")
     return stand_ins
 

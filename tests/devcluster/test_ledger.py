@@ -14,7 +14,7 @@ def line_of(entry: dict[str, object], *, whole: bool = True, early: bool = False
 
 
 def books(*entries: dict[str, object], whole: bool = True) -> Result:
-    """Count these audit lines."""
+    """Record these audit lines in a ledger, and return its result."""
     ledger = Ledger()
     for entry in entries:
         ledger.record(line_of(entry, whole=whole))

@@ -84,7 +84,7 @@ def _hurry(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class Lines(list[Line]):
-    """What was emitted."""
+    """Collects the lines that a follower emits."""
 
     def texts(self) -> list[str]:
         return [line.text for line in self]

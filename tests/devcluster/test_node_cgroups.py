@@ -1,4 +1,4 @@
-"""Control groups of an embedded node, on trees laid out like a kernel's of either version."""
+"""A node's cgroups, tested on folders that imitate cgroup v1 and v2."""
 
 from pathlib import Path
 
@@ -12,7 +12,7 @@ NODE = NodeLayout("testing", 2, Path("/unused"))
 
 @pytest.fixture
 def v1(tmp_path: Path) -> Path:
-    """Give the hierarchies of v1: two, and a link to one of them."""
+    """Provide a fake cgroup v1 tree: two hierarchies, and a symlink to one of them."""
     for name in ("cpuset", "memory"):
         (tmp_path / name).mkdir()
         (tmp_path / name / "cgroup.procs").write_text("")
@@ -24,7 +24,7 @@ def v1(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def v2(tmp_path: Path) -> Path:
-    """Give the one hierarchy of v2, with two controllers that matter and one that does not."""
+    """Provide a fake cgroup v2 tree with the controllers cpu and memory, and the unneeded rdma."""
     (tmp_path / "cgroup.controllers").write_text("cpu memory rdma\n")
     (tmp_path / "cgroup.procs").write_text("")
     group = tmp_path / "devcluster-testing-2"
@@ -64,7 +64,8 @@ def test_removing_a_cgroup_removes_its_children_and_no_sibling(v1: Path) -> None
 def test_cgroup_with_a_process_is_not_removed(v1: Path) -> None:
     busy = v1 / "memory" / "devcluster-testing-2"
     busy.mkdir()
-    (busy / "cgroup.procs").write_text("1\n")  # which keeps a plain folder from being removed too
+    # This file makes rmdir fail, as a process in a real cgroup would.
+    (busy / "cgroup.procs").write_text("1\n")
 
     assert not remove_cgroup(NODE, v1)
     assert busy.exists()

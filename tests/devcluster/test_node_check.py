@@ -47,7 +47,7 @@ def test_node_error_shows_the_end_of_a_log_without_errors(tmp_path: Path) -> Non
 
 @pytest.fixture
 def machine(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> pytest.MonkeyPatch:
-    """Give a machine that meets every requirement, with an empty cache."""
+    """Provide a machine that meets every requirement, with an empty cache."""
     monkeypatch.setenv("DEVCLUSTER_CACHE", str(tmp_path))
     monkeypatch.setattr(sys, "platform", "linux")
     monkeypatch.setattr("devcluster.engines.node.check.namespaces_problem", lambda: None)

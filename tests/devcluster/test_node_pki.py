@@ -20,7 +20,7 @@ from devcluster.engines.node.pki import kubeconfig, make_pki
 
 @pytest.fixture(scope="module")
 def pki(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Give the keys and certificates of a cluster."""
+    """Provide the keys and certificates of a cluster."""
     folder = tmp_path_factory.mktemp("cluster") / "pki"
     make_pki(ClusterLayout("testing", folder.parent), folder)
     return folder
@@ -32,7 +32,7 @@ def certificate(file: Path) -> x509.Certificate:
 
 
 def names(subject: x509.Name, kind: x509.ObjectIdentifier) -> list[str]:
-    """Return the values of one kind in a subject."""
+    """Return the values of one attribute in a certificate's subject."""
     return [str(attribute.value) for attribute in subject.get_attributes_for_oid(kind)]
 
 
@@ -89,7 +89,7 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps(node).encode())
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
 
 def test_kubeconfig_has_the_api_server_and_the_users_certificate(pki: Path, tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from devcluster.engines.oci import Entry, layer, manifest_digest, write_archive
 
 @pytest.fixture
 def archive(tmp_path: Path) -> Path:
-    """Give an image of two layers."""
+    """Provide an image of two layers."""
     base = layer(tmp_path / "base.tar", [Entry("etc/motd", b"hello\n", mode=0o644)])
     top = layer(tmp_path / "top.tar", [Entry("data", owner=999), Entry("link", link="/data")])
     target = tmp_path / "image.tar"
@@ -23,7 +23,7 @@ def archive(tmp_path: Path) -> Path:
 
 
 def follow(files: dict[str, bytes], descriptor: dict[str, Any]) -> bytes:
-    """Return the content that a descriptor points at, its size and digest checked."""
+    """Return the blob that a descriptor points to, after checking its size and digest."""
     algorithm, _, digest = descriptor["digest"].partition(":")
     content = files[f"blobs/{algorithm}/{digest}"]
     assert len(content) == descriptor["size"]

@@ -1,4 +1,7 @@
-"""The last resort of `make up`, and the plain processes that it shares with the tests' brokers."""
+"""`make up` with plain processes, its fallback when no cluster can run.
+
+The tests' brokers use the same process groups.
+"""
 
 import os
 import re
@@ -23,7 +26,7 @@ from tests.support.waiting import wait_until
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.usefixtures("logs")]
 
 HANDLER = "def handle(message): print('own handler')"
-# As /proc/net/tcp and tcp6 write 127.0.0.1 and ::1, and the state LISTEN.
+# 127.0.0.1, ::1 and the state LISTEN, as /proc/net/tcp and tcp6 encode them.
 LOOPBACK = {"0100007F", "00000000000000000000000001000000"}
 LISTENING = "0A"
 

@@ -70,7 +70,7 @@ def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
 
 @pytest.fixture
 def ledger(monkeypatch: pytest.MonkeyPatch) -> Ledger:
-    """Provide an empty ledger, and let no check wait for it."""
+    """Provide an empty ledger, and turn off the waits for messages."""
     monkeypatch.setattr(messages, "FIRST_MESSAGE_SECONDS", 0)
     ledger = Ledger()
     monkeypatch.setattr(ledger, "settle", partial(ledger.settle, timeout_s=0))

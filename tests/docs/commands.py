@@ -11,7 +11,7 @@ MARKDOWN = MarkdownIt("commonmark").enable("table")
 
 
 def inline_code(page: str) -> Iterator[str]:
-    """Yield what stands between backticks, in sentences and tables."""
+    """Yield a page's inline code spans, from both sentences and tables."""
     for token in MARKDOWN.parse(page):
         for child in token.children or []:
             if child.type == "code_inline":

@@ -49,6 +49,6 @@ def venv(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     pip = folder / "bin/pip"
     pip.write_text(f'#!/bin/sh\nexec {folder}/bin/python -m pip "$@"\n')
     pip.chmod(0o755)
-    monkeypatch.setenv("PIP_NO_BUILD_ISOLATION", "0")  # so pip reads "no isolation"
+    monkeypatch.setenv("PIP_NO_BUILD_ISOLATION", "0")  # For pip, 0 turns build isolation off.
     monkeypatch.setenv("PIP_CONSTRAINT", CONSTRAINTS.as_uri())  # pip splits a path at spaces
     return folder

@@ -26,7 +26,7 @@ _FENCE = re.compile(
 
 @dataclass(frozen=True)
 class Command:
-    """A command as it is typed, and lines that it has to print."""
+    """A command from a page, and the lines that its output must contain."""
 
     words: str
     shows: tuple[str, ...]
@@ -99,9 +99,10 @@ def headings_by_anchor(page: str) -> dict[str, str]:
 
 
 def follow(page: str, folder: Path, path: str = "", venv: Path | None = None) -> Iterator[Outcome]:
-    """Do what a page says in `folder`, with the programs of `venv` and of the folders in `path`.
+    """Write a page's files and run its commands in `folder`. Yield each command's outcome.
 
-    The default `venv` is the one that runs the tests.
+    PATH starts with the programs of `venv`, followed by the folders in `path`. The default `venv`
+    is the one that runs the tests.
     """
     for step in steps(page):
         if isinstance(step, File):
@@ -121,7 +122,7 @@ def follow(page: str, folder: Path, path: str = "", venv: Path | None = None) ->
 
 
 def check_page(page: str, folder: Path, path: str = "", venv: Path | None = None) -> list[int]:
-    """Follow a page, check that each command prints what it shows, and return the exit codes."""
+    """Follow a page, check each command's output against the page, and return the exit codes."""
     codes = []
     for outcome in follow(page, folder, path, venv):
         assert not outcome.missing, f"$ {outcome.command.words}\n{outcome.printed}"

@@ -1,4 +1,4 @@
-"""One shell for a whole page, which keeps the folder and the variables that the page sets."""
+"""Runs a whole page in one shell, so that `cd` and `export` affect the later commands."""
 
 import os
 import shlex
@@ -12,7 +12,7 @@ END = "the command has ended with "
 
 
 class Shell:
-    """A newcomer's bash in `folder`. It has none of the tests' programs or packages."""
+    """A bash in `folder` without the tests' virtual environment, as a new user would have it."""
 
     def __init__(self, folder: Path) -> None:
         path = [place for place in os.get_exec_path() if place != str(Path(sys.executable).parent)]
@@ -32,7 +32,7 @@ class Shell:
         )
 
     def run_page(self, page: str) -> str:
-        """Save a page's files and type its commands. Returns all that they printed."""
+        """Write a page's files and run its commands. Return their combined output."""
         printed = ""
         for step in steps(page):
             if isinstance(step, File):
@@ -42,7 +42,7 @@ class Shell:
         return printed
 
     def run(self, command: str) -> str:
-        """Type one command, and return what it printed."""
+        """Run one command, assert that it succeeds, and return its output."""
         return self._run_and_check(Command(command, ()))
 
     def close(self) -> None:

@@ -54,7 +54,8 @@ DATABASES = {"default": {
 }}
 """,
 }
-# What the page leaves to the reader. The job stalls where a variable says, for a test to step in.
+# The files that the page leaves for the reader to write. The job pauses at the point that the
+# variable STALL names, so that a test can interrupt it there.
 OWN_FILES = DJANGO_PROJECT | {
     "imports/__init__.py": "",
     "reports/__init__.py": "",
@@ -229,7 +230,7 @@ class Shop:
         return (self.folder / "mails").read_text().splitlines()
 
     def wait_until_stalled(self) -> None:
-        """Wait until a job has reached the moment in STALL."""
+        """Wait until a job has paused at the point that STALL names."""
         wait_until((self.folder / "stalled").exists)
 
 

@@ -25,7 +25,7 @@ LEFTOVERS = shutil.ignore_patterns("*.db", "__pycache__")
 
 @pytest.mark.slow
 @pytest.mark.needs("broker")
-@pytest.mark.timeout(120)  # a consumer whose handler is broken waits for ever
+@pytest.mark.timeout(120)  # A consumer whose handler is broken would wait forever.
 @pytest.mark.parametrize("name", sorted(it.parent.name for it in EXAMPLES.glob("*/README.md")))
 def test_example_prints_what_its_readme_shows(
     name: str, broker: Broker, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

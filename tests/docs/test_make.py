@@ -1,4 +1,4 @@
-"""The commands of the Makefile, as README.md and other pages type them."""
+"""The Makefile's targets, as README.md and other pages use them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Publishing a chart, and finding it again, work as written. tests/cluster installs it."""
+"""The guides to publishing and pulling a chart work as written. tests/cluster installs it."""
 
 import json
 from pathlib import Path

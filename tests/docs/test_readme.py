@@ -1,4 +1,4 @@
-"""README.md is followed to the letter; what needs a cluster, in tests/cluster/test_up.py."""
+"""The README's commands work as written. tests/cluster/test_up.py runs those for a cluster."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_package_declares_everything_that_it_imports(project: str, folder: str) 
     owners = metadata.packages_distributions()
     declared = tomllib.loads((REPOSITORY / project).read_text())["project"]["dependencies"]
     required = {normal(Requirement(it).name) for it in declared}
-    # pydantic asks for the one version of its core that it is written for.
+    # pydantic_core needn't be declared, because pydantic pins its exact version.
     others = (
         modules
         - sys.stdlib_module_names

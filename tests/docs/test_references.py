@@ -1,4 +1,4 @@
-"""What the docs name exists, and so do the pages that the code names."""
+"""The commands, options and variables in the docs exist, and so do the pages that code links to."""
 
 from __future__ import annotations
 

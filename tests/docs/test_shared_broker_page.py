@@ -1,4 +1,4 @@
-"""The Secrets of the pages on GitOps and on a shared broker combine."""
+"""The Secrets from the GitOps guide and from the shared broker guide work together."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.admin.pod import mounted
 from tests.docs.guide import follow, read_files, read_page, section
 from tests.support.tools import KUBECTL
 
-pytestmark = pytest.mark.needs("cluster")  # Only its kubectl.
+pytestmark = pytest.mark.needs("cluster")  # These tests need only kubectl.
 
 Secrets = dict[str, dict[str, str]]
 FILES = read_files("guides/chart/shared-broker.md")
@@ -26,7 +26,7 @@ SECTIONS = {"gitops.md": "Create the Secrets", "shared-broker.md": "With Argo CD
 
 @pytest.fixture
 def secrets(tmp_path: Path) -> Secrets:
-    """Type both pages' commands, with a kubectl that prints each Secret instead of sending it."""
+    """Run both pages' commands, with a kubectl that prints each Secret instead of creating it."""
     kubectl = tmp_path / "kubectl"
     kubectl.write_text(f'#!/bin/sh\necho ---\n"{KUBECTL.path()}" "$@" --dry-run=client -o yaml\n')
     kubectl.chmod(0o755)

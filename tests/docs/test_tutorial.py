@@ -1,4 +1,4 @@
-"""The tutorial is followed to the letter; from step 5 in tests/cluster/test_tutorial.py."""
+"""The tutorial works as written. tests/cluster/test_tutorial.py covers step 5 and later."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ FIRST_SHOP = files("2. Write the service")["shop.py"]
 @pytest.mark.slow
 @pytest.mark.needs("broker")
 def test_first_module_is_run_and_tested(tmp_path: Path) -> None:
-    (tmp_path / "venv").symlink_to(sys.prefix)  # The test on the cluster types step 1.
+    (tmp_path / "venv").symlink_to(sys.prefix)  # Skip step 1, which the cluster test runs.
     check_page(section(PAGE, "2. Write the service"), tmp_path)
     publishing, shown, redriving = re.split(
         r"```text\n(.*?)```", section(PAGE, "3. Run it"), flags=re.S

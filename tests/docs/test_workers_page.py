@@ -63,7 +63,7 @@ EXPORTED_PROJECTS = {
     "poetry table": NEEDS_LIBRARY + '[tool.poetry.dependencies]\nown-library.url = "{wheel}"',
     "poetry index": NEEDS_LIBRARY + '[[tool.poetry.source]]\nname = "own"\nurl = "{url}"',
 }
-# A producer and a consumer register these when they start.
+# The gauges that are registered only when a producer or a consumer starts.
 LATE_GAUGES = {
     "workers_unconfirmed",
     "workers_in_flight",

@@ -1,4 +1,7 @@
-"""Both packages work with the lowest versions that they declare. Run by `make drills`."""
+"""chartproof and the workers pass their tests with the lowest dependencies that they allow.
+
+`make drills` runs this.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ SELECTIONS = {
     "reload": (APPS, ["tests/rabbitmq_workers/cli/dev", "-k", "saves_reload"]),
 }
 OLDEST_PYTHON = Program("python3", "python", "3.11.17")
-"""Old packages have no wheels for a new Python."""
+"""The oldest supported Python. Old packages have no wheels for a newer one."""
 
 
 def lowest_versions(project: Path) -> Iterator[str]:
@@ -36,7 +39,10 @@ def lowest_versions(project: Path) -> Iterator[str]:
 
 
 def needed_by_tests() -> list[str]:
-    """Return names without versions, since the newest FastAPI, for one, refuses our lowest."""
+    """Return the packages that the tests need, without their version bounds.
+
+    Their newest versions can conflict with our lowest ones, as FastAPI's does.
+    """
     tools, workers = read_toml(REPOSITORY), read_toml(APPS)
     lines = [*tools["project"]["dependencies"], *workers["project"]["dependencies"], "pip"]
     for group in ("devcluster", "lint", "test"):
@@ -45,7 +51,10 @@ def needed_by_tests() -> list[str]:
 
 
 def install_lowest(project: Path, folder: Path) -> Path:
-    """Return a Python with a project's lowest versions. Other pins stay where they can."""
+    """Return a Python with the lowest dependency versions that a project allows.
+
+    Other packages keep their versions from constraints.lock where possible.
+    """
     pins = Path(shutil.copy(CONSTRAINTS, folder / "pins.txt"))
     compile_requirements("\n".join([*lowest_versions(project), *needed_by_tests()]), "-o", pins)
 

@@ -152,7 +152,7 @@ def feed(start: Decimal = 0) -> Iterator[str]:
 def test_only_the_payloads_annotation_must_exist_at_run_time(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Python 3.14 defers annotations by itself, and in another way than the import does."""
+    """Python 3.14 defers annotations natively, so test that instead of the __future__ import."""
     header = "" if sys.version_info >= (3, 14) else "from __future__ import annotations"
     shop = ModuleType("shop")
     monkeypatch.setitem(sys.modules, "shop", shop)

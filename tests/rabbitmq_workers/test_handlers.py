@@ -135,7 +135,7 @@ def test_system_exit_on_import_becomes_config_error(
 
 
 class HasBody(Protocol):
-    """What a user's own code may ask of a message."""
+    """A protocol that a user might define, and that Message satisfies."""
 
     body: bytes
 
@@ -145,11 +145,11 @@ def takes_a_protocol(message: HasBody) -> None:
 
 
 def takes_either(message: Message | None) -> None:
-    """Take nothing as well."""
+    """Accept a message or None."""
 
 
 def takes_an_object(message: object) -> None:
-    """Take all."""
+    """Accept any object."""
 
 
 @pytest.mark.parametrize(
@@ -185,27 +185,27 @@ class Counting:
     """A handler that is an object."""
 
     def __call__(self, messages: list[Message]) -> None:
-        """Take many."""
+        """Accept a batch."""
 
 
 def takes_quoted(messages: "list[Message]") -> None:  # noqa: UP037 (the case that is tested)
-    """Take many, in the words of a string."""
+    """Accept a batch, with a quoted annotation."""
 
 
 def takes_typing_list(messages: List[Message]) -> None:  # noqa: UP006 (the case that is tested)
-    """Take many, in the way of Python 3.8."""
+    """Accept a batch, annotated with typing.List."""
 
 
 def takes_for_checkers(messages: list[Message], other: NoSuchType = None) -> None:  # type: ignore[name-defined]  # noqa: F821
-    """Take many, beside a type that only type checkers know."""
+    """Accept a batch, next to a parameter whose type is undefined at run time."""
 
 
 def takes_strings(messages: list[str]) -> None:
-    """Take many, as text."""
+    """Accept a batch of strings."""
 
 
 def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
-    """Say nothing of its parameter."""
+    """Accept a parameter without an annotation."""
 
 
 @pytest.mark.parametrize(

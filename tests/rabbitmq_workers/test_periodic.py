@@ -53,7 +53,7 @@ REFUSED = [
     "/5 * * * *",
 ]
 USELESS = ["@every 90s", "0 0 30 2 *", "0 0 31 4,6 ?", ", * * * *"]
-"""Kubernetes accepts these."""
+"""Schedules that Kubernetes accepts, but that `app.periodic` refuses."""
 NOW = datetime(2026, 12, 29, 3, 0, 20, tzinfo=UTC)
 
 
@@ -94,11 +94,14 @@ def test_unknown_time_zone_is_refused(zone: str) -> None:
         ("5/20 * * * *", "UTC", "2026-01-01 00:25", "2026-01-01 00:45"),
         ("0 0 29 2 *", "UTC", "2026-01-01 00:00", "2028-02-29 00:00"),
         ("@weekly", "UTC", "2026-12-29 00:00", "2027-01-03 00:00"),
-        ("0 0 13 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),  # either day
-        ("0 0 */10 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),  # a step is no star
+        ("0 0 13 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),  # The 13th or a Friday.
+        # */10 restricts the day, unlike *.
+        ("0 0 */10 * fri", "UTC", "2026-01-01 00:00", "2026-01-02 00:00"),
         ("0 9 * * *", "Asia/Kathmandu", "2026-01-01 00:00", "2026-01-01 03:15"),
-        ("30 2 * * *", "Europe/Berlin", "2026-03-28 01:30", "2026-03-30 00:30"),  # left out
-        ("30 2 * * *", "Europe/Berlin", "2026-10-25 00:30", "2026-10-25 01:30"),  # repeated
+        # Daylight saving time skips 02:30 on March 29.
+        ("30 2 * * *", "Europe/Berlin", "2026-03-28 01:30", "2026-03-30 00:30"),
+        # 02:30 occurs twice when the clocks go back.
+        ("30 2 * * *", "Europe/Berlin", "2026-10-25 00:30", "2026-10-25 01:30"),
     ],
 )
 def test_next_run_follows_the_fields_and_the_local_clock(

@@ -102,7 +102,7 @@ def test_many_threads_and_tasks_publish_at_the_same_time(
 def test_failed_publish_raises_immediately_without_affecting_others(
     harness: WorkerHarness, publisher: Publisher
 ) -> None:
-    """An answer that came only at the timeout would be an UnconfirmedError."""
+    """The error types prove that there was no wait: a timeout would raise UnconfirmedError."""
     with pytest.raises(rabbitmq_workers.UnroutableError, match="there is no queue 'nowhere'"):
         publisher.publish("lost", "nowhere")
     with pytest.raises(

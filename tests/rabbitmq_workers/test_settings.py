@@ -300,13 +300,13 @@ def test_missing_secrets_dir_is_config_error(
 
 @pytest.fixture
 def authority(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Authority:
-    """Give an authority, and the settings a broker behind TLS."""
+    """Provide a CA, and set MQ_URL to an amqps:// URL."""
     monkeypatch.setenv("MQ_URL", URL.replace("amqp:", "amqps:"))
     return Authority(tmp_path)
 
 
 def tls_errors(monkeypatch: pytest.MonkeyPatch, **files: Path) -> list[str]:
-    """Return the lines about files given as MQ_TLS_ variables."""
+    """Set MQ_TLS_ variables to these files, and return the configuration errors."""
     for name, path in files.items():
         monkeypatch.setenv(f"MQ_TLS_{name.upper()}", str(path))
     with pytest.raises(ConfigError) as caught:

@@ -20,19 +20,22 @@ from tests.support.broker import Broker
 pytestmark = pytest.mark.needs("broker")
 
 STEADY_S = int(os.environ.get("STEADY_SECONDS", "60"))
-"""With a heartbeat of 2 s, pika checks for a dead peer every 7 s."""
+"""The length of the load. It spans several of pika's checks for a dead peer, one every 7 s."""
 MESSAGES = 15_000
-"""Handled by each consumer."""
+"""The number of messages that each consumer handles in the leak test."""
 MAY_GROW = 4 * 2**20
-"""Bytes of a whole process, over two thirds of MESSAGES: each message takes more."""
+"""A process's allowed growth in bytes over the last two thirds of MESSAGES.
+
+A process that kept every message would exceed it.
+"""
 SPARE_FILES = 10
-"""Open files that come and go: whoever asks for the metrics has one."""
+"""The allowed growth in open files. Some are short-lived, such as a metrics request's socket."""
 VALID_S = 6
 
 
 @pytest.fixture
 def harnesses(broker: Broker) -> Iterator[list[WorkerHarness]]:
-    """Give queues for workers that do not disturb each other."""
+    """Provide four separate queues, so that their workers don't disturb each other."""
     given = [WorkerHarness(broker) for _ in range(4)]
     for each in given:
         each.declare()
@@ -43,7 +46,7 @@ def harnesses(broker: Broker) -> Iterator[list[WorkerHarness]]:
 
 @pytest.fixture
 def alarmed() -> Iterator[WorkerHarness]:
-    """Give a queue on a second broker, whose memory alarm blocks publishers."""
+    """Provide a queue on a second broker, whose memory alarm blocks publishers."""
     with Broker() as second:
         harness = WorkerHarness(second)
         harness.declare()
@@ -100,7 +103,7 @@ def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarne
 def footprint(
     producer: WorkerProcess, consumers: list[WorkerProcess], messages: int
 ) -> list[tuple[float, float]]:
-    """Return the bytes and open files of each, once so many messages are handled."""
+    """Return each worker's memory and open files, once each consumer has handled `messages`."""
     for consumer in consumers:
         while consumer.metric("consumed_total", result="handled") < messages:
             sleep(0.2)

@@ -147,7 +147,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def errors(built: Path, tmp_path_factory: pytest.TempPathFactory) -> Counter[str]:
-    """Give the number of errors that a strict mypy finds in each text, by the text's name."""
+    """Provide the number of errors that a strict mypy finds in each text, by the text's name."""
     folder = tmp_path_factory.mktemp("users")
     files = {f"users_own_{at}.py": name for at, name in enumerate(GOOD | BAD)}
     for file, name in files.items():

@@ -27,7 +27,10 @@ def packed(
     signer: Key | None = None,
     **fields: object,
 ) -> Path:
-    """Pack a chart with one ConfigMap into `folder`; `fields` are added to its Chart.yaml."""
+    """Package a chart with one ConfigMap into `folder`, and return the archive.
+
+    `key` is the ConfigMap's value, `signer` signs the archive, and `fields` go into Chart.yaml.
+    """
     with TemporaryDirectory() as made:
         chart = Path(made, name)
         (chart / "templates").mkdir(parents=True)

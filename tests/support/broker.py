@@ -34,12 +34,16 @@ QUEUE_SAVED_SECONDS = 1.5
 POLL_SECONDS = 0.1
 LAST_LINES = 30
 NO_BUSY_WAIT = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
-"""Erlang's flags for rabbitmqctl, as in the chart."""
+"""Erlang flags that save CPU time in rabbitmqctl: one scheduler and no busy waiting.
+
+The chart uses the same flags.
+"""
 SERVER_NAME = "broker.example"
 """The name in the broker's certificate, besides localhost."""
 Made = TypeVar("Made")
-# Before it reads its configuration, RabbitMQ adds its 80 folders to the code path again, uncached.
-# Erlang then tries 30,000 files that don't exist. So turn the cache back on once that is done:
+# Speeds up the broker's start. Before RabbitMQ reads its configuration, it adds its 80 folders to
+# Erlang's code path again, uncached, and Erlang then tries 30,000 files that don't exist. This
+# snippet turns the cache back on after that step:
 # https://www.erlang.org/doc/apps/kernel/code.html#module-code-path-cache
 CACHE_CODE_PATH = """spawn(fun Wait() ->
   case erlang:module_loaded(rabbit_prelaunch_conf) of
@@ -50,13 +54,16 @@ end)"""
 
 
 class Broker:
-    """A broker that listens from construction until `close`. By default, the newest version."""
+    """A RabbitMQ process that runs from construction until `close`.
+
+    Without `installation`, it is the newest version available.
+    """
 
     command: tuple[str, ...] = ("env", f"ERL_AFLAGS=-eval '{CACHE_CODE_PATH}'", "rabbitmq-server")
     plugins: tuple[str, ...] = ("rabbitmq_management",)
     address = "127.0.0.1"
     vhost = "/"
-    """The virtual host for queues and for `url`."""
+    """The virtual host in which this class declares queues, and the default of `url`."""
 
     def __init__(self, installation: Installation | None = None) -> None:
         installation = installation or install_newest()
@@ -98,7 +105,7 @@ class Broker:
         return f"amqp://{login}@{self.address}:{self.amqp_port}/{quote(vhost, safe='')}"
 
     def import_url(self, vhost: str) -> str:
-        """Return where to POST definitions for a virtual host, with the login."""
+        """Return the URL, with credentials, that imports definitions into a virtual host."""
         api = f"http://{LOGIN}:{LOGIN}@{self.address}:{self.management_port}/api"
         return f"{api}/definitions/{quote(vhost, safe='')}"
 
@@ -142,7 +149,7 @@ class Broker:
                 connection.close()
 
     def start(self) -> None:
-        """Start it and wait until it serves clients. Fails with the end of its log."""
+        """Start the broker and wait until it serves clients. A failure shows the end of its log."""
         assert self._process is None, "the broker is already running"
         self._group = ProcessGroup()
         with self.log.open("ab") as log:
@@ -188,12 +195,12 @@ class Broker:
     def add_user(
         self, name: str, password: str, configure: str = "^$", read_write: str = ".*"
     ) -> None:
-        """Add or update a user with these permissions in the first virtual host."""
+        """Add or update a user, with permissions in the virtual host "/" as for `permit`."""
         self._change("PUT", f"users/{name}", {"password": password, "tags": ""})
         self.permit(name, configure, read_write)
 
     def permit(self, user: str, configure: str, read_write: str = ".*", vhost: str = "/") -> None:
-        """Let a user configure some names, and write and read `read_write`."""
+        """Set a user's permissions. `configure` and `read_write` are regexes of resource names."""
         rights = {"configure": configure, "write": read_write, "read": read_write}
         self._change("PUT", f"permissions/{quote(vhost, safe='')}/{user}", rights)
 
@@ -215,7 +222,7 @@ class Broker:
         self._change("DELETE", f"connections/username/{user}")
 
     def _change(self, method: str, path: str, body: object = None) -> None:
-        # rabbitmqctl would need two seconds of CPU time for this.
+        # Use the management API, because each rabbitmqctl call takes two seconds of CPU time.
         status, answer = self.ask(f"/api/{path}", method, body)
         assert status in (201, 204), f"{method} {path}: {status} {answer}"
 
@@ -230,12 +237,12 @@ class Broker:
 
     @property
     def pid(self) -> int:
-        """The root of the broker's process tree."""
+        """The ID of the process that all the broker's other processes descend from."""
         assert self._process is not None, "the broker is not running"
         return self._process.pid
 
     def ctl(self, *words: str) -> str:
-        """Run rabbitmqctl on it and return what it prints."""
+        """Run rabbitmqctl against this broker, and return its output."""
         command = ["rabbitmqctl", "--quiet", *words]
         done = subprocess.run(
             command, env=self._node.environment, capture_output=True, text=True, check=False
@@ -250,7 +257,7 @@ class Broker:
         self._folder.cleanup()
 
     def _inside(self, connect: Callable[[], Made]) -> Made:
-        """Connect from inside the broker's network."""
+        """Call `connect`. A broker in a network namespace overrides this to connect from there."""
         return connect()
 
     def _prepare(self) -> None:
@@ -284,5 +291,5 @@ class OldBroker(Broker):
         super().__init__(install_from_conda_forge("3.13.7"))
 
     def serves(self) -> bool:
-        """Return whether it has started. It has no health check for that."""
+        """Return whether the log reports a complete start. 3.13 lacks the readiness check."""
         return "Server startup complete" in self.log.read_text()

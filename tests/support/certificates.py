@@ -63,7 +63,10 @@ class Authority:
 
 
 def be_strict_like_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Give new TLS contexts the default under which a CA like ours, without key usage, fails."""
+    """Turn on VERIFY_X509_STRICT in new TLS contexts, which is the default from Python 3.13.
+
+    That flag rejects a CA without the key usage extension, such as `Authority`.
+    """
     create = ssl.create_default_context
 
     def strict(*arguments: Any, **keywords: Any) -> ssl.SSLContext:

@@ -26,7 +26,7 @@ Run = Callable[..., Ended]
 
 
 def runner(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], *first: str) -> Run:
-    """Return a function that runs `chartproof` with `first` before its own arguments."""
+    """Return a function that runs `chartproof` in this process, with `first` as its first words."""
 
     def run(*words: object) -> Ended:
         monkeypatch.setattr(sys, "argv", ["chartproof", *first, *map(str, words)])

@@ -1,8 +1,10 @@
 """A container without a runtime: a process with its own mount, user and PID namespaces.
 
-`start` runs this module as a wrapper that exits with the container. It forwards SIGTERM, and kills
-the container on SIGUSR1 or when its stdin closes, so that it never outlives its parent.
-Tests that use it are marked `needs("namespaces")`.
+`start` runs this module as a wrapper process, which exits when the container does. The wrapper
+forwards SIGTERM. It kills the container on SIGUSR1, or when the wrapper's stdin closes, so that a
+container never outlives the test that started it.
+
+Mark tests that use this module with `needs("namespaces")`.
 """
 
 import os
@@ -28,7 +30,8 @@ KILL = signal.SIGUSR1
 # Shell exit codes: "cannot execute", and the base for signal numbers.
 NOT_RUN = 126
 SIGNALLED = 128
-# Where to build the new root. It always exists and is never a mount source.
+# The mount point for the container's root. /sys always exists, and no container mounts anything
+# from it, so it is safe to cover.
 ROOT = Path("/sys")
 DEVICES = ("null", "zero", "full", "random", "urandom")
 
@@ -103,9 +106,10 @@ def isolated(
     inside: Callable[[], None],
     lifeline: IO[str] | None = None,
 ) -> int:
-    """Run `inside` as `user` (uid, gid) in new namespaces, and return its exit code.
+    """Run `inside` in a child process as `user` (uid, gid) in new namespaces.
 
-    Forwards the signals in FORWARDED_SIGNALS, and kills it when `lifeline` closes. Raises OSError.
+    Returns the child's exit code. Forwards the signals in FORWARDED_SIGNALS, and kills the child
+    when `lifeline` closes. Raises OSError.
     """
     outside = os.geteuid(), os.getegid()
     linux.unshare(namespaces)
@@ -138,7 +142,7 @@ def isolated(
 
 def main() -> None:
     """Run the container that standard input describes."""
-    container = pickle.load(sys.stdin.buffer)  # noqa: S301 - from `start`
+    container = pickle.load(sys.stdin.buffer)  # noqa: S301 - `start` wrote this pickle
     if container.network:
         linux.join(Path(container.network))
 

@@ -59,7 +59,7 @@ def _schemas(group: str, kind: str) -> dict[str, Schema]:
 
 
 def _strict(schema: Any) -> Any:
-    """Reject unknown fields, which the API server would drop silently."""
+    """Return a copy of a schema that rejects unknown fields, which the API server just drops."""
     if isinstance(schema, list):
         return [_strict(each) for each in schema]
     if not isinstance(schema, dict):

@@ -71,9 +71,10 @@ def _patched_copy(folder: Path, files: Mapping[str, str | None], copy: Path) -> 
 
 
 def _share_dependencies(folder: Path) -> None:
-    """Pin shared dependencies to the versions that the NetworkPolicy controller uses.
+    """Pin a module's dependencies to the versions that our NetworkPolicy controller uses.
 
-    They make up most of each program, and Go has already compiled them.
+    Those dependencies make up most of each program. With equal versions, Go compiles them only
+    once.
     """
     shared = json.loads(run([go(), "mod", "edit", "-json"], cwd=NETWORK_POLICIES).stdout)
     edits = []

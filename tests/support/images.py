@@ -10,7 +10,7 @@ from devcluster.host import standin
 from devcluster.host.debian import Root
 from tests.support.container import Mount
 
-# Top-level folders with programs. Which ones exist depends on the architecture.
+# The top-level folders that hold programs and libraries. Not all exist on every architecture.
 SYSTEM = ("bin", "lib", "lib64", "sbin", "usr")
 # Resolve names from /etc/hosts only, and return every matching address.
 LOOKUP = {"etc/host.conf": "multi on\n", "etc/nsswitch.conf": "hosts: files\n"}
@@ -28,14 +28,14 @@ class StandIn:
 
 
 def broker_image() -> StandIn:
-    """Return Debian's RabbitMQ with its system. It needs "debian"."""
+    """Return a Debian file system with RabbitMQ. Mark the test with `needs("debian")`."""
     tops = [BROKER_ROOT.folder() / name for name in (*SYSTEM, "etc", "var")]
     mounts = [Mount(str(top), f"/{top.name}") for top in tops if top.exists()]
     return StandIn(mounts, standin.ENVIRONMENT, standin.USER)
 
 
 def local_image() -> StandIn:
-    """Return this machine's system, with our Python environment and the workers."""
+    """Return a stand-in made of this machine's programs, this Python environment and apps/."""
     system = [Path("/", name) for name in (*SYSTEM, "etc/ld.so.cache", "etc/ssl")]
     mounted = [path for path in system if path.exists()]
     for folder in (Path(sys.base_prefix), Path(sys.prefix), REPOSITORY / "apps"):

@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 REMOVED = (
-    # They lead to somebody's broker, cluster, database or monitoring.
+    # These could point the tests at a real broker, cluster, database or monitoring service.
     "MQ_*",
     "RABBITMQ_*",
     "HELM_*",
@@ -18,7 +18,7 @@ REMOVED = (
     "GIT_*DIR",
     "GIT_INDEX_FILE",
     "GIT_WORK_TREE",
-    # They change what commands print or write.
+    # These change what commands print or write.
     "*COLOR*",
     "COLUMNS",
     "DJANGO_*",
@@ -30,9 +30,9 @@ REMOVED = (
     "TF_BUILD",
     "TTY_*",
 )
-"""Patterns of variables. Those of proxies, mirrors and certificates stay: downloads need them."""
+"""The variables to remove. Proxy, mirror and certificate settings stay, for downloads."""
 FIXED = {
-    "DEVCLUSTER_NAME": "tests-unnamed",  # Never the cluster of `make up`.
+    "DEVCLUSTER_NAME": "tests-unnamed",  # Keeps tests away from the cluster of `make up`.
     "GIT_CONFIG_GLOBAL": str(Path(__file__).with_name("gitconfig")),
     "GIT_CONFIG_SYSTEM": os.devnull,
     "KUBECONFIG": os.devnull,
@@ -41,7 +41,7 @@ LOOPBACK = "127.0.0.1,localhost"
 
 
 def isolate() -> None:
-    """Give this process and its children the same state, whoever started it."""
+    """Reset the environment, SIGINT and the umask, for this process and its children."""
     for name in list(os.environ):
         if any(fnmatchcase(name, pattern) for pattern in REMOVED):
             del os.environ[name]
@@ -50,6 +50,7 @@ def isolate() -> None:
     direct = os.environ.get("no_proxy") or os.environ.get("NO_PROXY")
     os.environ["no_proxy"] = os.environ["NO_PROXY"] = ",".join(filter(None, [direct, LOOPBACK]))
 
-    # A script's background job ignores SIGINT, and its children would inherit that.
+    # When a shell script starts pytest in the background, SIGINT is ignored. Child processes would
+    # inherit that, and tests couldn't interrupt them.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     os.umask(0o022)

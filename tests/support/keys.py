@@ -29,7 +29,10 @@ class Key:
 
 @contextmanager
 def new_key(passphrase: str = "") -> Iterator[Key]:
-    """Create a key, and stop its agent on exit. It is RSA: Helm 3.18 can't read Ed25519."""
+    """Provide a new key, and stop gpg-agent afterwards.
+
+    The key is RSA, because Helm 3.18 can't read Ed25519.
+    """
     # Use /tmp because the agent's socket path is limited to 107 bytes.
     with TemporaryDirectory(prefix="gpg-", dir="/tmp") as folder:
         home = Path(folder, "home")

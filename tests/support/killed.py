@@ -17,11 +17,14 @@ _watching: list[Callable[[str, tuple[object, ...]], None]] = []
 
 
 class Killed(BaseException):
-    """The simulated kill. Cleanup steps raise it too, so they have no effect."""
+    """The simulated kill. Each later step raises it too, so cleanup code has no effect."""
 
 
 def is_killed(step: int, folder: Path, work: Callable[[], object]) -> bool:
-    """Run until the given step (from 0) under `folder`; return whether it was reached."""
+    """Run `work`, and kill it just before step number `step`. Return whether it was killed.
+
+    Steps count from 0, and only side effects under `folder` count.
+    """
     left = step
 
     def watch(event: str, args: tuple[object, ...]) -> None:

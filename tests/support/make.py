@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 
 REPOSITORY = Path(__file__).parents[2]
-# Variables that make passes to sub-makes. Without them, a test's make behaves the same under `make
-# test` as by hand: it prints no folder names and inherits no flags.
+# The variables that make passes to a nested make. We remove them, so that a test's make behaves the
+# same under `make test` as by hand: it prints no folder names and inherits no flags.
 INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
     "ONLY",
@@ -22,9 +22,9 @@ ALREADY_SET_UP = ("--old-file=.venv/runtime", "--old-file=.venv/ready")
 def make(
     *words: str, folder: Path = REPOSITORY, **environment: str
 ) -> subprocess.CompletedProcess[str]:
-    """Run make in a clone of this repository and return the result.
+    """Run make in `folder`, which is this repository or a clone, and return the result.
 
-    It imports the clone's packages and skips setting up .venv.
+    The targets import that folder's packages, and use this Python instead of setting up .venv.
     """
     packages = os.pathsep.join(str(folder / name) for name in ("tools", "apps"))
     own = {name: value for name, value in os.environ.items() if name not in INHERITED}

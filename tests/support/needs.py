@@ -92,7 +92,7 @@ def missing_cluster() -> str | None:
 
 
 def missing_rabbitmq_4_3() -> str | None:
-    """Return why the tests' broker is older than the chart's, or None."""
+    """Return why RabbitMQ 4.3, the chart's version, is unavailable, or None."""
     version = install_newest().version
     if version != NEWEST_ON_CONDA_FORGE:
         return None
@@ -105,7 +105,7 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "debian": missing_debian,
     "cluster": missing_cluster,
     "rabbitmq-4.3": missing_rabbitmq_4_3,
-    "broker": lambda: None,  # prebuilt for every Linux
+    "broker": lambda: None,  # Never missing: every Linux can download these programs.
     "helm3": lambda: None,
     "helm4": lambda: None,
     "argocd": lambda: None,
@@ -142,7 +142,7 @@ SLOW = frozenset(
         "go",
     )
 )
-"""Privileges and third-party programs. `make test` leaves their tests out."""
+"""The requirements that mark a test as slow, so that `make test` leaves it out."""
 
 
 def requirements(item: pytest.Item) -> list[str]:

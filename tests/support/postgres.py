@@ -18,7 +18,7 @@ from tests.support.waiting import wait_until
 
 POSTGRES = Program("postgres", "postgresql", "17.6")
 USER = 999
-"""PostgreSQL refuses to run as root."""
+"""The server's user ID. PostgreSQL refuses to run as root."""
 ACCOUNTS = f"postgres:x:{USER}:{USER}::/data:/bin/sh\n"
 
 
@@ -37,13 +37,13 @@ class Postgres:
             assert process.wait() == 0, (folder / "log").read_text()
 
     def start(self) -> None:
-        """Start it, and wait until it answers."""
+        """Start the server, and wait until it answers queries."""
         options = ["-p", str(self.port), "-h", "127.0.0.1", "-k", "", "-c", "fsync=off"]
         self._process = self._run("postgres", *options)
         wait_until(self._answers, every_s=0.05)
 
     def stop(self) -> None:
-        """Cut all connections and stop it, if it is running."""
+        """Kill the server if it is running, which cuts all connections."""
         if self._process is not None:
             with self._process as process:
                 process.send_signal(container.KILL)

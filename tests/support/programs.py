@@ -1,6 +1,6 @@
-"""The programs that the cluster's tests need and nobody ships prebuilt, each built once.
+"""Builds and caches the Go programs that the cluster tests need and that have no download.
 
-`make test-all` runs this module beside the tests that need no cluster.
+`make test-all` runs this module while the tests that need no cluster are running.
 """
 
 from __future__ import annotations
@@ -67,7 +67,7 @@ def cert_manager() -> Path:
 
 
 def build() -> None:
-    """Build them all. Raises ChartproofError."""
+    """Build the cluster's add-ons, unless no cluster can run here. Raises ChartproofError."""
     if needs.missing_reason("cluster"):
         return  # The cluster tests report the reason.
     for program in (network_policies, keda, metrics_server, cert_manager):

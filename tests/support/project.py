@@ -1,4 +1,4 @@
-"""A project that tests its chart with the plugin, as pytester runs it."""
+"""A sample project with a chart, for testing chartproof's pytest plugin with pytester."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 import helm_python  # noqa: F401 - can't be imported twice, so keep pytester from unloading it
 import pytest
 
-import chartproof.testing.snapshots.collect  # noqa: F401 - the same
+import chartproof.testing.snapshots.collect  # noqa: F401 - pytester must not unload this either
 
 DEPLOYMENT = """\
 apiVersion: apps/v1
@@ -31,8 +31,8 @@ SNAPSHOTS = Path("tests/chart/snapshots")
 def make_project(pytester: pytest.Pytester) -> Path:
     """Create a project with one plain test, and a chart with the cases `default` and `ha`.
 
-    It disables faulthandler, which would take over the signal that Go uses to detect nil pointers.
-    Once Helm is loaded, a template with a nil pointer would then crash the process.
+    The project disables faulthandler, which would take over the signal that Go uses to detect nil
+    pointers. Once Helm is loaded, a template with a nil pointer would then crash the process.
     """
     pytester.makeini(
         """
@@ -59,7 +59,7 @@ def make_project(pytester: pytest.Pytester) -> Path:
 
 
 def write(name: str, text: str) -> None:
-    """Write a file of the project, which is the current directory."""
+    """Write a file into the project, which is the current directory."""
     Path(name).parent.mkdir(parents=True, exist_ok=True)
     Path(name).write_text(text)
 

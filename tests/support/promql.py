@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 import promql_parser
 
-# What Grafana fills in before Prometheus sees an expression.
+# The variables that Grafana replaces before it sends an expression to Prometheus.
 DURATION = "$__rate_interval"
 VARIABLE = re.compile(r"\$[a-z]\w*")
 
@@ -46,6 +46,6 @@ def query(expression: str) -> Query:
 
 
 def variable_queries(definition: str) -> Iterator[str]:
-    """Extract the selector that a Grafana variable reads label values from."""
+    """Turn a Grafana variable's `label_values(...)` into PromQL with the same metric and label."""
     if match := re.fullmatch(r"label_values\((.+), (\w+)\)", definition):
         yield f"count by ({match[2]}) ({match[1]})"

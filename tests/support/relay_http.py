@@ -1,4 +1,4 @@
-"""A relay in front of a server on loopback, which can act before and after each request."""
+"""An HTTP proxy for a local server, which calls a test's hook before and after each request."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 Act = Callable[[str], None]
-"""Called with `before GET /path` and `after GET /path`. Raising closes the connection."""
+"""The hook. It gets `before GET /path`, then `after GET /path`.
+
+If it raises, the proxy closes the connection.
+"""
 
 _HOP_BY_HOP = {"connection", "transfer-encoding", "content-length", "keep-alive"}
 

@@ -8,16 +8,16 @@ import pytest
 
 TESTS = Path(__file__).parents[1]
 GROUPS = {
-    # They stop, block or disconnect their broker, so they share a second one.
+    # These tests stop, block or disconnect their broker, so they get a separate one.
     "rabbitmq_workers/faults": "faults",
     "rabbitmq_workers/test_steady_load.py": "faults",
-    "cluster/production": "production",  # They share a release.
+    "cluster/production": "production",  # These tests share a release.
 }
-"""Folders and files that run in one process."""
+"""The xdist group of each folder or file. All tests of a group run in one process."""
 BROKERS = ("broker", "topology_broker", "reconciled_broker")
-"""Session fixtures whose users run in one process, so that each starts once."""
+"""Session fixtures that start a broker. Each one's tests form a group, so it starts only once."""
 CONSUME = TESTS / "rabbitmq_workers/consume"
-"""Its tests take half of the shared broker's time, mostly by waiting, so they get a second one."""
+"""These tests get their own group and broker. They would take half of the `broker` group's time."""
 LONGEST = (
     "broker",
     "consume_broker",
@@ -46,11 +46,14 @@ LONGEST = (
     "test_processes",
     "topology_broker",
 )
-"""Groups that wait for minutes. They start first, while other processes run the quick tests."""
+"""The groups that take minutes, mostly waiting.
+
+A parallel run starts them first, in this order, while other processes run the quick tests.
+"""
 
 
 def group(item: pytest.Item) -> str:
-    """Name a test's group: by its folder, by the broker that it shares, or else by its file."""
+    """Return a test's xdist group: by its folder, else by its broker fixture, else by its file."""
     for folder, name in GROUPS.items():
         if item.path.is_relative_to(TESTS / folder):
             return name
@@ -62,9 +65,14 @@ def group(item: pytest.Item) -> str:
 
 
 def sort_key(item: pytest.Item) -> tuple[int, bool, bool]:
-    """Return a test's sort key: quick ones first, after the longest groups of a parallel run."""
+    """Return a test's sort key.
+
+    A parallel run starts with the LONGEST groups. After those, quick tests come before slow ones,
+    and tests without a shared broker come before tests with one.
+    """
     marker = item.get_closest_marker("xdist_group")
-    name = marker.args[0] if marker else ""  # The chart's cases are outside of tests/.
+    # The chart's snapshot tests have no group, because they are collected outside tests/.
+    name = marker.args[0] if marker else ""
     starts_early = name in LONGEST and hasattr(item.config, "workerinput")
     rank = LONGEST.index(name) if starts_early else len(LONGEST)
     return rank, item.get_closest_marker("slow") is not None, name.endswith(BROKERS)

@@ -38,7 +38,10 @@ class GoTool:
 
 @dataclass(frozen=True)
 class DebianTool:
-    """A command unpacked from a Debian package. Installing Prometheus would start it."""
+    """A command from a Debian package, which is unpacked into the cache and not installed.
+
+    Installing a package such as Prometheus would start its server.
+    """
 
     package: str
     command: str
@@ -51,7 +54,7 @@ class DebianTool:
             with locked(cache_dir() / ".apt.lock"):
                 if os.geteuid() == 0:
                     run(["apt-get", "update"])
-                # As root apt would download as _apt, who cannot write here.
+                # Run as root, apt downloads as the user _apt, who can't write to this folder.
                 run(["apt-get", "-o", "APT::Sandbox::User=", "download", self.package], cwd=part)
             (archive,) = part.glob("*.deb")
             run(["dpkg-deb", "--extract", archive, part])
@@ -62,7 +65,7 @@ class DebianTool:
 
 
 ABSOLUTE_ID = re.compile(r',\s*"\$id": "[^"]*"')
-HELM3 = Program("helm", "kubernetes-helm", "3.18.5")  # the oldest that the README promises
+HELM3 = Program("helm", "kubernetes-helm", "3.18.5")  # the oldest Helm that the README supports
 HELM4 = HELM
 KUBECTL = kubectl()
 GIT = Program("git", "git", "2.56.0")
@@ -92,7 +95,7 @@ def install_busybox(folder: Path) -> Path:
 
 
 def installed(command: str, package: str) -> Path:
-    """Return a command of a Debian package, which the first call on a machine installs."""
+    """Return the path of a command, and install its Debian package if it is missing."""
     with locked(cache_dir() / ".apt.lock"):
         if (found := shutil.which(command)) is None:
             run(["apt-get", "update"])

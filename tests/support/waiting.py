@@ -9,7 +9,7 @@ from typing import TypeVar
 Found = TypeVar("Found")
 
 COMMAND_TIMEOUT_SECONDS = 16 * 60
-"""A little more than the longest --timeout that Helm gets, so that Helm can report first."""
+"""The time limit for a command. It exceeds Helm's longest --timeout, so Helm reports first."""
 
 
 def wait_until(

@@ -13,9 +13,10 @@ from devcluster.host.cache import once
 
 
 def index_folder(python: str, *requirements: str) -> Path:
-    """Return a folder with simple/NAME/*.whl, which any web server that lists folders can serve.
+    """Return a folder with simple/NAME/*.whl, which any web server can serve as a package index.
 
-    It has the chart's pinned packages and `requirements`, for a Python version such as 3.13.
+    It has wheels of the chart's pinned packages and of `requirements`. `python` is a version, such
+    as 3.13.
     """
     wheels = download_wheels(python, *requirements)
 

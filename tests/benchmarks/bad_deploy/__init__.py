@@ -1,1 +1,1 @@
-"""How long failing messages delay good ones, here and in Celery and Dramatiq."""
+"""Measures how long failing messages delay good ones in our workers, Celery and Dramatiq."""

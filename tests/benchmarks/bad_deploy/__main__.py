@@ -1,7 +1,8 @@
-"""`make bench-bad-deploy`: how long failing messages delay good ones; JSON in the last line.
+"""`make bench-bad-deploy`: measures how long failing messages delay good ones.
 
-It writes the last section of docs/reference/worker-benchmarks.md. The workers mostly sleep, so
-the cases run side by side, each in a virtual host of its own. No timing fails anything.
+It writes the last section of docs/reference/worker-benchmarks.md, and prints JSON as its last line.
+The workers mostly sleep, so the cases run in parallel, each in its own virtual host. A slow result
+doesn't fail the run.
 """
 
 from __future__ import annotations
@@ -26,18 +27,18 @@ from tests.support.waiting import wait_until
 HERE = Path(__file__).parent
 GOOD = 600
 PER_SECOND = 5
-"""Two minutes of good messages, so that retries come back meanwhile."""
+"""At this rate the good messages take two minutes, so retries come due among them."""
 TIMEOUT_SECONDS = 900
 
 
 class Case(NamedTuple):
-    """The messages that fail."""
+    """A scenario: how many messages fail, and after how many seconds."""
 
     bad: int
-    """How many come first."""
+    """The number of failing messages that are sent before the first good one."""
     fails_after: float
     bad_per_good: int = 0
-    """How many more come before each good one."""
+    """The number of further failing messages that are sent before each good one."""
 
 
 CASES = {
@@ -46,18 +47,18 @@ CASES = {
     "15 that fail after 10 s": Case(15, 10),
 }
 BUSY_CASES = {"19 of every 20 fail at once": Case(0, 0, bad_per_good=19)}
-"""These keep the workers busy, so they run after the others."""
+"""These cases keep the CPUs busy, so they run after CASES and not in parallel with them."""
 WORKERS = {
     "workers": "rabbitmq_workers run contestants.with_workers:app",
     "Celery": "celery --app contestants.with_celery worker --concurrency 1",
     "Dramatiq": "dramatiq contestants.with_dramatiq --processes 1 --threads 1",
 }
-"""What follows `python -m`."""
+"""The arguments of `python -m` that start each library's worker."""
 
 
 def main() -> None:
     """Run every case in every library, and write the page."""
-    environment.python()  # Install the others before any clock runs.
+    environment.python()  # Install Celery and Dramatiq before anything is timed.
 
     with Broker() as broker:
         results = run_side_by_side(broker, CASES) | run_side_by_side(broker, BUSY_CASES)
@@ -109,7 +110,7 @@ def longest_wait(broker: Broker, library: str, case: Case) -> float:
 
 
 def import_definitions(broker: Broker, vhost: str, variables: dict[str, str]) -> None:
-    """Declare our queues, as the chart would. The others declare their own."""
+    """Declare our workers' queues, as the chart would. Celery and Dramatiq declare their own."""
     words = ["definitions", "contestants.with_workers:app", "--vhost", vhost]
     output = subprocess.check_output(
         [sys.executable, "-m", "rabbitmq_workers", *words], env=variables

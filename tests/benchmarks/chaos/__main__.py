@@ -1,8 +1,10 @@
-"""`make chaos SECONDS=600 SEED=1`: random faults on three nodes; JSON in the last line.
+"""`make chaos SECONDS=600 SEED=1`: injects random faults into a release on three nodes.
 
-The seed gives the faults and their victims. `FAULTS="upgrade stop-node"` names them instead. It
-exits with 1 if a message was lost, dead-lettered or came twice without a mark, or if the release
-didn't recover.
+The seed selects the faults and their targets. `FAULTS="upgrade stop-node"` names the faults
+instead. The last line of output is JSON.
+
+Exits with 1 if a message was lost, dead-lettered or delivered twice without being marked as a
+possible duplicate, or if the release didn't recover.
 """
 
 from __future__ import annotations
@@ -33,10 +35,11 @@ OUTPUT = Path("build/chaos")
 
 
 def main() -> int:
-    """Run it on a cluster of its own, and return the exit code."""
+    """Run the experiment on a separate cluster, and return the exit code."""
     options = parse_arguments()
     random = Random(options.seed)  # noqa: S311 - no secret
-    # Its own generator, so that the order doesn't depend on what a fault draws.
+    # Use a second random generator, so that the order of the faults doesn't depend on how many
+    # random numbers each fault uses.
     faults = options.faults or draw_faults(Random(options.seed))  # noqa: S311
     OUTPUT.mkdir(parents=True, exist_ok=True)
     has_recovered = True
@@ -73,7 +76,7 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def save_logs(release: Release, folder: Path) -> None:
-    """Copy the pods' logs, which would go with the cluster."""
+    """Copy the pods' logs to `folder`, before they are deleted with the cluster."""
     shutil.rmtree(folder, ignore_errors=True)
     for pod in {path.parents[1] for path in log_files(release.cluster.layout, NAME, ["*"])}:
         shutil.copytree(pod, folder / pod.name)

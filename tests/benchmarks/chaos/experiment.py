@@ -50,9 +50,9 @@ class Experiment:
                 sampler.join()
 
     def inject(self, faults: Iterable[str], seconds: float) -> None:
-        """Start faults for so many seconds, each after the release has recovered from the last.
+        """Inject faults for `seconds`, each after the release has recovered from the last.
 
-        Raises AssertionError if an operator's command fails, or the release doesn't recover.
+        Raises AssertionError if Helm or kubectl fails, or the release doesn't recover.
         """
         self._await_calm()
         for fault in faults:
@@ -82,7 +82,8 @@ class Experiment:
     def _record(self, at: float, line: Line) -> None:
         self._ledger.record(line)
         if line.text.startswith('{"event": "handled"'):
-            # The plain clients' trickle must not hide a stall of our producers.
+            # Ignore the plain pika clients' few messages, which could hide a stall of our
+            # producers.
             if not all(name.startswith("plain") for name in json.loads(line.text)["ranges"]):
                 self.timeline.handled_at.append(at - self._began)
         elif line.text.startswith('{"event": "confirmed"'):

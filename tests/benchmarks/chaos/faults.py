@@ -1,6 +1,7 @@
-"""What goes wrong, and what operators do. Each leaves three brokers and a good handler.
+"""The failures and maintenance operations that `make chaos` injects.
 
-A broker that is about to fail first becomes the queue's leader: losing a follower costs nothing.
+Each ends with three brokers and a working handler. Before a broker fails, it is made the queue's
+leader, because losing a follower would interrupt nothing.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ def kill_workers(release: Release, random: Random) -> None:
 
 
 def cut_off_node(release: Release, random: Random) -> None:
-    """Pull a node's cable, and plug it in again."""
+    """Disconnect a node from the network, and reconnect it after a while."""
     node = _leaders_node(release, random)
     _set_link(release, node, "down")
     time.sleep(random.uniform(*OUTAGE_S))
@@ -46,7 +47,7 @@ def cut_off_node(release: Release, random: Random) -> None:
 
 
 def stop_node(release: Release, random: Random) -> None:
-    """Switch a node off, and on again. Its volumes survive, even with what wasn't synced."""
+    """Power a node off and on again. Unlike in a real power cut, unsynced writes survive."""
     node = _leaders_node(release, random)
     _set_link(release, node, "down")  # A machine without power closes no connection.
     time.sleep(LOG_FLUSH_S)  # Whatever was acknowledged until now must reach the log files.
@@ -104,7 +105,7 @@ def scale_consumers(release: Release, random: Random) -> None:
 
 
 def failing_handler(release: Release, _random: Random) -> None:
-    """Ship a handler that fails on every tenth message, and take it back."""
+    """Deploy a handler that fails on every tenth message, and then roll back."""
     release.upgrade("--set=consumer.handler=shop:failing")
     time.sleep(BAD_DEPLOY_S)
     release.roll_back(release.good_revisions[-1])
@@ -130,7 +131,7 @@ FAULTS: dict[str, Callable[[Release, Random], None]] = {
 
 
 def draw_faults(random: Random) -> Iterator[str]:
-    """Yield names without end. Like cards from a deck, all come once before any comes again."""
+    """Yield fault names forever, in shuffled rounds that contain each fault once."""
     while True:
         yield from random.sample(list(FAULTS), len(FAULTS))
 
@@ -147,7 +148,10 @@ def _make_leader(release: Release, broker: Object) -> None:
 
 
 def _leaders_node(release: Release, random: Random) -> NodeLayout:
-    """Choose any node but the first, which has the only control plane and DNS server."""
+    """Choose a node, and make its broker the queue's leader.
+
+    Never choose the first node, which runs the only control plane and DNS server.
+    """
     node = random.choice([it for it in release.cluster.layout.nodes() if not it.control_plane])
     (broker,) = (pod for pod in _pods(release, "broker") if pod["spec"]["nodeName"] == node.name)
     _make_leader(release, broker)

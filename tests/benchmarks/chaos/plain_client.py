@@ -19,7 +19,7 @@ PAUSE_S = 0.2
 
 
 def publish_until_disconnected() -> None:
-    """Publish under a new name, so that an unconfirmed message needn't be sent again."""
+    """Publish under a new instance name, so that the audit expects no resend after a disconnect."""
     instance = f"plain{uuid.uuid4().hex}"
     parameters = pika.URLParameters(os.environ["URL"])
     context = ssl.create_default_context(cafile="/tls/ca.crt")
@@ -35,7 +35,7 @@ def publish_until_disconnected() -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))  # As process 1 it would ignore that.
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))  # PID 1 ignores it by default.
     while True:
         with suppress(AMQPError, OSError):
             publish_until_disconnected()

@@ -24,7 +24,8 @@ def failing(message):
     if message.id.endswith("0"):
         raise RuntimeError("a bad deploy")
 """
-# Evenly spaced messages would leave two cores no time for the faults: each gets its own disk write.
+# Publish in bursts. Evenly spaced messages would each get their own disk write, which would leave
+# two cores no time for the faults.
 SOURCE = """
 import os, time
 
@@ -57,7 +58,7 @@ class Release:
     good_revisions: list[int] = field(default_factory=list)
 
     def install(self, rate: int) -> None:
-        """Install it, or add the traffic to an installed one. `rate` is messages a second."""
+        """Install the release, or add this traffic to an existing one. `rate` is per second."""
         plain_client = {
             "name": "plain",
             "image": worker_image_name(self.cluster),
@@ -84,7 +85,7 @@ class Release:
         self.recover()
 
     def upgrade(self, *options: str) -> None:
-        """Upgrade it, and keep its other values."""
+        """Upgrade the release with these options, and keep its other values."""
         self.client.helm(
             "upgrade", CHART, "--reuse-values", EVERY_REVISION, *WAIT_OPTIONS, *options
         )

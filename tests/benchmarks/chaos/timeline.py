@@ -1,4 +1,4 @@
-"""What happened when. Times are in seconds since the run began."""
+"""The timeline of a chaos run. Times are in seconds since the run began."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from math import inf
 
 @dataclass(frozen=True)
 class Sample:
-    """The messages so far, and the pods that are ready."""
+    """The message counts and the numbers of ready pods at one moment."""
 
     at: float
     confirmed: int
@@ -34,10 +34,10 @@ class Timeline:
     samples: list[Sample] = field(default_factory=list)
     bands: list[Band] = field(default_factory=list)
     handled_at: list[float] = field(default_factory=list)
-    """When any consumer acknowledged messages of our producers, in any order."""
+    """The times at which a consumer acknowledged our producers' messages, unsorted."""
 
     def longest_stall(self, band: Band | None = None) -> float:
-        """Return the longest time without a handled message, of all or of those in a band."""
+        """Return the longest gap between handled messages, in the whole run or during one fault."""
         start, end = (band.start, band.end) if band else (0.0, inf)
         # A stall may last until the run ends.
         moments = sorted([*self.handled_at, self.samples[-1].at])

@@ -1,1 +1,1 @@
-"""Lint and diff on bugs that public charts really fixed, and on those charts today."""
+"""Runs lint and diff on real bugs that public charts have fixed, and on those charts today."""

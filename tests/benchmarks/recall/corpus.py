@@ -25,7 +25,10 @@ from chartproof.shell import run
 
 DEVELOPMENT, HELD_OUT = "development", "held-out"
 NOT_PART_OF_A_FIX = ("Chart.yaml", "ci", "tests", "unittests")
-"""A test that came with the fix would give the bug away, and a new version changes every label."""
+"""The files that the fixed chart takes from the broken one, so that only the fix differs.
+
+A test that came with the fix would reveal the bug, and a new version changes every label.
+"""
 
 
 @dataclass(frozen=True)
@@ -37,7 +40,7 @@ class Source:
     chart: str
 
     def unpack(self, clones: Path, folder: Path, commit: str = "") -> Path:
-        """Write the chart into a new folder, and return that. `commit` replaces its own."""
+        """Extract the chart into a new folder, and return it. `commit` overrides `self.commit`."""
         tree = f"{commit or self.commit}:{self.chart.removeprefix('.')}"
         archive = folder.with_suffix(".tar").absolute()
 
@@ -55,7 +58,7 @@ class Fix(Source):
     bug: str
 
     def unpack_both(self, clones: Path, folder: Path) -> tuple[Path, Path]:
-        """Write the chart with the bug and the fixed one, both with the former's tests."""
+        """Extract the chart before and after the fix. Both get the earlier chart's tests."""
         broken = self.unpack(clones, folder / "broken", f"{self.commit}^")
         fixed = self.unpack(clones, folder / "fixed")
 

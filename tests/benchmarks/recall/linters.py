@@ -26,7 +26,7 @@ class Alarm:
 
     @classmethod
     def about(cls, chart: Path, severity: str, text: str) -> Alarm:
-        """Create an alarm from a linter's words."""
+        """Create an alarm from a linter's message, without the chart's path and line numbers."""
         return cls(severity, _LINE_NUMBER.sub(r"\1N", text.replace(str(chart), "")))
 
 
@@ -65,7 +65,11 @@ def removed_alarms(lint: Callable[[Path], set[Alarm]], broken: Path, fixed: Path
 
 
 def diff_answer(command: Sequence[str], old: Path, new: Path) -> str:
-    """Say whether `chartproof diff` shows a change, only names lines, or does neither."""
+    """Classify the report of `chartproof diff`.
+
+    "changed": it shows a change in the manifests. "unreached" and "named": it only lists edits that
+    no case reaches, or that have no effect. "unchanged": it reports nothing but routine changes.
+    """
     report = json.loads(run([*command, "diff", old, new, "--output", "json"]).stdout)
 
     if any(not change["isRoutine"] for change in report["changes"]):

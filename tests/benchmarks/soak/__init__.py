@@ -1,1 +1,1 @@
-"""Random faults for as long as wanted, from a seed that brings the same ones again."""
+"""A soak test of the workers under random faults. The same seed repeats the same faults."""

@@ -1,10 +1,12 @@
-"""`make soak-workers SECONDS=600 SEED=1`: random faults, and what they cost; JSON in the last line.
+"""`make soak-workers SECONDS=600 SEED=1`: runs workers under random faults, and counts the damage.
 
-Two producers and two consumers work through a proxy on one broker. The seed gives the faults, their
-order, lengths and pauses. It ends with 1 where a message was lost, or came twice without a mark, or
-a worker that was told to stop did not do so in good order.
+Two producers and two consumers reach one broker through a proxy. The seed selects the faults, their
+order, their lengths and the pauses between them. The last line of output is JSON.
 
-SEED=0 gives no fault, but a steady flow from one producer to one consumer: no connection may end.
+Exits with 1 if a message was lost or delivered twice without being marked as a possible duplicate,
+or if a worker didn't exit with 0 after SIGTERM.
+
+SEED=0 injects no faults. It runs one producer and one consumer, and fails if either disconnects.
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ PAUSE_S = 3.0
 
 
 def main() -> None:
-    """Run it; arguments are the seconds and the seed."""
+    """Run the soak test. The command line has the duration in seconds and the seed."""
     try:
         seconds, seed = float(sys.argv[1]), int(sys.argv[2])
     except (IndexError, ValueError):
@@ -48,7 +50,7 @@ def main() -> None:
 
 
 def soak(broker: Broker, seconds: float, random: Random | None) -> tuple[dict[str, int], list[int]]:
-    """Return the figures, and the exit codes that should have been 0."""
+    """Run the workers, and return the message counts and any nonzero exit codes after SIGTERM."""
     harness = WorkerHarness(broker, delivery_limit=DELIVERY_LIMIT)
     harness.declare()
     proxy = FaultProxy(broker.amqp_port)
@@ -70,7 +72,7 @@ def soak(broker: Broker, seconds: float, random: Random | None) -> tuple[dict[st
 
 
 def inject_faults(context: FaultContext, seconds: float) -> Counter[str]:
-    """Bring one fault after the other for so many seconds, and return how many of each."""
+    """Inject one random fault after another for `seconds`, and return the count of each."""
     counted: Counter[str] = Counter()
     began = monotonic()
     while monotonic() - began < seconds:

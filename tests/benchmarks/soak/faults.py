@@ -1,4 +1,4 @@
-"""The faults that a soak draws from. Each lasts for a few seconds, and is over when it returns."""
+"""The soak test's faults. Each function injects one, and returns after at most a few seconds."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.support.frozen import frozen
 
 @dataclass
 class FaultContext:
-    """What there is to break, and the chance that all choices come from."""
+    """The broker, proxy and workers that a fault can break, and the seeded random generator."""
 
     broker: Broker
     proxy: FaultProxy
@@ -24,7 +24,7 @@ class FaultContext:
     random: Random
 
     def sleep(self, most: float) -> None:
-        """Wait for a while, up to so many seconds."""
+        """Sleep for a random time of up to `most` seconds."""
         sleep(self.random.uniform(0.2, most))
 
 
@@ -41,19 +41,19 @@ def connections_cut(context: FaultContext) -> None:
 
 
 def connections_dead(context: FaultContext) -> None:
-    """Swallow what goes over the connections there are, for good."""
+    """Silently drop all further traffic on the open connections. New connections work."""
     context.proxy.silence()
 
 
 def black_hole(context: FaultContext) -> None:
-    """Let nothing through, one way or both."""
+    """Block all traffic for a while, in one direction or both."""
     ways = [context.proxy.to_broker, context.proxy.from_broker]
     with context.proxy.black_hole(*context.random.choice([ways, ways[:1], ways[1:]])):
         context.sleep(6)
 
 
 def slow_network(context: FaultContext) -> None:
-    """Let little through."""
+    """Limit the bandwidth for a while."""
     with restoring_traffic(context.proxy) as ways:
         for way in ways:
             way.bytes_per_second = context.random.choice([20_000.0, 100_000.0])
@@ -61,7 +61,7 @@ def slow_network(context: FaultContext) -> None:
 
 
 def cut_frames(context: FaultContext) -> None:
-    """Cut each connection in the midst of something."""
+    """Cut each connection after a random number of bytes, usually in the middle of a frame."""
     with restoring_traffic(context.proxy) as ways:
         for way in ways:
             way.cut_after = context.random.randrange(2_000, 40_000)
@@ -76,19 +76,19 @@ def broker_killed(context: FaultContext) -> None:
 
 
 def broker_restarted(context: FaultContext) -> None:
-    """Stop the broker in good order, and start it again."""
+    """Stop the broker gracefully, and start it again."""
     context.broker.stop()
     context.broker.start()
 
 
 def broker_frozen(context: FaultContext) -> None:
-    """Stop the broker's processes, and let them go on."""
+    """Suspend the broker's processes for a while."""
     with frozen(context.broker.pid):
         context.sleep(8)
 
 
 def memory_alarm(context: FaultContext) -> None:
-    """Have the broker block publishers."""
+    """Raise a memory alarm for a while, which blocks publishers."""
     context.broker.ctl("set_vm_memory_high_watermark", "0")
     context.sleep(3)
     context.broker.ctl("set_vm_memory_high_watermark", "0.6")
@@ -105,12 +105,12 @@ def consumer_killed(context: FaultContext) -> None:
 
 
 def producer_stopped(context: FaultContext) -> None:
-    """Tell a producer to stop."""
+    """Send SIGTERM to a producer."""
     context.fleet.stop("produce", context.random.randrange(2))
 
 
 def consumer_stopped(context: FaultContext) -> None:
-    """Tell a consumer to stop."""
+    """Send SIGTERM to a consumer."""
     context.fleet.stop("run", context.random.randrange(2))
 
 
@@ -137,7 +137,7 @@ FAULTS: Mapping[str, Callable[[FaultContext], None]] = {
 
 @contextmanager
 def restoring_traffic(proxy: FaultProxy) -> Iterator[list[Direction]]:
-    """Give both ways, and put right afterwards what was changed of them."""
+    """Yield the proxy's two directions, and remove their limits and cuts afterwards."""
     ways = [proxy.to_broker, proxy.from_broker]
     try:
         yield ways

@@ -1,4 +1,4 @@
-"""Workers that are replaced when they end, and the books of all there ever were."""
+"""The soak test's worker processes, and the message counts of both running and ended ones."""
 
 from __future__ import annotations
 
@@ -12,15 +12,18 @@ from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.worker_process import WorkerProcess
 
 SHORT_TIMEOUTS = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
-"""Variables of workers that find out soon what is wrong."""
+"""Worker settings that detect a broken connection within seconds."""
 DRAIN_TIMEOUT_S = 120.0
-"""Time for what is on its way when the faults are over."""
+"""How long the consumers get to handle the remaining messages after the last fault."""
 POLL_S = 0.5
 
 
 @dataclass
 class Fleet:
-    """Producers and consumers; those of `gone` were killed or told to stop."""
+    """The producers and consumers, by role: "produce" or "run".
+
+    A worker that is killed or stopped moves from `alive` to `gone`, and a new one replaces it.
+    """
 
     harness: WorkerHarness
     url: str
@@ -35,13 +38,13 @@ class Fleet:
     """Exit codes, other than 0, of workers that were told to stop."""
 
     def start(self, count: int) -> None:
-        """Start so many of each role."""
+        """Start `count` producers and `count` consumers."""
         for role in self.alive:
             for _ in range(count):
                 self.add(role)
 
     def add(self, role: str) -> None:
-        """Start one more."""
+        """Start one more worker of a role."""
         given: dict[str, Any] = {
             **self.settings,
             "url": self.url,
@@ -51,12 +54,12 @@ class Fleet:
         self.alive[role].append(self.harness.start(role, **given))
 
     def kill(self, role: str, number: int) -> None:
-        """Kill one at once, and start another in its place."""
+        """Send SIGKILL to a worker, and start a replacement."""
         self._end(role, number, signal.SIGKILL)
         self.add(role)
 
     def stop(self, role: str, number: int) -> None:
-        """Tell one to stop, and start another when it has."""
+        """Send SIGTERM to a worker, wait until it exits, and start a replacement."""
         code = self._end(role, number, signal.SIGTERM)
         if code:
             self.bad_exit_codes.append(code)
@@ -75,7 +78,7 @@ class Fleet:
                 self.bad_exit_codes.append(code)
 
     def confirmed(self) -> set[str]:
-        """Return the ids of all that was confirmed."""
+        """Return the IDs of all confirmed messages."""
         return {id_ for each in self._all("produce") for id_ in each.confirmed}
 
     def handled(self) -> Counter[str]:
@@ -83,11 +86,11 @@ class Fleet:
         return sum((each.handled.copy() for each in self._all("run")), Counter())
 
     def lost(self) -> set[str]:
-        """Return what was confirmed and not handled."""
+        """Return the IDs of the messages that were confirmed but not handled."""
         return self.confirmed() - self.handled().keys()
 
     def figures(self) -> dict[str, int]:
-        """Return what it all came to, in messages."""
+        """Return the final counts of messages and disconnects."""
         confirmed, handled = self.confirmed(), self.handled()
         marked = sum((each.marked for each in self._all("run")), Counter())
         return {
@@ -111,6 +114,6 @@ class Fleet:
         worker = self.alive[role].pop(number)
         self.gone[role].append(worker)
         if how == signal.SIGTERM:
-            worker.wait_for("connected")  # before, it may not be listening to signals yet
+            worker.wait_for("connected")  # Until then, it may not have a signal handler.
         worker.signal(how)
         return worker.exit_code()

@@ -1,1 +1,1 @@
-"""The workers beside every other way to use RabbitMQ from Python, and beside Go's and Java's."""
+"""Compares the workers' throughput with that of other Python libraries for RabbitMQ."""

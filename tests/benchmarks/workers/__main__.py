@@ -1,8 +1,9 @@
-"""`make bench-workers`: what applications call, here and in four frameworks and bare pika.
+"""`make bench-workers`: compares our publishing and consuming with four frameworks and bare pika.
 
 All contestants take turns on one broker and one quorum queue, and each figure is the median of its
-runs. ONLY=TEXT runs those with that text in "WORKLOAD: NAME", and QUICK=1 one short round. A full
-run writes docs/reference/worker-benchmarks.md. No timing fails anything.
+runs. ONLY=TEXT selects the contestants with that text in "WORKLOAD: NAME", and QUICK=1 runs one
+short round. A full run writes docs/reference/worker-benchmarks.md. A slow result doesn't fail the
+run.
 """
 
 from __future__ import annotations

@@ -15,9 +15,10 @@ LEFTOVERS = (f"{QUEUE}.DQ", f"{QUEUE}.XQ")
 
 
 def prepare(broker: Broker) -> None:
-    """Make a virtual host whose queues are quorum queues.
+    """Create a virtual host whose default queue type is quorum.
 
-    Dramatiq declares its queue without a type, and gets one of this type too. Each run checks that.
+    Dramatiq declares its queue without a type, so this default gives it a quorum queue too.
+    `check_quorum` verifies that after each run.
     """
     broker.ctl("add_vhost", VHOST, "--default-queue-type", "quorum")
     broker.ctl("set_permissions", "-p", VHOST, LOGIN, ".*", ".*", ".*")

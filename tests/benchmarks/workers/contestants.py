@@ -1,4 +1,4 @@
-"""The workloads, and each library's way to do them as a command that measures itself."""
+"""The benchmark's workloads, and the client that each library runs for each of them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ LIBRARIES = PLAIN_LIBRARIES + ASYNC_LIBRARIES
 DECLARE_THEIR_QUEUE = ("Dramatiq", "Taskiq")
 FASTEST = {"workers": 14_000, "pika": 14_000}
 FASTEST_FRAMEWORK = 5000
-"""Messages a second to have in the queue. A faster consumer is measured for a shorter time."""
+"""The highest expected rates, in messages per second, which decide how full a consumer's queue is.
+
+A faster consumer empties the queue early, and is measured for a shorter time.
+"""
 
 
 @dataclass(frozen=True)
@@ -38,11 +41,11 @@ class Contestant:
 
     @property
     def name(self) -> str:
-        """Its name in the tables."""
+        """The contestant's name in the tables."""
         return f"{self.library}, async" if self.function.endswith("_async") else self.library
 
     def run(self, broker: Broker, timing: Timing) -> Sample:
-        """Measure it once. Raises ChartproofError with its last words when it fails."""
+        """Measure one run. Raises ChartproofError with the client's stderr if it fails."""
         url = broker.url(vhost=VHOST)
         fresh_queue(url, None if self.library in DECLARE_THEIR_QUEUE else "quorum")
         waiting = 0

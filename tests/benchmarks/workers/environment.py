@@ -1,4 +1,4 @@
-"""The other libraries, installed once into the cache."""
+"""Installs the competing libraries into a cached virtual environment."""
 
 from __future__ import annotations
 

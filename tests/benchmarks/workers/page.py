@@ -1,4 +1,4 @@
-"""The page of docs/ that shows a run."""
+"""Writes a run's results to docs/reference/worker-benchmarks.md."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH
 
 PAGE = Path(__file__).parents[3] / "docs/reference/worker-benchmarks.md"
 LAST_HEADING = "\n## Behind failing messages\n\n"
-"""`make bench-bad-deploy` writes what follows it."""
+"""The heading of the page's last section, which `make bench-bad-deploy` writes."""
 
 
 def write(results: Mapping[str, Runs]) -> None:

@@ -1,4 +1,4 @@
-"""The figures as tables, and as the ratios of the last line."""
+"""Formats the results as tables, and computes the ratios for the final JSON line."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ HEADINGS = ("", "messages/s", "slowest - fastest", "messages / CPU s", "peak MB"
 
 
 def rows(runs: Runs) -> Iterator[tuple[str, ...]]:
-    """Give a line for each contestant, the fastest first."""
+    """Yield a table row for each contestant, the fastest first."""
     medians = {name: typical(samples) for name, samples in runs.items()}
     for name in sorted(medians, key=lambda each: -medians[each].rate):
         median, rates = medians[name], [sample.rate for sample in clean(runs[name])]
@@ -53,7 +53,7 @@ def ratios(runs: Runs) -> dict[str, float]:
     ]
     if not (own and rivals):
         return {}
-    # Our worst way against their best.
+    # Compare the worse of our APIs (sync or async) with the best framework.
     return {
         "rate": round(min(it.rate for it in own) / max(it.rate for it in rivals), 2),
         "per_cpu_second": round(

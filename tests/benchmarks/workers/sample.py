@@ -15,12 +15,12 @@ from tests.benchmarks.measure import descendants
 
 TICKS = os.sysconf("SC_CLK_TCK")
 MAX_BACKGROUND_CORES = 0.2
-"""Cores that others may use during a run before it says more of them than of the contestant."""
+"""A run counts as disturbed if unrelated processes use this many cores or more on average."""
 
 
 @dataclass(frozen=True)
 class Sample:
-    """What a process did in the time measured: seconds on the clock and of processor."""
+    """One measurement: the messages, the wall-clock and CPU seconds, and the peak memory."""
 
     messages: int
     seconds: float
@@ -35,22 +35,22 @@ class Sample:
 
     @property
     def cpu_10k(self) -> float:
-        """Seconds of processor for 10,000 messages."""
+        """CPU seconds per 10,000 messages."""
         return self.cpu / self.messages * 10_000
 
     @property
     def is_clean(self) -> bool:
-        """The machine did little else."""
+        """Whether unrelated processes used too little CPU to disturb this run."""
         return self.background_cores < MAX_BACKGROUND_CORES
 
 
 def clean(samples: Sequence[Sample]) -> Sequence[Sample]:
-    """Leave out the runs that others disturbed, unless all are."""
+    """Return the undisturbed runs, or all runs if every one was disturbed."""
     return [sample for sample in samples if sample.is_clean] or samples
 
 
 def typical(samples: Sequence[Sample]) -> Sample:
-    """Take the median of each figure over the clean runs, for a second of the clock."""
+    """Return the median of each figure over the undisturbed runs, scaled to one second."""
     kept = clean(samples)
     rate = median(sample.rate for sample in kept)
     cpu_10k = median(sample.cpu_10k for sample in kept)
@@ -64,7 +64,7 @@ def typical(samples: Sequence[Sample]) -> Sample:
 
 
 def processor_seconds(process: int) -> float:
-    """Return what a process has used so far; 0 for one that is gone."""
+    """Return the CPU seconds that a process has used so far, or 0 if it is gone."""
     with suppress(OSError):
         fields = Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / TICKS
@@ -72,9 +72,10 @@ def processor_seconds(process: int) -> float:
 
 
 class BackgroundLoad:
-    """Sees how many cores are used by processes that are not part of the benchmark.
+    """Measures how many cores the processes outside the benchmark use.
 
-    The benchmark's own are this process and all that it has started, ended ones included.
+    The benchmark consists of this process and all its descendants, including those that have
+    exited.
     """
 
     def __init__(self) -> None:
@@ -83,14 +84,14 @@ class BackgroundLoad:
         self._own = _own_seconds()
 
     def cores(self) -> float:
-        """Return the mean since the start."""
+        """Return the average number of cores that were used since `begin`."""
         busy = _busy_seconds() - self._busy
         own = _own_seconds() - self._own
         return max(0.0, (busy - own) / (monotonic() - self._begun))
 
     @classmethod
     def begin(cls) -> Self:
-        """Start to look."""
+        """Start measuring."""
         return cls()
 
 
@@ -102,7 +103,10 @@ def _own_seconds() -> float:
 
 
 def _exited_children_seconds(processes: Iterable[int]) -> float:
-    """Sum up what the children used that these processes have seen end, this one's apart."""
+    """Return the CPU seconds of these processes' exited children.
+
+    The current process is skipped, because `os.times` already counts its children.
+    """
     total = 0.0
     for process in processes:
         if process == os.getpid():
@@ -114,7 +118,7 @@ def _exited_children_seconds(processes: Iterable[int]) -> float:
 
 
 def _busy_seconds() -> float:
-    """Return what all processors together have worked since the machine's start."""
+    """Return the CPU seconds that all cores together have been busy since boot."""
     user, nice, system, _idle, _wait, irq, softirq, steal, *_ = map(
         int, Path("/proc/stat").read_text().splitlines()[0].split()[1:]
     )

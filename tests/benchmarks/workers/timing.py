@@ -1,4 +1,4 @@
-"""How long and how often is measured, by variables of `make bench-workers`."""
+"""The length and number of benchmark runs, which variables of `make bench-workers` can change."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ DEFAULT_PREFETCH = 4
 
 @dataclass(frozen=True)
 class Timing:
-    """Seconds that are dropped and seconds that are measured, and how many rounds of all."""
+    """Each run's warm-up and measured time in seconds, and the number of runs per contestant."""
 
     warm_up: float
     seconds: float
@@ -23,12 +23,12 @@ class Timing:
 
     @classmethod
     def thorough(cls) -> Timing:
-        """Return what figures that are kept are made with."""
+        """Return the timing for the figures in the docs."""
         return cls(warm_up=0.5, seconds=2.0, rounds=3)
 
     @classmethod
     def from_environment(cls) -> Timing:
-        """Read ROUNDS and SECONDS; QUICK=1 is one round of a second, to see that all runs."""
+        """Read ROUNDS and SECONDS. QUICK=1 selects one round of one second, as a smoke test."""
         quick = bool(os.environ.get("QUICK"))
         return cls(
             warm_up=0.5,
@@ -37,11 +37,11 @@ class Timing:
         )
 
     def messages(self, rate: float) -> int:
-        """Return how many messages last for a run, at so many a second."""
+        """Return how many messages a run needs at `rate` messages per second."""
         return round(rate * (self.warm_up + self.seconds))
 
     def variables(self, url: str, waiting: int = 0, prefetch: int = PREFETCH) -> dict[str, str]:
-        """Return what a client is told by its environment."""
+        """Return the environment variables that configure a client."""
         return {
             "BENCH_URL": url,
             "BENCH_QUEUE": QUEUE,

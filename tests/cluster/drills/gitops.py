@@ -28,7 +28,7 @@ pytestmark = pytest.mark.needs("cluster", "helm3", "helm4", "argocd")
 TRAFFIC = {"audit": True, "producer": {"rate": GENTLE_RATE}}
 TYPO = {"extraConfig": "management.tcp.idle_timout = 1"}
 BAD_POLICY = {"policies": {"bad": {"pattern": "^x", "definition": {"bogus": 1}}}}
-# As docs/guides/chart/broker.md has it for brokers that run without TLS.
+# The first step that docs/guides/chart/broker.md gives for adding TLS to running brokers.
 ADD_TLS = {"enabled": True, "interNode": False, "plainListeners": True}
 CERTIFICATE_LIFE = timedelta(days=365)
 BROKER = "demo-rabbitmq-workers-broker"
@@ -36,7 +36,7 @@ BROKER = "demo-rabbitmq-workers-broker"
 
 @contextmanager
 def step(app: Application, title: str) -> Iterator[None]:
-    """Check that a step ends healthy and loses no message, and print that."""
+    """Check that the block ends with a healthy release and loses no message. Print the result."""
     with loses_nothing(app.reader.target):
         started = time.monotonic()
         yield
@@ -163,7 +163,7 @@ def test_sync_without_hooks_under_argo_cd_succeeds_despite_a_full_quota(
 
         app.client.kubectl("create", "quota", "full", "--hard=count/jobs.batch=0")
         app.commit({"producer": {"enabled": False}})
-        # Five retries take longer than one wait may.
+        # Wait in two steps, because Argo CD's five retries outlast the limit of one wait.
         app.wait_until(lambda state: "attempt #4" in state.message)
         print(f"\na full quota: {app.wait_until(lambda state: state.phase == 'Failed')}")
         app.run_section("Sync without hooks")

@@ -1,4 +1,7 @@
-"""`make drills ONLY=pending_rollback`: the ways into that state, and the runbook's way out."""
+"""`make drills ONLY=pending_rollback`: gets releases stuck in Helm's pending-rollback state.
+
+Each test then checks that the runbook clears that state.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +73,7 @@ def test_pending_rollback_to_fewer_brokers_is_cleared_whatever_came_before(user:
             assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)
 
-        # So it has after a refused upgrade.
+        # After a refused upgrade, too, the revision before the last has one broker.
         assert REFUSAL in client.helm("upgrade", *values, "--set=broker.replicas=1", code=1)
         assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)
@@ -94,7 +97,7 @@ def test_pending_rollback_under_a_full_quota_is_cleared_or_finished(user: Reader
     clear_pending_rollback(user)
     client.kubectl("delete", "quota", "full")
 
-    # The guard passes, but there is no room for await's Service.
+    # The guard passes, but the quota refuses the Service of the `await` hook.
     client.kubectl("create", "quota", "full", "--hard=services=0")
     assert "exceeded quota" in client.helm("rollback", "1", code=1)
     assert statuses(client)[-1] == "pending-rollback"

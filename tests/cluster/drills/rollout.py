@@ -1,4 +1,4 @@
-"""`make drills`: a publisher learns a new type of message before the workers do."""
+"""`make drills`: a publisher sends a new message type before the workers can handle it."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def deploy(target: Target, file: Path, *, publisher: str, workers: str) -> None:
 
 
 def find(watch: Watch, event: str) -> list[dict[str, Any]]:
-    """Return the lines of an event from the consumers that run now."""
+    """Return the log lines with this event from the consumers that aren't terminating."""
     lines = [
         json.loads(line)
         for pod in watch.pods(CONSUMERS)

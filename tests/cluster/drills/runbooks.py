@@ -57,7 +57,7 @@ OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")
 
 
 class OnCall:
-    """Somebody with the release `demo`, and the pages."""
+    """Acts as an on-call engineer: runs the pages of docs/operations/ on the release `demo`."""
 
     def __init__(self, cluster: NodeCluster, namespace: str, folder: Path) -> None:
         self.cluster = cluster
@@ -76,7 +76,10 @@ class OnCall:
         self.client.helm("install", chart, *values, f"--set={sets}", *options, *WAIT_OPTIONS)
 
     def run_section(self, page: str, heading: str) -> Iterator[str]:
-        """Type a section's commands. Yields each one before it is typed."""
+        """Run a section's commands, each after the definitions at the top of its page.
+
+        Yields each command before it runs, so that a test can act between two commands.
+        """
         text = read_page(f"operations/{page}")
         definitions = steps(text.partition("\n## ")[0])
         prelude = "".join(f"{step.words}; " for step in definitions if isinstance(step, Command))
@@ -90,7 +93,7 @@ class OnCall:
             assert all(line in printed for line in step.shows)
 
     def run_runbook(self, heading: str) -> None:
-        """Type all of a runbook."""
+        """Run all commands under a heading of runbooks.md."""
         list(self.run_section("runbooks.md", heading))
 
     def upgrade(self, sets: str, *options: str, code: int = 0) -> str:
@@ -99,20 +102,20 @@ class OnCall:
         return self.client.helm("upgrade", *words, *options, code=code)
 
     def run_advised_commands(self, advice: str) -> None:
-        """Type the commands in a message that change something."""
+        """Run the kubectl annotate, delete and patch commands that a message quotes."""
         commands = re.findall(r"`(kubectl (?:annotate|delete|patch) [^`]+)`", advice)
         assert commands, advice
         for command in dict.fromkeys(commands):
             self.reader.run(command)
 
     def run_linked_runbook(self, error: str) -> None:
-        """Type the runbook that an error links to."""
+        """Run the runbook that an error message links to."""
         (anchor,) = set(re.findall(r"runbooks\.md#([-\w]+)", error))
         headings = headings_by_anchor(read_page("operations/runbooks.md"))
         self.run_runbook(headings[anchor])
 
     def upgrade_as_advised(self, sets: str) -> None:
-        """Have an upgrade refused, follow the advice, and upgrade again."""
+        """Expect an upgrade to be refused, run the runbook that the error links to, and retry."""
         self.run_linked_runbook(self.upgrade(sets, code=1))
         self.upgrade(sets, *WAIT_OPTIONS)
 
@@ -121,7 +124,7 @@ class OnCall:
         return self.client.in_reconciler("-m", "admin", "doctor", "--timeout=0")[1]
 
     def log(self, ordinal: int) -> str:
-        """Return a broker's log, or why there is none."""
+        """Return a broker's log, or kubectl's error."""
         return self.client.run(KUBECTL, "logs", f"{BROKER}-{ordinal}")[1]
 
     def rabbitmqctl(self, *words: str) -> str:
@@ -144,7 +147,7 @@ class OnCall:
         return self.depths()
 
     def volume(self, claim: str) -> str:
-        """Return the name of a claim's volume and folder."""
+        """Return the name of a claim's volume, which is also the name of its folder."""
         return self.kubectl("get", "pvc", claim, "--output=jsonpath={.spec.volumeName}")
 
     def create_claim(self, name: str, **spec: object) -> Path:
@@ -199,7 +202,7 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
     on_call.kubectl("patch", storage, "--patch=allowVolumeExpansion: true")
     node = on_call.kubectl("get", "pod", f"{BROKER}-0", "--output=jsonpath={.spec.nodeName}")
     in_node = inside(on_call.cluster.layout.node(int(node.removeprefix("node"))))
-    # Volumes are folders here. A file system of its own gives this one a size.
+    # The test cluster's volumes are plain folders. Mount a tmpfs on this one to limit its size.
     disk = f"{VOLUMES}/{on_call.volume(f'data-{BROKER}-0')}"
     on_call.kubectl("scale", f"statefulset/{BROKER}", "--replicas=0")
     on_call.kubectl("wait", "--for=delete", f"pod/{BROKER}-0", "--timeout=5m")
@@ -215,7 +218,7 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
         run([*in_node, "fallocate", "--length=450m", f"{disk}/other"])
         wait_for(lambda: "runbooks.md#full-disk" in on_call.diagnosis())
         for command in on_call.run_section("runbooks.md", "Full disk"):
-            if command.startswith("doctor"):  # Do the storage provider's part.
+            if command.startswith("doctor"):  # Grow the disk, as a storage provider would.
                 run([*in_node, "mount", "--options=remount,size=2g", disk])
     run([*in_node, "umount", "--lazy", disk])
 
@@ -242,7 +245,8 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
 
 
 def test_scale_down_without_hooks_is_undone_as_doctor_and_the_hook_advise(on_call: OnCall) -> None:
-    # A broker that leaves waits half of this for a quorum that can't come.
+    # Shorten the grace period: a stopping broker waits for half of it, for a quorum that can't
+    # return here.
     on_call.install(3, f"{FLOWING},broker.terminationGracePeriodSeconds=60")
     advice = "Set broker.replicas back to 3"
     with loses_nothing(on_call.target):
@@ -330,7 +334,10 @@ def test_reinstall_over_three_old_claims_shrinks_to_one_broker_as_advised(on_cal
 
 
 def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
-    """Scale to one broker, and kill the hook as it stops a broker. Return that one's node name."""
+    """Start a scale-down to one broker, and kill its hook while it stops broker `ordinal`.
+
+    Returns that broker's node name.
+    """
     watch = on_call.reader.watch
     leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
     with ThreadPoolExecutor() as pool:
@@ -347,7 +354,7 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
 
 
 def assert_fully_replicated(on_call: OnCall, size: int) -> None:
-    """Wait until every queue has a replica on each of `size` members."""
+    """Wait until the cluster has `size` brokers, and every queue has a replica on each."""
     doctor = on_call.client.doctor
     wait_for(lambda: {queue["replicas_online"] for queue in doctor()["queues"]} == {size})
     assert [len(broker["members"]) for broker in doctor()["brokers"]] == [size] * size
@@ -367,7 +374,7 @@ def test_killed_scale_down_is_undone_by_the_runbook(on_call: OnCall, state: str)
     on_call.install(3, f"{FLOWING},queues.events.type=stream")
     with loses_nothing(on_call.target):
         node = kill_scale_down(on_call, 1)
-        if state == "forgotten":  # As if the hook had come one step further.
+        if state == "forgotten":  # As if the hook had been killed one step later.
             on_call.rabbitmqctl("forget_cluster_node", node)
         on_call.run_runbook("Undo a scale-down")
     assert_fully_replicated(on_call, 3)
@@ -391,14 +398,15 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
 
 
 def old_broker_image(folder: Path) -> Image:
-    """Return the stand-in's system with conda-forge's RabbitMQ 4.2 in front of its own."""
+    """Build a RabbitMQ 4.2 image, by adding conda-forge's build to the stand-in broker image."""
     OLD_RABBITMQ.path()
     with tarfile.open(folder / "layer.tar", "w") as layer:
         layer.add(OLD_RABBITMQ.prefix, "opt/old")
     environment = {
         **standin.ENVIRONMENT,
         "PATH": f"/opt/old/lib/rabbitmq/sbin:/opt/old/bin:{standin.PATH}",
-        # Its defaults are in the folder that it was installed to.
+        # conda-forge's build looks for these files under its install prefix, so set the usual
+        # paths.
         "RABBITMQ_ADVANCED_CONFIG_FILE": "/etc/rabbitmq/advanced.config",
         "ERL_ROOTDIR": "/opt/old/lib/erlang",
         "RABBITMQ_CONFIG_FILE": "/etc/rabbitmq/rabbitmq.conf",

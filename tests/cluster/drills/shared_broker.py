@@ -1,4 +1,4 @@
-"""KEDA scales a service on somebody else's broker, as docs/guides/chart/shared-broker.md says."""
+"""KEDA scales a service on another release's broker, as docs/guides/chart/shared-broker.md says."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Three brokers, two producers, three consumers: one release for all the tests of this package."""
+"""Tests that share one release, with three brokers, two producers and three consumers."""

@@ -1,4 +1,4 @@
-"""The production profile, installed as the docs say, then with network policies."""
+"""Installs the production profile as the docs say, and then turns on network policies."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ class PreservedState:
 
 @pytest.fixture(scope="package")
 def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    """Provide a reader who follows docs/getting-started/install.md, with messages flowing."""
+    """Provide a Reader for docs/getting-started/install.md, with values that produce traffic."""
     guide_reader = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
     values = merge(yaml.safe_load(worker_image_values(cluster).read_text()), FLOWING)
     (guide_reader.folder / "my-values.yaml").write_text(yaml.safe_dump(values))

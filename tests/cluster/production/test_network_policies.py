@@ -1,4 +1,4 @@
-"""NetworkPolicies on a network that obeys them: the release works, and nobody else comes in."""
+"""With NetworkPolicies enforced, the release still works, and other pods can't reach it."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ LIST_QUEUES = ("rabbitmqctl", "--quiet", "list_queues", "name", "state")
 
 @pytest.fixture(scope="module")
 def scraper(cluster: NodeCluster) -> Pod:
-    """Give a pod of the namespace that may read metrics."""
+    """Provide a pod in the namespace that may scrape metrics."""
     return start_probe_pod(cluster, SCRAPERS, "scraper")
 
 

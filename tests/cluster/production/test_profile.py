@@ -1,4 +1,4 @@
-"""The profile for production: TLS alone, and faults and upgrades that lose no message."""
+"""The production profile uses only TLS, and loses no message in faults and upgrades."""
 
 from __future__ import annotations
 
@@ -24,7 +24,8 @@ from tests.support.words import Words
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "helm3")]
 
-# Shakes hands with HOST:PORT as the workers do, trusting one authority; prints what came of it.
+# Makes a TLS handshake with HOST:PORT as the workers do, trusting the given CA file. Prints the TLS
+# version, or the verification error.
 TLS_HANDSHAKE = """
 import socket, ssl, sys
 address, authority = sys.argv[1:]
@@ -83,7 +84,7 @@ def test_client_verifies_the_broker_and_refuses_another_ca(firewalled: Target) -
 
 def test_brokers_listen_only_with_tls(firewalled: Target) -> None:
     watch = Watch(firewalled)
-    # That this works at all shows that the command line speaks TLS to its broker.
+    # This command also proves that RabbitMQ's CLI tools can reach their broker over TLS.
     asked = ("rabbitmq-diagnostics", "-q", "listeners")
     output = ask_broker(watch, watch.pods(BROKERS)[0], *asked)
     assert dict(re.findall(r"port: (\d+), protocol: (\S+),", output)) == {
@@ -108,7 +109,7 @@ def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(
 def test_short_chaos_sequence_behind_policies_loses_no_message(
     cluster: NodeCluster, firewalled: Target
 ) -> None:
-    """The faults of whole nodes would disturb other tests, so only `make chaos` has them."""
+    """Node faults would disturb other tests, so only `make chaos` injects those."""
     release = Release(cluster, ReleaseClient(firewalled))
     release.install(rate=10)
     experiment = Experiment(release, Random(1))  # noqa: S311 - no secret

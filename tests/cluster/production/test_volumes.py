@@ -1,4 +1,4 @@
-"""What a release leaves: the next one of its name goes on with the messages."""
+"""An uninstall keeps the volumes, and a new release of the same name finds their messages."""
 
 from __future__ import annotations
 
@@ -21,14 +21,15 @@ def test_reinstall_over_existing_volumes_keeps_the_messages(
     guide_reader: Reader, target: Target
 ) -> None:
     watch = Watch(target)
-    # The chaos test's plain client goes too: the next release lacks its user.
+    # Also remove the pika sidecar that the chaos test added: the next release won't have its user.
     values = {"consumer": {"enabled": False}, "producer": {"extraContainers": []}}
     unread = ("--reuse-values", "--set-json", json.dumps(values), "--wait")
     helm(HELM4, target.cluster, NAMESPACE, "upgrade", RELEASE, CHART, *unread)
     with loses_nothing(target):
         helm(HELM4, target.cluster, NAMESPACE, "uninstall", RELEASE, "--cascade", "foreground")
-        # A StatefulSet that finds its predecessor's pods backs off for up to 1000 s. Helm 4.3's
-        # --wait can't prevent that: on a busy cluster it returns or fails while they still stop.
+        # Wait until the old StatefulSet is gone. A new one that finds the old pods backs off for up
+        # to 1000 s. Helm 4.3's --wait isn't enough: on a busy cluster it returns or fails while
+        # those pods are still stopping.
         guide_reader.run(f"kubectl wait --for=delete statefulset/{BROKER} --timeout=10m")
         claims = PersistentVolumeClaim.list(namespace=NAMESPACE, api=watch.api)
         names = sorted(claim.name for claim in claims)
@@ -38,6 +39,6 @@ def test_reinstall_over_existing_volumes_keeps_the_messages(
 
 
 def online(watch: Watch) -> list[str]:
-    """Return the members of the workers' queue that take part."""
+    """Return the brokers on which the workers' queue has an online replica."""
     listed = rabbitmqctl(watch, "--formatter=json", "list_queues", "name", "online")
     return next(list(queue["online"]) for queue in json.loads(listed) if queue["name"] == "test")

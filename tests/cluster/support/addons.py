@@ -1,6 +1,7 @@
-"""What others bring into a cluster: built from their modules, and installed as they say.
+"""Builds third-party add-ons, such as KEDA, and installs them in the test cluster.
 
-It stays for as long as the cluster does.
+Each is built from its Go module and installed from the manifests in that module. Nothing is
+uninstalled before the cluster is deleted.
 """
 
 from __future__ import annotations
@@ -33,16 +34,17 @@ from tests.support.words import Words
 
 Object = dict[str, Any]
 
-USER = "1000"  # the pods ask for anybody but root
+USER = "1000"  # The add-ons' pods require a user other than root.
 KEDA_MANIFESTS = ("crd/bases", "rbac", "manager", "metrics-server", "service_account")
 KEDA_IMAGE = f"localhost/keda:{KEDA.version}"
 METRICS_SERVER_IMAGE = f"localhost/metrics-server:{METRICS_SERVER.version}"
-# The kubelet's certificate is the cluster's own, which every pod has the authority of.
+# The cluster's CA certificate, which every pod mounts. This CA also signs the kubelets'
+# certificates.
 CLUSTER_CA = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
 
 
 def network_policies(cluster: NodeCluster) -> None:
-    """Enforce NetworkPolicies on every running node, until it stops."""
+    """Start the NetworkPolicy controller on every running node. It runs until the node stops."""
     layout = cluster.layout
     for node in cluster.running_nodes():
         shutil.copy(programs.network_policies(), node.config / "network-policies")
@@ -62,7 +64,7 @@ def network_policies(cluster: NodeCluster) -> None:
 
 
 def keda(cluster: NodeCluster) -> None:
-    """Run KEDA's operator and metrics API, with its definitions and rights, its webhooks apart."""
+    """Install KEDA's operator, metrics API, CRDs and RBAC, but not its admission webhooks."""
     built = programs.keda()
     load(cluster, KEDA_IMAGE, {"keda": built / "operator", "keda-adapter": built / "adapter"})
     objects = [_with_image(each, KEDA_IMAGE) for each in manifests(KEDA, "config", KEDA_MANIFESTS)]
@@ -70,7 +72,7 @@ def keda(cluster: NodeCluster) -> None:
 
 
 def metrics_server(cluster: NodeCluster) -> None:
-    """Run metrics-server, from the chart in its module; it verifies the kubelets."""
+    """Install metrics-server from its own chart, set to verify the kubelets' certificates."""
     built = programs.metrics_server()
     load(cluster, METRICS_SERVER_IMAGE, {"metrics-server": built / "metrics-server"})
     repository, _, tag = METRICS_SERVER_IMAGE.rpartition(":")
@@ -88,7 +90,7 @@ def metrics_server(cluster: NodeCluster) -> None:
 
 @contextmanager
 def cert_manager(cluster: NodeCluster) -> Iterator[None]:
-    """Run the controllers that issue certificates, as a process beside the cluster."""
+    """Install cert-manager's CRDs, and run its issuing controllers as a process on this machine."""
     objects = manifests(CERT_MANAGER, "deploy", ["crds"])
     install(cluster, "cert-manager", objects)
     command: Words = [programs.cert_manager() / "proof", "--kubeconfig", cluster.kubeconfig]
@@ -101,7 +103,10 @@ def cert_manager(cluster: NodeCluster) -> Iterator[None]:
 
 
 def load(cluster: NodeCluster, reference: str, binaries: Mapping[str, Path]) -> None:
-    """Put an image into the cluster that holds static programs, by their names in it."""
+    """Build an image from static binaries, and load it into the cluster.
+
+    `binaries` maps each file name in the image to a local file. The first is the entrypoint.
+    """
     entries = [Entry(name, program.read_bytes()) for name, program in binaries.items()]
     config = {"Entrypoint": [f"/{entries[0].path}"], "User": USER}
     with tempfile.TemporaryDirectory() as folder:
@@ -113,7 +118,7 @@ def load(cluster: NodeCluster, reference: str, binaries: Mapping[str, Path]) -> 
 
 
 def manifests(module: GoModule, folder: str, parts: Sequence[str]) -> list[Object]:
-    """Read the objects in folders of a module, what is for kustomize left out."""
+    """Read the Kubernetes objects in some folders of a Go module, except kustomization.yaml."""
     files = [
         file
         for part in parts
@@ -129,7 +134,7 @@ def manifests(module: GoModule, folder: str, parts: Sequence[str]) -> list[Objec
 
 
 def install(cluster: NodeCluster, name: str, objects: Sequence[Object]) -> None:
-    """Install objects in the namespace `name`, as a release that Helm waits for."""
+    """Install objects as a Helm release in the namespace `name`, and wait until they are ready."""
     ensure_namespace(connect(cluster.kubeconfig, None), name)
     with tempfile.TemporaryDirectory() as folder:
         chart = Path(folder)

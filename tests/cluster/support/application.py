@@ -1,4 +1,4 @@
-"""The Application of docs/guides/chart/gitops.md, and somebody who commits its values."""
+"""Deploys the Argo CD Application of docs/guides/chart/gitops.md, and commits changes to it."""
 
 from __future__ import annotations
 
@@ -28,22 +28,26 @@ PAGE = read_page("guides/chart/gitops.md")
 
 @dataclass(frozen=True)
 class State:
-    """What Argo CD shows."""
+    """The Application's status, as Argo CD reports it."""
 
     sync: str
     health: str
     phase: str
-    """Of the last sync."""
+    """The phase of the last sync operation, such as Succeeded or Failed."""
     message: str
     is_current: bool
-    """Whether it has seen the newest commits."""
+    """Whether Argo CD has seen the newest commit of both repositories."""
 
     def __str__(self) -> str:
         return f"{self.sync}, {self.health}, sync {self.phase}"
 
 
 class Application:
-    """The release `demo`. The chart's repository has the tags `unguarded` and `current`."""
+    """The Application `demo`, with one Git repository for the chart and one for the values.
+
+    The chart's repository has two tags: `current` is this chart, and `unguarded` is a copy that
+    lets Argo CD install generated credentials.
+    """
 
     def __init__(self, argo: ReleaseClient, namespace: str, folder: Path) -> None:
         assert isinstance(argo.target.cluster, NodeCluster)
@@ -86,7 +90,7 @@ class Application:
         self._refresh()
 
     def wait_until(self, condition: Callable[[State], bool]) -> State:
-        """Wait until the state of the newest commits meets a condition, and return it."""
+        """Wait until Argo CD has seen the newest commits and its state meets `condition`."""
         states = []
 
         def is_met() -> bool:
@@ -109,14 +113,14 @@ class Application:
         return self.wait_until(lambda state: "Retrying" in state.message or state.phase == "Failed")
 
     def run_section(self, heading: str) -> None:
-        """Type the commands in a section of the page."""
+        """Run the commands in a section of the GitOps guide, with this test's namespaces."""
         text = section(PAGE, heading)
         text = text.replace("--namespace shop", f"--namespace {self.reader.target.namespace}")
         text = text.replace("--namespace argocd", f"--namespace {self._argo.target.namespace}")
         self.reader.run_page(text)
 
     def follow_section(self, heading: str) -> None:
-        """Type a section's commands, and commit its values."""
+        """Run a section's commands, and commit the values.yaml that the section writes."""
         self.run_section(heading)
         self.commit(yaml.safe_load((self.reader.folder / "values.yaml").read_text()))
 
@@ -126,7 +130,7 @@ class Application:
         return {secret["metadata"]["name"]: secret["data"] for secret in found["items"]}
 
     def _refresh(self) -> None:
-        """Do what a webhook does. Otherwise Argo CD looks for commits every three minutes."""
+        """Make Argo CD look for commits now, as a webhook would. It polls only every 3 minutes."""
         if self._tag:
             refresh = "argocd.argoproj.io/refresh=normal"
             self._argo.kubectl("annotate", "--overwrite", "application/demo", refresh)
@@ -149,7 +153,7 @@ class Application:
 
 @contextmanager
 def application(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[Application]:
-    """Provide an Argo CD and two repositories. Commit values, and then `apply`."""
+    """Provide an Application under a running Argo CD. Commit values before you call `apply`."""
     with argo_cd(cluster, namespace, folder / "argo-cd") as argo:
         app = Application(argo, namespace, folder)
         try:
@@ -163,7 +167,8 @@ def _chart_repository(folder: Path) -> Path:
     commit(folder)
     git(folder, "tag", "current")
 
-    # Without this check, Argo CD installs generated credentials, as in a sync without hooks.
+    # The tag `unguarded` disables the guard's check for generated credentials. Argo CD then
+    # installs them, as it does in a sync without hooks.
     guard = folder / "chart/templates/hooks/_guard.tpl"
     guard.write_text(guard.read_text().replace(".Release.IsInstall", "false"))
     commit(folder)

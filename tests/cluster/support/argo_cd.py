@@ -27,9 +27,9 @@ SERVER = "https://kubernetes.default.svc"
 
 @contextmanager
 def argo_cd(cluster: NodeCluster, namespace: str, folder: Path) -> Iterator[ReleaseClient]:
-    """Run an Argo CD that manages one namespace, and yield an operator of its own namespace.
+    """Run an Argo CD that manages `namespace`, and yield a client for Argo CD's own namespace.
 
-    Its logs are in `folder`.
+    Argo CD's logs are in `folder`.
     """
     client = ReleaseClient(create_target(cluster, f"{namespace}-argocd"))
     for objects in (_definitions(), _settings(namespace)):
@@ -97,7 +97,10 @@ def _running(cluster: NodeCluster, name: str, command: Words, folder: Path) -> I
 
 
 def _definitions() -> Iterator[dict[str, Any]]:
-    """The package has no CRDs. The controller parses these objects itself."""
+    """Yield minimal CRDs, because the Argo CD download has none.
+
+    They need no schema: the controller parses these objects itself.
+    """
     schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
     for kind in ("Application", "AppProject"):
         plural = f"{kind.lower()}s"

@@ -1,9 +1,9 @@
-# What ci/everything-on-values.yaml asks of a cluster, where that of the tests has another or none.
+# Overrides for the values of chart/ci/everything-on-values.yaml that the test cluster can't meet.
 clusterDomain: cluster.local
 broker:
   persistence:
-    storageClass: folders # another test has a class of the name
-  replicas: 1 # others prove what several do, and two cores have little time for them
+    storageClass: folders # another test uses the case's class name
+  replicas: 1 # saves CPU time; other tests cover several brokers
   podDisruptionBudget:
     maxUnavailable: 1
   image:
@@ -14,15 +14,15 @@ broker:
   extraInitContainers:
     - name: plugins
       image: registry.example.com/plugins:{{ .Chart.AppVersion }}
-      args: [--help] # stands for what copies plugins: it runs, and ends
+      args: [--help] # a stand-in that only has to start and exit
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities:
           drop:
             - ALL
-  terminationGracePeriodSeconds: 60 # a broker may take half of 300, times three, to be replaced
-  service: # nobody would ever give a load balancer its address
+  terminationGracePeriodSeconds: 60 # a broker may wait for half of this when it stops
+  service: # the test cluster has no load balancer
     type: NodePort
     loadBalancerClass: ""
     loadBalancerSourceRanges: []
@@ -33,7 +33,7 @@ producer:
   rate: 2
   autoscaling:
     minReplicas: 2
-    maxReplicas: 2 # their number is known, also where another test brings metrics-server
+    maxReplicas: 2 # fixes the count, even if another test installs metrics-server
   extraContainers:
     - name: tail
       image: ghcr.io/example/tail:1
@@ -54,7 +54,7 @@ consumer:
   podDisruptionBudget:
     minAvailable: 1
 networkPolicy:
-  dns: # as the names' server is known here
+  dns: # the labels of the test cluster's DNS server
     - namespaceSelector:
         matchLabels:
           kubernetes.io/metadata.name: kube-system

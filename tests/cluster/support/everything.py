@@ -1,4 +1,4 @@
-"""What the case everything-on asks of a cluster, laid out on that of the tests."""
+"""Creates the objects and images that chart/ci/everything-on-values.yaml expects in a cluster."""
 
 from __future__ import annotations
 
@@ -35,7 +35,8 @@ CASE = CHART / "ci/everything-on-values.yaml"
 OVERRIDES = Path(__file__).with_name("everything-on-here.yaml")
 BROKER_IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
 PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
-# Of kinds that their operators bring, the definitions are enough: nobody acts on the objects.
+# The custom resources that the case creates. Their CRDs are enough: no controller needs to act on
+# them.
 KINDS = {
     "monitoring.coreos.com": ("ServiceMonitor", "PodMonitor", "PrometheusRule"),
     "gateway.networking.k8s.io": ("HTTPRoute",),
@@ -51,7 +52,7 @@ SIZES = {"broker": 1, "reconciler": 1, "producer": 2, "consumer": 2}
 
 
 def set_up_case(cluster: NodeCluster, namespace: str) -> list[Path]:
-    """Give the cluster and a namespace what the case names; return its values files for here."""
+    """Create everything that the case refers to, and return the values files to install with."""
     prepare(cluster)
     prepare_namespace(cluster, namespace)
     digests = cluster.kubeconfig.with_name(f"digests-{namespace}.yaml")
@@ -60,7 +61,7 @@ def set_up_case(cluster: NodeCluster, namespace: str) -> list[Path]:
 
 
 def prepare(cluster: NodeCluster) -> None:
-    """Give the cluster the kinds, classes and nodes that the case names."""
+    """Create the CRDs, the PriorityClass, the StorageClass and the node labels of the case."""
     api = connect(cluster.kubeconfig, None)
     for group, kinds in KINDS.items():
         for kind in kinds:
@@ -72,7 +73,7 @@ def prepare(cluster: NodeCluster) -> None:
 
 
 def prepare_namespace(cluster: NodeCluster, namespace: str) -> None:
-    """Make a namespace that enforces `restricted`, with what the case takes as given in it."""
+    """Create a `restricted` namespace with the ConfigMap, ServiceAccount and Secret of the case."""
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, namespace)
     data = {"NO_PROXY": "localhost"}
@@ -84,7 +85,7 @@ def prepare_namespace(cluster: NodeCluster, namespace: str) -> None:
 
 
 def tag_images(cluster: NodeCluster) -> dict[str, Any]:
-    """Give the nodes' images the names that the case has; return the values of their digests."""
+    """Tag the nodes' images with the case's image names, and return values with their digests."""
     broker, worker = BROKER_IMAGE, worker_image_name(cluster)
     digests = {image: digest_of(cluster, image) for image in (broker, worker)}
     for source, name in (
@@ -105,7 +106,7 @@ def tag_images(cluster: NodeCluster) -> dict[str, Any]:
 
 
 def tag(cluster: NodeCluster, source: str, name: str) -> None:
-    """Give an image of the nodes another name as well."""
+    """Add the name `name` to the image `source` on every running node."""
     for node in cluster.running_nodes():
         run([*ctr(node), "images", "tag", "--force", source, name])
 
@@ -117,7 +118,7 @@ def digest_of(cluster: NodeCluster, image: str) -> str:
 
 
 def ensure(wanted: Any) -> None:
-    """Make an object unless it is there, or another process makes it at this moment."""
+    """Create an object, and ignore the conflict if it already exists."""
     try:
         wanted.create()
     except kr8s.ServerError as error:
@@ -131,7 +132,7 @@ def metadata(name: str, namespace: str) -> dict[str, str]:
 
 
 def storage_class(name: str) -> dict[str, Any]:
-    """Return a class of the volumes that the nodes have."""
+    """Return a StorageClass that uses the test cluster's volume provisioner."""
     return {
         "metadata": {"name": name},
         "provisioner": PROVISIONER,

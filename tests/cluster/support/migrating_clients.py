@@ -1,6 +1,6 @@
-"""The clients of a broker that is migrated. They run in a pod, and know nothing of this chart.
+"""Plain pika clients for test_migrating.py. They run in a pod, and know nothing of this chart.
 
-The arguments are a function's name and its arguments in JSON. The result is printed as JSON.
+The script takes a function's name and a JSON list of its arguments, and prints the result as JSON.
 """
 
 from __future__ import annotations
@@ -21,28 +21,30 @@ from pika.exceptions import AMQPError
 
 OLD, HEADLESS, NEW = "old-rabbitmq", "old-rabbitmq-headless", "new-rabbitmq-workers-broker"
 LIVE, IDLE, RETRY = "orders", "invoices", "orders.retry"
-# Long enough that the retries still wait when the producers have switched, also on a busy machine.
+# How long a retry waits. The retries must still be waiting after the producers have switched to the
+# new broker, even on a busy machine.
 RETRY_SECONDS = 270
 ARGUMENTS: dict[str, dict[str, Any]] = {
     LIVE: {"x-dead-letter-exchange": "retry", "x-dead-letter-routing-key": "order.placed"},
     IDLE: {},
     RETRY: {"x-dead-letter-exchange": "shop", "x-message-ttl": RETRY_SECONDS * 1000},
 }
-# Each queue's exchange and routing key. A retry finds its way back only by that key.
+# Each queue's exchange and routing key. An expired retry keeps its key, which routes it back to the
+# live queue.
 ROUTES = {
     LIVE: ("shop", "order.placed"),
     IDLE: ("shop", "invoice.sent"),
     RETRY: ("retry", "order.placed"),
 }
 PASSWORD = "s3/c#r?e@t%"
-SIGNALS = Path("/dev/shm")  # noqa: S108 - the pod's own
+SIGNALS = Path("/dev/shm")  # noqa: S108 - private to the pod
 Arrival = tuple[int, str]
 """A message's number, and its origin: a queue's backlog, or a connection of the producer."""
 
 
 @contextmanager
 def connected(host: str, queue: str) -> Iterator[Any]:
-    """Give a channel, and declare the queue as most clients do: without a type."""
+    """Yield a channel, after declaring the queue as most clients do: without a type."""
     parameters = pika.ConnectionParameters(
         host, credentials=pika.PlainCredentials("user", PASSWORD)
     )
@@ -100,7 +102,10 @@ def traffic(first: int) -> tuple[int, list[Arrival]]:
 
 
 def produce(number: int) -> int:
-    """Publish under the old name all along, and repeat what wasn't confirmed."""
+    """Publish to the old broker's host name until the signal "stop". Return the next number.
+
+    After a lost connection, reconnect and send the unconfirmed message again.
+    """
     again, connection = False, 0
     while True:
         with suppress(AMQPError), connected(OLD, LIVE) as channel:

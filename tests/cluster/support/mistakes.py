@@ -1,4 +1,4 @@
-"""The mistakes of docs/operations/upgrade.md, and somebody who makes and repairs them."""
+"""The mistakes in the table of docs/operations/upgrade.md, and a client that makes them."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from devcluster.release.helm import Target
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import GENTLE_RATE, worker_image_values
 
-# Where Helm must wait in vain, it needn't wait for minutes.
+# Shortens the wait in upgrades that are expected to time out.
 GIVE_UP_SOON = "reconciler.timeoutSeconds=45"
 TRAFFIC = f"audit=true,producer.rate={GENTLE_RATE}"
 
 
 @dataclass(frozen=True)
 class Mistake:
-    """Wrong values, as for --set, and a part of what Helm prints about them."""
+    """Wrong values in --set syntax, and a text that Helm's error must contain."""
 
     sets: str
     message: str
@@ -49,7 +49,7 @@ MISTAKES = {
 
 
 class Maintainer(ReleaseClient):
-    """Changes one release. Every command has all of its values, as from files in a repository."""
+    """Upgrades a release without --reuse-values, as if its values were files in a repository."""
 
     def apply(self, sets: str, *options: str, code: int = 0) -> str:
         """Install or upgrade the release with traffic, and return Helm's output."""
@@ -58,7 +58,7 @@ class Maintainer(ReleaseClient):
         return self.helm("upgrade", CHART, *words, code=code)
 
     def make_and_fix_mistake(self, sets: str, mistake: Mistake) -> None:
-        """Upgrade with a mistake and then without, and check how many brokers it stopped."""
+        """Upgrade with a mistake, check the error and the stopped brokers, then upgrade without."""
         before = self.broker_pods()
         output = self.apply(f"{sets},{mistake.sets}", code=1)
         print(output)
@@ -69,7 +69,7 @@ class Maintainer(ReleaseClient):
         self.apply(sets, *WAIT_OPTIONS)
 
     def run_advised_commands(self, output: str, verb: str) -> None:
-        """Run the kubectl commands in a message that have a verb, as they are printed."""
+        """Run each kubectl command that `output` quotes and that contains `verb`."""
         commands = [words for words in re.findall(r"`kubectl ([^`]+)`", output) if verb in words]
         assert commands, output
         for words in commands:
@@ -77,7 +77,7 @@ class Maintainer(ReleaseClient):
 
 
 def installed(target: Target, sets: str) -> Maintainer:
-    """Return the maintainer of a release that works."""
+    """Install a healthy release, and return its Maintainer."""
     maintainer = Maintainer(target)
     maintainer.apply(sets, *WAIT_OPTIONS)
     return maintainer

@@ -1,6 +1,7 @@
-"""Follows the workers' logs in the nodes' files.
+"""Follows the workers' logs by reading the log files on the nodes.
 
-Logs that come through the kubelet cost it CPU for each line, and end when its node is cut off.
+Streaming logs through the kubelet would cost CPU time for each line, and would stop when a test
+cuts the node off.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from devcluster.release.logs import Line
 POLL_SECONDS = 0.2
 
 Emit = Callable[[float, Line], None]
-"""Takes the Unix time of a line, and the line."""
+"""A callback that gets each log line, after the Unix time at which it was written."""
 
 
 def log_files(layout: ClusterLayout, namespace: str, containers: Sequence[str]) -> Iterator[Path]:
@@ -50,7 +51,7 @@ class LogFile:
         for record in records:
             stamp, _stream, tag, text = record.decode(errors="replace").split(" ", 3)
             self.parts += text
-            if tag == "F":  # "P" is a part of a long line.
+            if tag == "F":  # "F" ends a line, and "P" marks an earlier part of a long one.
                 yield datetime.fromisoformat(stamp).timestamp(), self.parts
                 self.parts = ""
 
@@ -59,9 +60,9 @@ class LogFile:
 def following(
     layout: ClusterLayout, namespace: str, containers: Sequence[str], emit: Emit
 ) -> Iterator[None]:
-    """Emit each line of the containers that match one of the patterns, while the block runs."""
+    """While the block runs, emit each log line of the containers whose names match a pattern."""
     began, stop = time.time(), threading.Event()
-    logs: dict[int, LogFile] = {}  # by inode, because the kubelet rotates them
+    logs: dict[int, LogFile] = {}  # Keyed by inode, because the kubelet rotates log files.
 
     def open_new(*, whole: bool) -> None:
         for path in log_files(layout, namespace, containers):

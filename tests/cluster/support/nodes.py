@@ -1,4 +1,4 @@
-"""Three nodes with the chart's images."""
+"""Starts a test cluster of three nodes, and loads the chart's images into it."""
 
 from __future__ import annotations
 
@@ -28,7 +28,11 @@ def select_cluster(name: str) -> Iterator[ClusterLayout]:
 
 
 def start_nodes() -> NodeCluster:
-    """Start the selected cluster's stopped nodes. Write values that let several releases fit."""
+    """Start the selected cluster's nodes unless they run, and load the chart's images.
+
+    Also write the file of `worker_image_values`. It lowers the broker's CPU request, so that
+    several releases fit on the nodes.
+    """
     engine, progress = NodeEngine(nodes=3), Progress()
     worker = build_worker_image(progress)
     others = engine.stand_in_images(image_references(render(Chart.load(CHART), {})), progress)
@@ -44,7 +48,7 @@ def start_nodes() -> NodeCluster:
 def private_cluster(name: str) -> Iterator[NodeCluster]:
     """Provide a new cluster that nobody else uses, and remove it afterwards."""
     with select_cluster(name):
-        NodeEngine().stop()  # A killed run leaves it behind.
+        NodeEngine().stop()  # Remove any cluster that a killed run left behind.
         try:
             yield start_nodes()
         finally:

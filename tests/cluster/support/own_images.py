@@ -1,4 +1,4 @@
-"""The two images of docs/getting-started/own-images.md: a Go program, and no shell."""
+"""Builds the two images of docs/getting-started/own-images.md: a Go program without a shell."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ FULLNAME = "own-rabbitmq-workers"
 
 
 def build_image(name: str, command: str) -> None:
-    """Build an image that runs the Go client. Like most images, it asks for root."""
+    """Build an image that runs the Go client. Like most images, it runs as root by default."""
     builder = "buildah" if docker.unavailable_reason() else "docker"  # as `make load` chooses
     if builder == "buildah":
         install_missing("buildah")

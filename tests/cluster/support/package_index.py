@@ -25,9 +25,10 @@ UNPACK = "import sys, tarfile; tarfile.open(fileobj=sys.stdin.buffer, mode='r|')
 
 
 def package_index(cluster: NodeCluster, *requirements: str) -> str:
-    """Return the URL for workerDefaults.packageIndex.url, and start the index unless it runs.
+    """Start the index unless it is running, and return its URL for workerDefaults.packageIndex.
 
-    It serves what `workers` needs, and from now on `requirements` with their dependencies.
+    The index always has the dependencies of `workers`. Each call adds `requirements` and their
+    dependencies.
     """
     folder = index_folder(PYTHON_VERSION, *requirements)
     with locked(cluster.kubeconfig.with_name(f"{NAME}.lock")), tempfile.TemporaryFile() as packed:

@@ -1,4 +1,4 @@
-"""Pods that are no part of a release, to see from where and what of it can be reached."""
+"""Pods outside any release, from which tests check which of a release's ports are reachable."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ RESTRICTED = {
     "runAsNonRoot": True,
     "seccompProfile": {"type": "RuntimeDefault"},
 }
-"""What a container says so that PodSecurity `restricted` admits it, in a pod of NON_ROOT_USER."""
+"""A container's securityContext that, with NON_ROOT_USER on the pod, meets `restricted`."""
 NON_ROOT_USER = {"securityContext": {"runAsUser": 10001}}
 
 
 def start_probe_pod(cluster: NodeCluster, namespace: str, name: str) -> Pod:
-    """Start a pod with Python in a namespace, made if it is not there, and wait for it."""
+    """Start a Python pod that serves HTTP on port 8000. Create the namespace if needed."""
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, namespace)
     container = {
@@ -51,7 +51,7 @@ def start_probe_pod(cluster: NodeCluster, namespace: str, name: str) -> Pod:
 
 
 def reachable(pod: Pod, *addresses: str) -> set[str]:
-    """Return those of the addresses, HOST:PORT each, that a pod with Python can connect to."""
+    """Return the addresses (HOST:PORT) that a pod can connect to. The pod needs Python."""
     done = pod.exec(
         ["python", "-c", PRINT_REACHABLE, *addresses], container=pod.spec.containers[0].name
     )

@@ -1,4 +1,4 @@
-"""Somebody who types at a cluster what a page says."""
+"""Runs the commands of a documentation page against a cluster."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ FULLNAME = f"{RELEASE}-rabbitmq-workers"
 
 @dataclass(frozen=True)
 class Reader:
-    """A reader in `folder`, whose kubectl and Helm are set to the namespace of `target`."""
+    """Acts as a reader of the docs: runs commands in `folder`, in the namespace of `target`."""
 
     folder: Path
     target: Target
@@ -34,11 +34,14 @@ class Reader:
 
     @property
     def watch(self) -> Watch:
-        """What there is to see of the release."""
+        """A view of the release's pods."""
         return Watch(self.target)
 
     def run_page(self, page: str, code: int = 0, **environment: str) -> Sequence[Outcome]:
-        """Do what a page says; every command has to end with `code` and print what is shown."""
+        """Write a page's files and run its commands.
+
+        Each command must exit with `code`, and print the lines that the page shows for it.
+        """
         programs = (self.helm.path().parent, KUBECTL.path().parent, JQ.path().parent)
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("KUBECONFIG", str(self.folder / "kubeconfig"))
@@ -52,15 +55,15 @@ class Reader:
         return outcomes
 
     def run(self, command: str, code: int = 0) -> str:
-        """Type one command, and return what it printed."""
+        """Run one shell command, check its exit code, and return its output."""
         (outcome,) = self.run_page(f"```console\n$ {command}\n```\n", code)
         return outcome.printed
 
 
 def reader(cluster: NodeCluster, namespace: str, folder: Path) -> Reader:
-    """Give a reader a namespace that enforces `restricted`, and a folder with a chart in it.
+    """Create a namespace that enforces `restricted`, and return a Reader for it.
 
-    It is this repository's unless there is one.
+    `folder` gets a kubeconfig, and a link to this repository's chart unless it has a chart/.
     """
     ensure_namespace(connect(cluster.kubeconfig, None), namespace)
     if not (folder / "chart").exists():

@@ -1,4 +1,4 @@
-"""Somebody with Helm and kubectl."""
+"""Runs Helm and kubectl against one release in the test cluster."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ WAIT_OPTIONS = ("--wait", "--timeout=15m")
 
 @dataclass(frozen=True)
 class ReleaseClient:
-    """Runs Helm and kubectl on one release."""
+    """A client for the release `target`. `tool` selects the Helm version."""
 
     target: Target
     tool: Program = HELM4
@@ -66,8 +66,8 @@ class ReleaseClient:
     def delete_pods(self, *words: str) -> None:
         """Run `kubectl delete pods` with these arguments, and wait until those pods are gone.
 
-        kubectl's own wait can mistake a broker's next pod, which has the same name, for the old
-        one. It then waits for a week.
+        We don't use kubectl's own wait. A broker's replacement pod has the same name, so kubectl
+        can mistake it for the deleted pod and wait for a week.
         """
         watch = Watch(self.target)
         pods = watch.pods()

@@ -1,4 +1,4 @@
-"""Releases on the cluster of the tests, made by the real Helm CLI."""
+"""Helpers to install, inspect and remove releases in the test cluster, with the real Helm CLI."""
 
 from __future__ import annotations
 
@@ -26,14 +26,16 @@ from devcluster.release.watch import Watch, connect, container_statuses
 from tests.cluster.support.node_logs import following
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
 
-# Far more than anything takes, also where other tests share the processors.
+# The limit for each wait. It is generous, because other tests share the CPUs.
 TIMEOUT_SECONDS = 300
-# Messages a second. Each costs a disk write on every broker, and a log line.
+# A low producer rate, in messages per second. Each message costs a disk write on every broker, and
+# a log line.
 GENTLE_RATE = 2
-# kr8s ignores 0, and the pod would get its whole grace period.
+# The grace period for deleting a pod at once. kr8s ignores 0, and the pod would get its whole grace
+# period.
 SHORTEST_GRACE_SECONDS = 1
 BROKERS = "app.kubernetes.io/component=broker"
-# What RabbitMQ's tools exit with when their node is out of reach, or slower than they wait.
+# The exit codes of RabbitMQ's CLI tools when the node is unreachable (69) or times out (75).
 UNREACHABLE_CODES = {69, 75}
 
 Audit = Callable[[Target], AbstractContextManager[Ledger]]
@@ -50,12 +52,12 @@ def helm(tool: Program, cluster: Cluster, namespace: str, *words: str | Path) ->
 
 
 def worker_image_values(cluster: Cluster) -> Path:
-    """Return the values file that names the worker image which the cluster has."""
+    """Return the values file that selects the worker image loaded into this cluster."""
     return cluster.kubeconfig.with_name("image-values.yaml")
 
 
 def worker_image_name(cluster: Cluster) -> str:
-    """Return the name under which the nodes have the worker image."""
+    """Return the full name of the worker image that is loaded into this cluster."""
     image = yaml.safe_load(worker_image_values(cluster).read_text())["workerDefaults"]["image"]
     return f"{image['registry']}/{image['repository']}:{image['tag']}"
 
@@ -66,14 +68,15 @@ def count_ready_pods(watch: Watch) -> Counter[str]:
 
 
 def wait_for(condition: Callable[[], bool]) -> None:
-    """Wait until a condition holds; fail when it does not for a long time."""
+    """Poll until `condition` is true, or fail after TIMEOUT_SECONDS."""
     end = time.monotonic() + TIMEOUT_SECONDS
     while True:
         begun = time.monotonic()
         if condition():
             return
         assert time.monotonic() < end, f"not within {TIMEOUT_SECONDS} s"
-        # A look by rabbitmqctl takes seconds of the processor, which what is awaited needs.
+        # Sleep twice as long as the check took. A check with rabbitmqctl takes seconds of CPU time,
+        # and would otherwise slow down the pods that we are waiting for.
         time.sleep(max(1.0, 2 * (time.monotonic() - begun)))
 
 
@@ -86,7 +89,7 @@ def certificate(target: Target, secret: str) -> str:
 
 @contextmanager
 def auditing_on_nodes(target: Target) -> Iterator[Ledger]:
-    """Keep a ledger of a namespace's messages, from the log files on the nodes."""
+    """Yield a Ledger that counts confirmed and handled messages from the nodes' log files."""
     assert isinstance(target.cluster, NodeCluster)
     ledger = Ledger()
     layout = target.cluster.layout
@@ -125,30 +128,30 @@ def kill_pod(target: Target, pod: Mapping[str, Any]) -> None:
 
 
 def create_target(cluster: Cluster, namespace: str) -> Target:
-    """Make a namespace that enforces `restricted`, and name the release in it like it."""
+    """Create a namespace that enforces `restricted`, and return a Target of the same name in it."""
     ensure_namespace(connect(cluster.kubeconfig, None), namespace)
     return Target(cluster, namespace, namespace)
 
 
 def delete_namespace(target: Target) -> None:
-    """Take a release away with its namespace, at once: others need its share of the machine."""
+    """Delete a release's namespace and kill its pods, to free CPU and memory for other tests."""
     api = connect(target.cluster.kubeconfig, None)
     namespace = Namespace(target.namespace, api=api)
-    namespace.delete()  # from now on no pod can follow another
+    namespace.delete()  # Do this first, so that the deleted pods aren't replaced.
     for pod in Pod.list(namespace=target.namespace, api=api):
         with suppress(kr8s.NotFoundError):
             pod.delete(grace_period=SHORTEST_GRACE_SECONDS)
 
 
 def rabbitmqctl(watch: Watch, *words: str) -> str:
-    """Run rabbitmqctl in the newest broker pod and return what it printed, also when it refuses."""
+    """Run rabbitmqctl in the newest broker pod, and return its output even if it fails."""
     return ask_broker(watch, watch.pods(BROKERS)[-1], "rabbitmqctl", "--quiet", *words)
 
 
 def ask_broker(watch: Watch, broker: Mapping[str, Any], *command: str) -> str:
-    """Run one of RabbitMQ's tools in a broker's pod and return what it printed.
+    """Run one of RabbitMQ's CLI tools in a broker's pod, and return its output.
 
-    The tools give up on a busy node after some seconds. A user would ask again, and so does this.
+    The tools time out after a few seconds on a busy node, so retry until the node answers.
     """
     pod, answers = Pod(dict(broker), api=watch.api), []
 

@@ -1,4 +1,4 @@
-"""A password of the workers that changes while messages flow."""
+"""Changes the workers' password while messages flow."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ from tests.cluster.support.releases import loses_nothing, rabbitmqctl, wait_for
 
 
 def rotate_password_without_loss(target: Target, change: Any, password: str) -> None:
-    """Change the workers' password, have every worker log in anew, and hold the books."""
+    """Call `change` to set the workers' new password, and then force them to log in again.
+
+    Check that no message is lost, and that no worker is restarted.
+    """
     watch = Watch(target)
     before = _worker_pods(watch)
     with loses_nothing(target):
@@ -22,6 +25,6 @@ def rotate_password_without_loss(target: Target, change: Any, password: str) -> 
 
 
 def _worker_pods(watch: Watch) -> list[tuple[str, int]]:
-    """Return the names of the workers' pods, with how often each was restarted."""
+    """Return the name and the restart count of each worker pod."""
     found = [pod for pod in watch.statuses() if pod.component in ("producer", "consumer")]
     return sorted((pod.name, pod.restarts) for pod in found)

@@ -1,4 +1,4 @@
-"""What the test and the drill of docs/guides/chart/shared-broker.md share."""
+"""Helpers for the test and the drill that follow docs/guides/chart/shared-broker.md."""
 
 from __future__ import annotations
 

@@ -26,7 +26,7 @@ def connect(host: str = "") -> pika.BlockingConnection:
 
 def publish() -> None:
     """Publish 1, 2, 3 and so on, and print each number once it is confirmed."""
-    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))  # As process 1 it would ignore that.
+    signal.signal(signal.SIGTERM, lambda *_: os._exit(0))  # PID 1 ignores it by default.
     number = 1
     while True:
         with suppress(AMQPError, OSError), connect() as connection:

@@ -26,7 +26,7 @@ TIMEOUT = 0.5
 
 
 def silent(_peer: Conversation) -> None:
-    """Answer nothing at all."""
+    """Accept the connection, but never answer."""
 
 
 def begun(peer: Conversation) -> None:
@@ -35,18 +35,18 @@ def begun(peer: Conversation) -> None:
 
 
 def logged_in(peer: Conversation) -> None:
-    """Open no channel."""
+    """Complete the login, but never open the channel."""
     peer.greet()
 
 
 def without_queue(peer: Conversation) -> None:
-    """Say nothing of the queue."""
+    """Open the channel, but never answer the check for the queue."""
     peer.greet()
     peer.open_channel()
 
 
 def stopping(script: Script) -> Script:
-    """Return a script that says nothing after another one."""
+    """Return a script that runs `script`, and then keeps the connection open in silence."""
 
     def stay_there(peer: Conversation) -> None:
         script(peer)
@@ -57,9 +57,10 @@ def stopping(script: Script) -> Script:
 
 @pytest.fixture
 def refuser() -> Iterator[str]:
-    """Give the URL of a proxy without a broker: it takes each connection and resets it at once.
+    """Provide a URL at which each connection is reset at once, as by a proxy with no backend.
 
-    A FaultProxy to nobody takes a moment to, in which pika has looked at its socket already.
+    A FaultProxy without a backend is too slow for this: pika has checked its socket before the
+    reset.
     """
 
     def reset_each() -> None:
@@ -116,7 +117,7 @@ def test_connect_times_out_over_tls(timers: list[float]) -> None:
 
 def test_connect_fails_within_timeout_when_host_drops_packets(timers: list[float]) -> None:
     with socket.create_server(("127.0.0.1", 0), backlog=0) as full, socket.socket() as first:
-        # Linux drops what comes to a full queue of connections, as a firewall would.
+        # Linux drops new connections when the listen backlog is full, as a firewall would.
         address = full.getsockname()
         first.connect(address)
         failure = session(f"amqp://guest:guest@127.0.0.1:{address[1]}", TIMEOUT)

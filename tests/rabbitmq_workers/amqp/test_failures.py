@@ -12,9 +12,9 @@ LOGIN = repr(exceptions.ConnectionClosedByBroker(403, "ACCESS_REFUSED - Login wa
 VHOST = repr(exceptions.ConnectionClosedByBroker(530, "NOT_ALLOWED - vhost shop not found"))
 SHUT_DOWN = repr(exceptions.ConnectionClosedByBroker(320, "CONNECTION_FORCED - shutdown"))
 WEB_SERVER = exceptions.FrameTooLargeError(1345270062, 8184)
-"""What pika makes of "HTTP/1.1": a frame of more than a gibibyte."""
+"""The error when pika parses "HTTP/1.1" as a frame header: a frame of over a gibibyte."""
 LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
-"""What pika wraps as a probable refusal: only the first two are one."""
+"""The text of a lost connection, which pika can wrap as a "probable" login refusal."""
 
 
 @pytest.mark.parametrize(

@@ -32,17 +32,17 @@ from tests.rabbitmq_workers.conftest import WorkerHarness, consumer_of
 pytestmark = pytest.mark.needs("broker")
 
 WARM_UP = 100
-"""Sessions after which the process is as big as it gets."""
+"""The number of sessions after which the process's memory has stopped growing."""
 SESSIONS = 200
 MAY_GROW = 16 * 1024
-"""Bytes, for all sessions after these."""
+"""The allowed memory growth in bytes, over all sessions after the warm-up."""
 
 
 class FlakyRole(Role):
-    """A role that loses each of its connections as soon as it works, in one way or another.
+    """Wraps a role, and ends each of its sessions as soon as it begins.
 
-    It finishes in the last of its `sessions`. `after` is called with the number of those so far
-    whenever one has ended.
+    The worker and the broker take turns at ending a session, and session number `sessions` closes
+    normally. After each session, `after` is called with the number of sessions so far.
     """
 
     def __init__(self, role: Role, sessions: int, after: Callable[[int], None]) -> None:
@@ -77,7 +77,7 @@ class FlakyRole(Role):
 
 
 def nothing(_message: Message) -> None:
-    """Handle at once."""
+    """Do nothing with the message."""
 
 
 def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, ConsumerMetrics]:
@@ -95,7 +95,7 @@ def producer(connection: ConnectionSettings, queue: str) -> tuple[Role, Producer
 
 
 class Footprint:
-    """What the process holds after WARM_UP and at the end: traced bytes, open files, threads."""
+    """Records traced memory, open files and threads, after the warm-up and at the end."""
 
     def __init__(self, last: int) -> None:
         self.taken: dict[int, tuple[int, int, int]] = {}
@@ -111,7 +111,7 @@ class Footprint:
 
 @pytest.fixture
 def silence() -> Iterator[None]:
-    """Log nothing: pytest keeps every record, and that would be taken for a leak."""
+    """Disable logging, because pytest keeps every record, which would look like a leak."""
     logging.disable(logging.CRITICAL)
     yield
     logging.disable(logging.NOTSET)
@@ -145,5 +145,5 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     assert flaky.sessions == SESSIONS
     (before, *things), (after, *things_after) = footprint.taken.values()
     assert after - before < MAY_GROW
-    # Fewer where a thread of an earlier test has ended meanwhile.
+    # The counts may drop, if a thread of an earlier test has ended in the meantime.
     assert all(now <= then for now, then in zip(things_after, things, strict=True))

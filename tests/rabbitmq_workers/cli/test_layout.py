@@ -40,7 +40,7 @@ LAYOUTS = {
 
 @pytest.fixture
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Make a folder with a pyproject.toml the current one."""
+    """Create a folder with a pyproject.toml, and change into it."""
     write(tmp_path / "root", {"pyproject.toml": PYPROJECT})
     monkeypatch.chdir(tmp_path / "root")
     return tmp_path / "root"

@@ -15,11 +15,11 @@ from rabbitmq_workers.message import Message
 from tests.rabbitmq_workers.conftest import WorkerHarness
 
 TAGS = (1, 2, 4, 5)
-"""pika has rejected 3 by itself, as it could not read it."""
+"""The delivery tags. 3 is missing, as when pika itself rejects a message that it can't decode."""
 
 
 class Channel:
-    """What a broker holds of the deliveries TAGS, while their handlers end."""
+    """A model of the broker's unacknowledged deliveries, to compare with OpenTags."""
 
     def __init__(self) -> None:
         self.tags = OpenTags()
@@ -29,7 +29,7 @@ class Channel:
             self.tags.add(tag)
 
     def end(self, tag: int, handled: bool) -> None:
-        """End a handler, which took its message or made the worker reject it."""
+        """Finish the handler of a delivery. Unless `handled`, the worker rejects the message."""
         self.running.remove(tag)
         if handled:
             self.tags.handle(tag)
@@ -39,7 +39,7 @@ class Channel:
         assert self.tags.handled == len(self.unacked) - len(self.running)
 
     def acknowledge(self) -> None:
-        """Acknowledge: then only what handlers have in hand is open."""
+        """Send the pending acks, and check that only running handlers' deliveries stay unacked."""
         through, beyond = self.tags.take()
         if through is not None:
             assert through in self.unacked, "406 PRECONDITION_FAILED - unknown delivery tag"

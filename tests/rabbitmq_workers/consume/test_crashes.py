@@ -98,7 +98,7 @@ def test_suspects_that_reach_a_busy_worker_run_alone_and_then_it_widens_again(
         for _ in range(POISON_DELIVERY_COUNT - 1):
             for method in take_all():
                 channel.basic_reject(method.delivery_tag)
-        take_all()  # Closing the channel counts once more.
+        take_all()  # Closing the channel raises each delivery count once more.
 
         worker = harness.start("run", handler="scripted:handle", concurrency=4)
         harness.publish(b"slow 0.5 busy")
@@ -160,7 +160,7 @@ def test_one_large_message_does_not_slow_the_worker_for_good(shop: AppHarness) -
 def test_consumer_that_widens_its_prefetch_cancels_the_old_subscription_before_any_ack(
     harness: WorkerHarness, settings: dict[str, int]
 ) -> None:
-    """Otherwise the broker delivers to it again, and the cancel requeues that message."""
+    """After an ack, the old subscription would get a message, which the cancel would requeue."""
     harness.publish(b"first")
     with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
         proxy.from_broker.bytes_per_second = 2000  # The handler ends before the next reply.

@@ -83,7 +83,7 @@ def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) ->
 
 def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:
     harness.produce(100)
-    # One that is done at once may leave nothing to the other.
+    # The handler sleeps briefly. Otherwise one process could take all the messages.
     consumer = harness.start(
         "run", 0.01, handler="trial:say_where", pool="processes", concurrency=2, count=100
     )
@@ -95,7 +95,8 @@ def test_failed_message_returns_unchanged_from_delay_queue(
     harness: WorkerHarness,
 ) -> None:
     harness.declare_delay_queues()
-    # Another user has signed it, and had a copy sent to a second queue.
+    # The message has the `user_id` of another user than the worker's, and a CC header that routes a
+    # copy to a second queue.
     given = {"price": 19.99, "CC": [harness.dead]}
     with harness.broker.channel() as channel:
         properties = BasicProperties(message_id="a-1", user_id="guest", headers=given)
@@ -114,19 +115,19 @@ def test_failed_message_returns_unchanged_from_delay_queue(
 
 
 def is_running(process: int) -> bool:
-    """Tell whether a process has not ended; nobody may ask for the end of an orphan."""
+    """Return whether a process is running. A zombie isn't: an orphan may never be reaped."""
     with suppress(OSError):
         return "(zombie)" not in Path(f"/proc/{process}/status").read_text()
     return False
 
 
 def end_by_term(consumer: WorkerProcess) -> None:
-    """Ask it to end, for which it has no time."""
+    """Send SIGTERM, and expect the exit code for a shutdown that timed out."""
     assert consumer.stop() == 4
 
 
 def end_by_kill(consumer: WorkerProcess) -> None:
-    """Give it no chance."""
+    """Send SIGKILL, and wait until the worker is gone."""
     consumer.signal(signal.SIGKILL)
     consumer.exit_code()
 
@@ -216,8 +217,8 @@ def test_a_connection_lost_on_the_way_to_the_delay_queue_loses_no_message(
     consumer.wait_for("connected")
 
     def lost(times: int) -> bool:
-        # RabbitMQ may not know yet of a connection that was just opened. Each that is lost counts
-        # as a failed delivery, of which a message may have DELIVERY_LIMIT.
+        # Repeat the disconnect, because RabbitMQ may not list a new connection yet. But don't close
+        # more connections than needed: each counts towards the message's DELIVERY_LIMIT.
         if len(consumer.find("disconnected")) < times:
             harness.broker.disconnect()
         return connected(consumer, times + 1)

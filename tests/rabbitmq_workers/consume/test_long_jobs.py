@@ -34,7 +34,7 @@ def test_quick_jobs_do_not_wait_behind_long_ones(
 ) -> None:
     source = REPORTS.format(options=options)
     busy = shop.run(source)
-    shop.first.publish(b"first")  # A worker's first message comes on top of its prefetch.
+    shop.first.publish(b"first")  # A worker's first message doesn't count towards its prefetch.
     busy.wait_for("first")
 
     shop.first.publish(*[b"long"] * long_jobs)

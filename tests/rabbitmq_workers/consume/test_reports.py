@@ -1,4 +1,4 @@
-"""Which line a failure names."""
+"""Which source line a failure report points to."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ INSTALLED = "/venv/lib/python3.11/site-packages"
 
 
 def caller(module: str, file: str, callee: Any) -> Any:
-    """Return a function of that module and file, whose second line calls `callee`."""
+    """Return a function that appears to be defined in `module` and `file`, and calls `callee`."""
     names = {"__name__": module, "callee": callee}
     exec(compile("def call():\n    callee()", file, "exec"), names)  # noqa: S102
     return names["call"]

@@ -43,7 +43,7 @@ FAIL_ONCE = ("flaky", "later")
 DELIVERY_LIMIT = 5
 CRASHES_UNTIL_ISOLATED = 4
 MAX_COSTLY = 2
-"""Crashing, hanging and long messages in a sequence. Each takes seconds."""
+"""The most crashing, hanging or long messages in one sequence, because each takes seconds."""
 
 
 def has_started_long_job(worker: WorkerProcess) -> bool:
@@ -66,7 +66,7 @@ class ConsumerMachine(RuleBasedStateMachine):
 
         self.due_at: dict[str, float] = {}
         self.dead: dict[str, bool] = {}
-        """Whether it was the broker's delivery limit that made each dead letter."""
+        """For each dead letter, whether the broker's delivery limit caused it."""
         self.interruptions = 0
         self.costly = 0
         self.has_alarm = False
@@ -152,7 +152,7 @@ class ConsumerMachine(RuleBasedStateMachine):
     @precondition(lambda self: not self.has_alarm and self.costly < MAX_COSTLY)
     @rule(seconds=st.sampled_from([1.7, 30]))
     def roll_out_during_long_job(self, seconds: float) -> None:
-        """The shorter job ends just after its message was given back."""
+        """Replace the worker during a job. A 1.7 s job ends just after it was handed back."""
         self.costly += 1
         assert self.stop(signal.SIGTERM) in (0, -signal.SIGKILL)
         self.harness.publish(self.name("long"))
@@ -167,14 +167,14 @@ class ConsumerMachine(RuleBasedStateMachine):
     @precondition(lambda self: not self.has_alarm)
     @rule()
     def publish_retry_that_is_never_due(self) -> None:
-        """It is not in the model, so it must neither run nor hold up the others."""
+        """Publish a retry that is due tomorrow. It must neither run nor delay other messages."""
         headers = {"x-retries": 1, "x-due-at": int(time.time() + 86_400) * 1000}
         self.harness.publish(b"good never", properties=BasicProperties(headers=headers))
 
     @precondition(lambda self: not self.had_alarm)
     @rule()
     def raise_alarm(self) -> None:
-        # These fail during the alarm, however long it takes to raise it.
+        # Stagger the delays, so that a message fails during the alarm even if raising it is slow.
         for delay in (1.0, 2.0, 3.0):
             self.publish_delayed("flaky", delay)
         self.has_alarm = self.had_alarm = True

@@ -11,7 +11,7 @@ from tests.rabbitmq_workers.conftest import WorkerHarness
 
 
 def declare(harness: WorkerHarness, **arguments: Any) -> None:
-    """Make the queue anew, without a dead-letter exchange."""
+    """Declare the queue again, without a dead-letter exchange."""
     harness.broker.delete(harness.queue)
     harness.broker.declare(harness.queue, **arguments)
 

@@ -74,7 +74,7 @@ def _send_to_the_broker(shop: AppHarness, monkeypatch: pytest.MonkeyPatch) -> It
 
 
 def import_as_web_app(shop: AppHarness, source: str) -> dict[str, Any]:
-    """Return the names of a version of shop.py, for this process to send its tasks."""
+    """Load a version of shop.py in this process and return its globals, to send its tasks."""
     shop.write(source)
     return runpy.run_path(str(shop.folder / "shop.py"))
 

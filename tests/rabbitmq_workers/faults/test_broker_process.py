@@ -10,7 +10,7 @@ from tests.support.frozen import frozen
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 
 BACK_WITHIN = 10.0
-"""Seconds after the broker serves again; its queues have to elect their leaders first."""
+"""Seconds that workers get to recover once the broker is back. Its queues elect leaders first."""
 
 
 def test_the_broker_is_killed_with_the_window_full(flow: Flow) -> None:
@@ -28,7 +28,8 @@ def test_the_broker_is_stopped_and_started(flow: Flow) -> None:
     producer, consumer = flow.start()
     flow.harness.broker.stop()
     for worker in (producer, consumer):
-        # It says so (320) before it hangs up, unless it has no time for that.
+        # The broker announces its shutdown with reply code 320, but may close the socket before
+        # that arrives.
         assert worker.wait_for("disconnected")["reason"] in {"closed_by_broker", "connection_lost"}
     flow.harness.broker.start()
     flow.wait_for_recovery(within=BACK_WITHIN)

@@ -1,4 +1,4 @@
-"""One of three brokers after the other is restarted or killed, or one is cut off."""
+"""Workers on a cluster of three brokers, which are restarted, killed or partitioned."""
 
 from __future__ import annotations
 
@@ -14,21 +14,21 @@ from tests.rabbitmq_workers.faults.flow import Flow
 pytestmark = [pytest.mark.needs("broker", "namespaces"), pytest.mark.slow]
 
 ELECTED_WITHIN = 25.0
-"""Seconds from the loss of a broker: the others have to miss it and to elect a leader."""
+"""Seconds allowed after a broker is lost, for the others to notice and elect a new leader."""
 NOTICED_WITHIN = 28.0
-"""Seconds for those that are cut off silently: Erlang has to miss its ticks (NET_TICK_SECONDS)."""
+"""Seconds allowed after a silent partition, which Erlang notices only by missed ticks (TICK_S)."""
 
 
 @pytest.fixture(scope="module")
 def brokers() -> Iterator[BrokerCluster]:
-    """Give a cluster of three."""
+    """Provide a cluster of three brokers."""
     with running() as brokers:
         yield brokers
 
 
 @pytest.fixture
 def flow(brokers: BrokerCluster) -> Iterator[Flow]:
-    """Give workers on a queue that all three brokers have."""
+    """Provide workers on a queue with a replica on each of the three brokers."""
     harness = WorkerHarness(
         brokers.members[0], network=brokers.network, delivery_limit=DELIVERY_LIMIT
     )
@@ -56,7 +56,8 @@ def test_the_brokers_restart_one_at_a_time(flow: Flow, brokers: BrokerCluster) -
 def test_a_broker_with_a_producer_is_partitioned_from_its_peers(
     flow: Flow, brokers: BrokerCluster
 ) -> None:
-    # A consumer on each: one whose broker is cut off hears nothing, and cannot tell why.
+    # Connect a consumer to each broker, because the one on the partitioned broker gets no messages
+    # and no error.
     for member in brokers.members:
         flow.consume(url=member.url())
     producer = flow.produce()

@@ -15,9 +15,9 @@ from tests.rabbitmq_workers.worker_process import WorkerProcess
 pytestmark = pytest.mark.needs("broker")
 
 QUIET = 0.2
-"""Seconds for which a script that nobody notices says nothing more."""
+"""Seconds that the fake broker waits before it hangs up, after a frame that workers ignore."""
 MAY_GROW = 48 * 1024 * 1024
-"""Bytes, though floods of a few hundred mebibytes each are among what comes."""
+"""A worker's allowed memory growth in bytes, although some scripts send hundreds of mebibytes."""
 
 
 def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
@@ -42,7 +42,7 @@ def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
 
 
 def scripts(named: Mapping[str, Script]) -> list[Script]:
-    """Return scripts that end by themselves where nothing happens."""
+    """Return the scripts. Those that a worker ignores hang up, and the others wait for it to."""
     return [
         hanging_up(script) if name in invalid_frames.UNNOTICED else staying(script)
         for name, script in named.items()
@@ -66,5 +66,5 @@ def staying(script: Script) -> Script:
 
 
 def memory(worker: WorkerProcess) -> float:
-    """Return the bytes that a worker has in memory."""
+    """Return a worker's resident memory in bytes."""
     return worker.metric("resident_memory_bytes", of="process")

@@ -1,4 +1,4 @@
-"""The network between workers and broker fails: a proxy that both roles go through."""
+"""Network faults, injected by a proxy between the workers and the broker."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.rabbitmq_workers.faults.flow import Flow
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 
 BACK_WITHIN = 10.0
-"""Seconds after the network is whole: a connection attempt may hang for its two seconds first."""
+"""Seconds that workers get to recover. A connection attempt may first hang for two seconds."""
 
 
 def test_the_network_goes_down_and_comes_back(flow: Flow, proxy: FaultProxy) -> None:
@@ -75,7 +75,8 @@ def test_every_connection_is_cut_in_the_middle_of_a_frame(flow: Flow, proxy: Fau
     proxy.to_broker.cut_after = proxy.from_broker.cut_after = 20_011
     before = producer.sent
     producer.until(lambda: producer.sent > before + 1000, "progress by small steps")
-    # Messages go out from one and come in at the other; confirms and acks are too few to be cut.
+    # Both workers get cut: the producer while it sends messages, and the consumer while it receives
+    # them. Confirms and acks alone are too few bytes to reach the limit.
     for worker in workers:
         assert worker.find("disconnected", reason="connection_lost")
     proxy.to_broker.cut_after = proxy.from_broker.cut_after = None

@@ -1,4 +1,4 @@
-"""The queue, or the virtual host with it, is taken away and comes back."""
+"""The queue or its whole virtual host is deleted, and then created again."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ BACK_WITHIN = 10.0
 def nothing_in_flight(
     flow: Flow, producer: WorkerProcess, consumer: WorkerProcess
 ) -> Iterator[None]:
-    """Hold the producer while all it has sent is handled: what is deleted then takes nothing along.
+    """Suspend the producer and let the consumer empty the queue, so that a delete loses nothing.
 
-    The producer cannot tell: it finds out what happened meanwhile when it goes on.
+    The producer notices what happened only after it resumes.
     """
     producer.signal(signal.SIGSTOP)
     try:
@@ -56,7 +56,7 @@ def test_the_queue_is_deleted(flow: Flow) -> None:
 
 @pytest.fixture
 def vhost(flow: Flow, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
-    """Give a virtual host of its own to the flow."""
+    """Provide a separate virtual host for the test's workers."""
     broker = flow.harness.broker
     name = f"vhost-{flow.harness.queue}"
     monkeypatch.setattr(broker, "vhost", name)

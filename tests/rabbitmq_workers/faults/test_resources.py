@@ -13,11 +13,16 @@ pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 BLOCKED = (503, "blocked by the broker\n")
 BACK_WITHIN = 10.0
 HELD_S = 13
-"""At a heartbeat of 1 s pika looks every 6 s whether it saw a byte; the second no ends it."""
+"""Seconds that the alarm must last to outlast two of pika's heartbeat checks.
+
+With a heartbeat of 1 s, pika checks for traffic every 6 s. Without any, it would have closed the
+connection by the second check.
+"""
 
 
 def test_an_alarm_is_raised_and_cleared(flow: Flow) -> None:
-    # Shorter than the alarm: a producer that is held back must not take that for a dead peer.
+    # The confirm timeout is shorter than the alarm: a blocked producer must not mistake the missing
+    # confirms for a dead broker.
     producer, consumer = flow.start(confirm_timeout=1)
     flow.harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:

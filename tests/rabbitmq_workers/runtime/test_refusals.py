@@ -1,4 +1,4 @@
-"""Which refusals of the broker end a worker, and which it outlasts."""
+"""Which refusals by the broker make a worker exit, and which ones it waits out."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def refusal(worker: WorkerProcess) -> Line:
 
 @pytest.fixture
 def user(harness: WorkerHarness) -> Iterator[str]:
-    """Give a user who may read and write nothing."""
+    """Provide a user who may read and write nothing."""
     name = f"user-{harness.queue}"
     harness.broker.add_user(name, "s3cret", read_write="^$")
     yield name
@@ -38,7 +38,7 @@ def user(harness: WorkerHarness) -> Iterator[str]:
 
 @pytest.fixture
 def vhost(harness: WorkerHarness) -> Iterator[str]:
-    """Give a virtual host that is not there yet, and take it away again."""
+    """Provide the name of a virtual host that doesn't exist yet, and delete it afterwards."""
     name = f"vhost-{harness.queue}"
     yield name
     if harness.broker.ask(f"/api/vhosts/{name}")[0] == 200:
@@ -79,7 +79,7 @@ def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhos
 
 
 class Declarer(Waiter):
-    """A role that wants its queue to be of another type than it is."""
+    """A role that declares its queue with a type that conflicts with the existing queue."""
 
     def begin(self, session: Session) -> None:
         session.channel.queue_declare(session.queue, durable=True)

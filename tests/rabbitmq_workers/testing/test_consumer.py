@@ -29,7 +29,7 @@ HANDLED, FAILED = Result.HANDLED, Result.FAILED
 
 @dataclass(frozen=True)
 class Scenario:
-    """Messages, and settings that a worker and the fake have under the same names."""
+    """Messages and settings to run with both a real worker and the fake broker."""
 
     bodies: tuple[str, ...]
     handler: str = "single"
@@ -53,10 +53,10 @@ class Scenario:
 
 @dataclass
 class History:
-    """What became of the messages, in words that both kinds of broker share."""
+    """The outcome of a scenario, in a form that is comparable between real and fake brokers."""
 
     seen: dict[str, list[dict[str, Any]]]
-    """What the handler was given, by id, in its order."""
+    """The deliveries that the handler got, by message ID."""
     handled: dict[str, int]
     dead: dict[str, dict[str, Any]]
     failures: dict[str, int]
@@ -142,7 +142,7 @@ def acked(consumer: WorkerProcess) -> float:
 
 
 def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[dict[str, Any]]]:
-    """Sort what a handler saw; of messages that are the same nobody knows which came first."""
+    """Group a handler's log lines by message ID. Sort each group, because its order can vary."""
     found: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
     for line in lines:
         fields = {name: line[name] for name in line if name not in ("time", "level", "event", "id")}

@@ -36,7 +36,7 @@ DEFINITIONS = app_definitions(SHOP, "/", (4, 3))
 
 
 class Route(NamedTuple):
-    """A call of `publish`, and the name of its error or else the consumed queues that get it."""
+    """A call of `publish`, and its expected result: an error's name, or the queues that get it."""
 
     key: str
     exchange: str
@@ -109,7 +109,7 @@ def try_route(route: Route, publisher: Publisher) -> PublishError | None:
 
 
 def take_arrivals(broker: Broker) -> list[tuple[str, list[str]]]:
-    """Take from the consumed queues and their delay queues. Returns each queue and headers."""
+    """Empty the consumed queues and their delay queues. Return each message's queue and headers."""
     arrivals = []
     with broker.channel() as channel:
         for name in (queue["name"] for queue in DEFINITIONS["queues"]):
@@ -151,7 +151,7 @@ def test_route_has_the_same_result_in_memory_and_on_rabbitmq(
         return
 
     assert (type(error).__name__, memory.published()) == (route.expected, [])
-    if "headers" not in route.options:  # RabbitMQ quotes an Erlang term.
+    if "headers" not in route.options:  # For those, RabbitMQ's error text has an Erlang term.
         assert str(error) == str(real_error).replace(f"'{shop_broker.vhost}'", "'/'")
 
 

@@ -1,1 +1,1 @@
-"""The same job in each library. A module sends the jobs if it is run, and else handles them."""
+"""The same job in each library. Workers import these modules, and running one sends the jobs."""

@@ -1,4 +1,4 @@
-"""Our defaults."""
+"""rabbitmq-workers with its default settings."""
 
 from contestants.job import handle, send_all
 

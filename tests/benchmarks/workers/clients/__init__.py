@@ -1,1 +1,1 @@
-"""Other libraries, each doing the workers' job; they run in a virtual environment of their own."""
+"""The benchmark's clients, one module per library. Competitors run in a separate virtualenv."""

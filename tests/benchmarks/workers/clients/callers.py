@@ -10,7 +10,7 @@ from clients.meter import METER, fail
 
 
 def in_threads(count: int, publish: Callable[[], object]) -> None:
-    """Publish from so many threads."""
+    """Publish in a loop from `count` threads."""
 
     def caller() -> None:
         try:
@@ -26,7 +26,7 @@ def in_threads(count: int, publish: Callable[[], object]) -> None:
 
 
 async def in_tasks(count: int, publish: Callable[[], Awaitable[object]]) -> None:
-    """Publish from so many tasks."""
+    """Publish in a loop from `count` asyncio tasks."""
 
     async def caller() -> None:
         while True:

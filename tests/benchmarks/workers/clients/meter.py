@@ -1,4 +1,4 @@
-"""What a client of the benchmark measures of itself."""
+"""Lets a benchmark client measure its own throughput, CPU time and memory."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ PREFETCH = int(os.environ.get("BENCH_PREFETCH", "300"))
 WARM_UP = float(os.environ.get("BENCH_WARM_UP", "1"))
 SECONDS = float(os.environ.get("BENCH_SECONDS", "5"))
 WAITING = int(os.environ.get("BENCH_WAITING", "0")) or float("inf")
-"""Messages in the queue at the start of a consumer; it has no more to measure after them."""
+"""The number of messages in the queue when a consumer starts. The run ends once all are handled."""
 
 
 def processor_seconds() -> float:
-    """Return what this process has used so far, all threads together."""
+    """Return the CPU seconds that all threads of this process have used so far."""
     usage = resource.getrusage(resource.RUSAGE_SELF)
     return usage.ru_utime + usage.ru_stime
 
 
 class Meter:
-    """Counts finished messages; after the warm-up and the time to measure it ends the process.
+    """Counts finished messages, and ends the process after the warm-up and the measured time.
 
-    It writes `{"messages", "seconds", "cpu", "rss_mb"}`, the processor's seconds and the peak of
-    memory included, and leaves at once: no framework is asked to close down first.
+    It prints `{"messages", "seconds", "cpu", "rss_mb"}` as JSON, and exits without shutting the
+    framework down.
     """
 
     def __init__(self) -> None:
@@ -40,7 +40,7 @@ class Meter:
         self._measured: tuple[float, float, int] | None = None
 
     def count(self, messages: int = 1) -> None:
-        """Note that so many messages are confirmed, or acknowledged."""
+        """Count messages that were confirmed or acknowledged."""
         with self._lock:
             self._count(messages)
 
@@ -60,13 +60,13 @@ class Meter:
                 "cpu": processor_seconds() - cpu,
                 "rss_mb": peak_mb(),
             }
-            # Frameworks redirect what is printed, but not the descriptor.
+            # Frameworks redirect sys.stdout, so write to the file descriptor.
             os.write(1, b"\n" + json.dumps(figures).encode() + b"\n")
             os._exit(0)
 
 
 def peak_mb() -> float:
-    """Return the most memory this process had; getrusage tells that of the one before exec too."""
+    """Return this process's peak memory. getrusage would include the peak from before exec."""
     status = Path("/proc/self/status").read_text()
     return int(status.split("VmHWM:")[1].split()[0]) / 1024
 
@@ -75,6 +75,6 @@ METER = Meter()
 
 
 def fail(*causes: object) -> None:
-    """End at once: a message was returned, refused or lost, and the figures would lie."""
+    """Exit at once, because a returned, refused or lost message makes the figures invalid."""
     os.write(2, f"a message was returned or refused, or the connection lost: {causes}\n".encode())
     os._exit(1)

@@ -38,7 +38,10 @@ def publish(callers: int) -> None:
 
 
 def consume(waits: int) -> None:
-    """Run what a child of its command line runs. Even an async actor would hold a thread."""
+    """Run a worker as each process of the `dramatiq` command does.
+
+    The actor is synchronous, because an async actor would occupy a thread too.
+    """
     import dramatiq
 
     broker, _ = _actor(waits)

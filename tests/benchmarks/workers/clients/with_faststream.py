@@ -26,7 +26,7 @@ def publish(callers: int) -> None:
 
 
 def consume(waits: int) -> None:
-    """Acknowledge after the handler. It is async: a plain one would cost a thread switch."""
+    """Consume with an async handler, because a synchronous one would cost a thread switch."""
     broker = _broker()
     queue = RabbitQueue(QUEUE, queue_type=QueueType.QUORUM, durable=True)
 

@@ -1,4 +1,4 @@
-"""pika as bare as it can be, with the same payload: the floor for anything built on it."""
+"""Bare pika with the same payload: the baseline for any library that is built on pika."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def publish(window: int) -> None:
 
 
 def consume(waits: int) -> None:
-    """Validate and acknowledge each message, at once or from a timer. Nothing limits the timers."""
+    """Validate each message, and acknowledge it at once or, with `waits`, from a timer."""
 
     def begin(channel: Any) -> None:
         def finish(tag: int) -> None:
@@ -88,7 +88,8 @@ def fill(count: int) -> None:
 
         def confirmed(frame: Any) -> None:
             nonlocal unconfirmed
-            # A single confirm may come before one of many that is about earlier messages.
+            # Confirms can arrive out of order: one for a single tag may precede a `multiple` one
+            # for earlier tags.
             tag = frame.method.delivery_tag
             if frame.method.multiple:
                 unconfirmed = {each for each in unconfirmed if each > tag}

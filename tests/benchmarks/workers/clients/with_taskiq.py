@@ -36,7 +36,7 @@ def publish(callers: int) -> None:
 
 
 def consume(waits: int) -> None:
-    """Run what a process of `taskiq worker` runs."""
+    """Consume as each process of `taskiq worker` does."""
 
     async def main() -> None:
         broker, _ = _task(waits)

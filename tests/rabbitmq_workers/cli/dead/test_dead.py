@@ -43,7 +43,7 @@ def fail(harness: WorkerHarness, *bodies: bytes) -> None:
 
 
 def plant(harness: WorkerHarness, ids: list[str], **more: Any) -> None:
-    """Put annotated letters straight into the dead-letter queue."""
+    """Publish dead letters, with their failure headers, directly to the dead-letter queue."""
     headers = {"x-exception-type": "KeyError", "x-failed-queue": harness.queue}
     headers |= {name.replace("_", "-"): value for name, value in more.items()}
     plant_raw(harness, *(BasicProperties(message_id=each, headers=headers) for each in ids))

@@ -1,4 +1,4 @@
-"""`workers dev` and `workers publish`, as a developer types them."""
+"""`workers dev` and `workers publish`, run as real processes."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def book(order: dict) -> None:
 
 
 class Terminal:
-    """`workers dev` in a folder, with a process group of its own, as a shell gives it."""
+    """Runs `workers dev` in a folder and in its own process group, as a shell would."""
 
     def __init__(self, folder: Path, *options: str, **variables: str) -> None:
         self._log = folder / "terminal.log"
@@ -62,7 +62,7 @@ class Terminal:
         return self._log.read_text()
 
     def expect(self, pattern: str) -> re.Match[str]:
-        """Wait for the next match."""
+        """Wait until new output matches a pattern, and return the match."""
         expression = re.compile(pattern)
         try:
             found = wait_until(lambda: expression.search(self.text, self._position))

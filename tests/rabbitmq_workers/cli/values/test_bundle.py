@@ -50,7 +50,7 @@ def git(folder: Path, *arguments: str) -> None:
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Make a folder with a package the current one."""
+    """Create a folder with a package, and change into it."""
     write(tmp_path / "app", PACKAGE)
     monkeypatch.chdir(tmp_path / "app")
     return tmp_path / "app"

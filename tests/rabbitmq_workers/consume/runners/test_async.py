@@ -28,13 +28,13 @@ def _nothing_ran() -> None:
 
 
 async def handle(message: Message) -> None:
-    """Note the message after a moment."""
+    """Yield to the event loop, and then record the message's body."""
     await asyncio.sleep(0)
     ran.append(message.body)
 
 
 def logged(function: Callable[[Message], Awaitable[None]]) -> Callable[[Message], Awaitable[None]]:
-    """Decorate as people do who do not think of `async`."""
+    """Wrap an async function in a synchronous wrapper, as many decorators do."""
 
     @functools.wraps(function)
     def wrapper(message: Message) -> Awaitable[None]:
@@ -47,22 +47,22 @@ class Called:
     """An object with an async call."""
 
     async def __call__(self, message: Message) -> None:
-        """Handle."""
+        """Handle the message."""
         await handle(message)
 
 
 async def with_more(_more: int, message: Message) -> None:
-    """Take more than a message."""
+    """Handle a message, with an extra parameter before it."""
     await handle(message)
 
 
 def slowly(_message: Message) -> None:
-    """Take a moment."""
+    """Block for 50 ms."""
     time.sleep(0.05)
 
 
 def submit(message: Message) -> Future[None]:
-    """Leave it to a thread."""
+    """Hand the message to a thread, and return the unfinished Future."""
     return pool.submit(slowly, message)
 
 
@@ -70,13 +70,13 @@ pool = ThreadPoolExecutor(1)
 
 
 def apply_async(message: Message) -> object:
-    """Leave it to a pool of multiprocessing."""
+    """Hand the message to a multiprocessing pool, and return the unfinished result."""
     with closing(ThreadPool(1)) as threads:
         return threads.apply_async(slowly, [message])
 
 
 async def forgetful(message: Message) -> Awaitable[None]:
-    """Leave out an `await`."""
+    """Return a coroutine without awaiting it."""
     return handle(message)
 
 
@@ -110,7 +110,7 @@ def test_async_handlers_run_concurrently_on_one_thread() -> None:
 
 
 async def exits(_message: Message) -> None:
-    """Exit where asyncio lets it out of its loop."""
+    """Call sys.exit here and in another task, where SystemExit escapes from the event loop."""
     asyncio.get_running_loop().create_task(leave())
     await asyncio.sleep(0.01)
     sys.exit(1)
@@ -122,7 +122,7 @@ async def leave() -> None:
 
 
 async def cancelled(_message: Message) -> None:
-    """Raise what is no Exception."""
+    """Raise CancelledError, which is not a subclass of Exception."""
     raise asyncio.CancelledError
 
 
@@ -190,7 +190,7 @@ def test_handler_that_cancels_all_tasks_runs_once_per_message() -> None:
 
 
 def generated(_message: Message) -> Iterator[int]:
-    """Do nothing until somebody iterates."""
+    """Yield a value, so that calling this handler runs none of its code."""
     yield 1
 
 

@@ -1,4 +1,4 @@
-"""A handler's process, without a broker or a service that watches it."""
+"""The child process that runs a handler, tested without a broker or a supervising service."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ async def handle(body: bytes) -> None:
 
 
 async def handle(_body: bytes) -> None:
-    """Stand for the app's handler in the worker, which never calls it."""
+    """Stand in for the handler in the parent process. Only the child runs the real one."""
 
 
 def test_crashed_lifespan_is_remembered_after_its_process_is_replaced(

@@ -69,19 +69,19 @@ def test_handler_return_value_is_ignored() -> None:
 
 
 class UnprintableError(Exception):
-    """An exception that cannot be shown."""
+    """An exception whose `__str__` raises."""
 
     def __str__(self) -> str:
-        """Raise what no `except Exception` catches."""
+        """Raise an error that `except Exception` doesn't catch."""
         raise SystemExit("no text")
 
     __repr__ = __str__
 
 
 def corrupt_and_fail(message: Message) -> None:
-    """Fail, and leave nothing of the message to tell of."""
+    """Destroy the message's properties, which the failure log needs, and then fail."""
     message.properties = None  # type: ignore[assignment]
-    raise ValueError("spoilt")
+    raise ValueError("corrupted")
 
 
 @pytest.mark.parametrize("handler", [raising(UnprintableError()), corrupt_and_fail])

@@ -19,7 +19,7 @@ SECONDS = 0.05
 
 @pytest.fixture
 def deadline() -> Iterator[Deadline]:
-    """Give a deadline that somebody enforces, much more often than a consumer does."""
+    """Provide a Deadline that a thread enforces constantly, far more often than a consumer does."""
     deadline, over = Deadline(), Event()
 
     def enforce() -> None:
@@ -87,7 +87,7 @@ def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
 
 
 def test_late_interrupt_does_not_escape_handler_call() -> None:
-    """Handlers that end just as their time does, against one that enforces without a pause."""
+    """Race handlers that end exactly at their deadline against a thread that enforces it."""
     deadline, over = Deadline(), Event()
     ended, outside = 0, 0
 
@@ -146,7 +146,7 @@ print("went on")
 
 
 def test_debugger_works_after_handler_timeout() -> None:
-    """Python 3.11 looks for ever for an exception that was raised in a thread and taken back."""
+    """Under a debugger, Python 3.11 hangs if an exception was set on a thread and then cleared."""
     done = subprocess.run(
         [sys.executable, "-c", TRACED], capture_output=True, text=True, timeout=20, check=False
     )
