@@ -84,7 +84,8 @@ data:
       ]}
     {{- end }}
     ].
-  # RabbitMQ derives this from the file above, except on IPv6. This format cannot hold a match function.
+  # TLS for stream replication on IPv6. On IPv4, RabbitMQ derives it from inter_node_tls.config.
+  # This format can't hold the function that matches wildcard names, so the client skips the host name check.
   streams_tls.config: |
     [{osiris, [
       {replication_transport, ssl}

@@ -6,7 +6,7 @@ kind: Service
 metadata:
   {{- include "rabbitmq-workers.metadata" $scope | nindent 2 }}
 spec:
-  # Before it is ready, it can say why.
+  # Keep an unready reconciler reachable, so that its status can say what is wrong.
   publishNotReadyAddresses: true
   selector:
     {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 4 }}
