@@ -7,10 +7,16 @@ from pathlib import Path
 import pytest
 
 from chartproof import yamlio
+from chartproof.chart.case_generation.changes import (
+    Change,
+    Kind,
+    apply,
+    format_options,
+    is_generated,
+)
+from chartproof.chart.case_generation.samples import marker_of
+from chartproof.chart.case_generation.search import Search
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.changes import Change, Kind, apply, format_options, is_generated
-from chartproof.chart.generated.samples import marker_of
-from chartproof.chart.generated.search import Search
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint, lint_with_waivers
 from tests.support.helm import HELMS, Helm

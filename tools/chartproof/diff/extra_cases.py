@@ -8,12 +8,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
+from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
+from chartproof.chart.case_generation.goals import changes_for, combine
+from chartproof.chart.case_generation.search import Search, failure_key, generate
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.unittest_suites import suite_cases
-from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
-from chartproof.chart.generated.goals import changes_for, combine
-from chartproof.chart.generated.search import Search, failure_key, generate
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.reach import Reach
 from chartproof.chart.rendering.template_selection import is_selected

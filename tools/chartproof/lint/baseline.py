@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from chartproof import yamlio
+from chartproof.chart.case_generation.changes import is_generated
 from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.config.node import Node
-from chartproof.chart.generated.changes import is_generated
 from chartproof.errors import ProblemKind
 from chartproof.files import write
 from chartproof.lint.findings import Finding, Severity

@@ -6,11 +6,17 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
+from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
+from chartproof.chart.case_generation.samples import MARKER
+from chartproof.chart.case_generation.search import (
+    Failure,
+    Search,
+    failure_key,
+    generate,
+    render_error,
+)
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.changes import Change, Changes, Kind, fewest, without_guesses
-from chartproof.chart.generated.samples import MARKER
-from chartproof.chart.generated.search import Failure, Search, failure_key, generate, render_error
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import ManifestError
 from chartproof.chart.rendering.reach import Reach, branches_of

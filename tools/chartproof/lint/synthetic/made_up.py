@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from chartproof.chart.case_generation.expressions import ITEM
+from chartproof.chart.case_generation.usage import Path, Usage
 from chartproof.chart.chart import Chart
-from chartproof.chart.generated.expressions import ITEM
-from chartproof.chart.generated.usage import Path, Usage
 from chartproof.chart.values import merge
 from chartproof.errors import ProblemKind
 from chartproof.lint.explanations import TEMPLATES_RENDER

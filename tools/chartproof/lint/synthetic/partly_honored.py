@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from chartproof.chart.generated.changes import Change, Changes, Kind, fewest
-from chartproof.chart.generated.samples import is_kubernetes_field, marker_of
-from chartproof.chart.generated.search import NAMESPACES, Search
-from chartproof.chart.generated.usage import ASSIGNED, TESTED, Path, Usage
+from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest
+from chartproof.chart.case_generation.samples import is_kubernetes_field, marker_of
+from chartproof.chart.case_generation.search import NAMESPACES, Search
+from chartproof.chart.case_generation.usage import ASSIGNED, TESTED, Path, Usage
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release
 from chartproof.chart.values import paths

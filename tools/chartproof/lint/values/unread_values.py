@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from chartproof.chart.case_generation.changes import FEATURE_SWITCHES
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.changes import FEATURE_SWITCHES
 from chartproof.chart.values import merge, paths, with_value
 from chartproof.lint.values.context import LintContext
 from chartproof.lint.values.effects import Changes, Trial

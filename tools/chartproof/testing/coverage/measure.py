@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from chartproof.chart.case_generation.search import render_error
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.generated.search import render_error
 from chartproof.chart.rendering.reach import Reach, branches_of
 from chartproof.chart.rendering.render import TemplateError, ValuesError, render_files
 from chartproof.testing.coverage.coverage import Coverage

@@ -9,11 +9,11 @@ from typing import Any
 
 import jsonschema_rs
 
+from chartproof.chart.case_generation.changes import FEATURE_SWITCHES, Change, Changes, Kind, apply
+from chartproof.chart.case_generation.expressions import ITEM
+from chartproof.chart.case_generation.samples import samples
+from chartproof.chart.case_generation.usage import TESTED, Path, Usage
 from chartproof.chart.chart import Chart
-from chartproof.chart.generated.changes import FEATURE_SWITCHES, Change, Changes, Kind, apply
-from chartproof.chart.generated.expressions import ITEM
-from chartproof.chart.generated.samples import samples
-from chartproof.chart.generated.usage import TESTED, Path, Usage
 from chartproof.chart.values import merge, paths
 from chartproof.chart.values_schema import node_at
 from chartproof.paths import dig, leaves

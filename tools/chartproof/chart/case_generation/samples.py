@@ -6,9 +6,9 @@ from typing import Any
 from zlib import crc32
 
 from chartproof import yamlio
-from chartproof.chart.generated.changes import Change, Kind
-from chartproof.chart.generated.expressions import ITEM
-from chartproof.chart.generated.usage import RANGED, RANGED_BY_KEY, TESTED, Path, Usage
+from chartproof.chart.case_generation.changes import Change, Kind
+from chartproof.chart.case_generation.expressions import ITEM
+from chartproof.chart.case_generation.usage import RANGED, RANGED_BY_KEY, TESTED, Path, Usage
 from chartproof.chart.values_schema import Schema, node_at, resolve
 from chartproof.paths import fields
 

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from chartproof.chart.generated.changes import Change, Changes, Kind
-from chartproof.chart.generated.choices import Choices
-from chartproof.chart.generated.expressions import ITEM, Call, Expression, Literal, value_of
-from chartproof.chart.generated.usage import Condition, Path
+from chartproof.chart.case_generation.changes import Change, Changes, Kind
+from chartproof.chart.case_generation.choices import Choices
+from chartproof.chart.case_generation.expressions import ITEM, Call, Expression, Literal, value_of
+from chartproof.chart.case_generation.usage import Condition, Path
 
 Goal = dict[Path, Change | None]
 """The values that a branch depends on. None means that one must stay as it is."""

@@ -10,10 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from chartproof.chart.chart import Chart
-from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import DEFAULTS
-from chartproof.chart.generated.changes import (
+from chartproof.chart.case_generation.changes import (
     FEATURE_SWITCHES,
     Change,
     Changes,
@@ -21,8 +18,11 @@ from chartproof.chart.generated.changes import (
     apply,
     format_options,
 )
-from chartproof.chart.generated.choices import Choices
-from chartproof.chart.generated.goals import Goal, changes_for, combine, goal_for
+from chartproof.chart.case_generation.choices import Choices
+from chartproof.chart.case_generation.goals import Goal, changes_for, combine, goal_for
+from chartproof.chart.chart import Chart
+from chartproof.chart.config.cases import Case
+from chartproof.chart.config.file import DEFAULTS
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.chart.rendering.fake_keys import with_fake_keys
 from chartproof.chart.rendering.manifest import Manifest, ManifestError

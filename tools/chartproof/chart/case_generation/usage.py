@@ -7,8 +7,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from chartproof import yamlio
-from chartproof.chart.chart import Chart
-from chartproof.chart.generated.expressions import (
+from chartproof.chart.case_generation.expressions import (
     ITEM,
     Call,
     Expression,
@@ -17,6 +16,7 @@ from chartproof.chart.generated.expressions import (
     parse,
     value_of,
 )
+from chartproof.chart.chart import Chart
 from chartproof.chart.templates.lexer import Action, actions
 from chartproof.paths import dig
 
