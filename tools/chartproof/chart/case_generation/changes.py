@@ -13,25 +13,29 @@ from chartproof.chart.values import with_value
 Item = TypeVar("Item")
 
 FEATURE_SWITCHES = ("enabled", "enable", "create")
-"""The keys that, by convention, turn on the map that they are in."""
+"""The keys that, by convention, turn a feature on, as in `ingress.enabled`."""
 
 _TYPED_BY_HELM = re.compile(r"true|false|null|0|-?[1-9]\d*", re.IGNORECASE)
 
 
 class Kind(IntEnum):
-    """Where a new value comes from. The later the kind, the likelier it is our own mistake."""
+    """How a new value was chosen. The higher the kind, the likelier that the value is invalid."""
 
     SWITCH = 1
+    """The opposite of a boolean."""
     CHOICE = 2
+    """Another known option, such as a member of the schema's enum."""
     RENAME = 3
+    """Another name, or another port number."""
     SAMPLE = 4
-    """Its shape is that of the Kubernetes field that it is named after."""
+    """A made-up value, shaped like the Kubernetes field that it is named after."""
     GUESS = 5
+    """A made-up value whose shape may be wrong."""
 
 
 @dataclass(frozen=True)
 class Change:
-    """A value at a path. `text` is the value in JSON."""
+    """A new value for one path in a chart's values. `text` is the value as JSON."""
 
     path: tuple[str, ...]
     text: str
@@ -71,7 +75,7 @@ def format_options(changes: Iterable[Change]) -> str:
         value = change.value
         if isinstance(value, bool | None):
             options["--set"].append(f"{key}={change.text}")
-        elif not isinstance(value, str) or "\n" in value:  # numbers are floats, as in a file
+        elif not isinstance(value, str) or "\n" in value:  # JSON makes numbers floats, like a file
             options["--set-json"].append(f"{key}={change.text}")
         elif _TYPED_BY_HELM.fullmatch(value):
             options["--set-string"].append(f"{key}={value}")
@@ -84,19 +88,23 @@ def format_options(changes: Iterable[Change]) -> str:
 
 
 def is_generated(case: str) -> bool:
-    """Return whether a case's name, or a pattern for one, is that of a generated case."""
+    """Return whether a case name, or a waiver's pattern for one, refers to a generated case."""
     return "--set" in case
 
 
 def without_guesses(changes: Iterable[Change]) -> Changes:
-    """Return the changes whose shape is certain."""
+    """Return the changes whose values are known to have the right shape."""
     return tuple(change for change in changes if change.kind is not Kind.GUESS)
 
 
 def fewest(
     changes: Changes, suspects: Collection[Change], fails: Callable[[Changes], bool]
 ) -> Changes:
-    """Shrink failing changes. Try the `suspects` first, and prefer to do without guesses."""
+    """Return a minimal subset of `changes` for which `fails` is still true.
+
+    Try the `suspects` first, with the switches of their features, and prefer subsets without
+    guesses.
+    """
     if fails(()):
         return ()
 
@@ -116,7 +124,9 @@ def shrink(
     still_fails: Callable[[tuple[Item, ...]], bool],
     suspects: Iterable[Sequence[Item]] = (),
 ) -> tuple[Item, ...]:
-    """Halve failing `items` until none can be left out. `suspects` are subsets to try first.
+    """Return a minimal subset of `items` that still fails, by dropping ever smaller chunks.
+
+    `suspects` are subsets to try first.
 
     Example:
         >>> shrink(range(100), lambda numbers: 7 in numbers and 70 in numbers)
@@ -131,7 +141,7 @@ def shrink(
     size = len(kept)
     while size > 1:
         size = (min(size, len(kept)) + 1) // 2
-        # From the end, because the switches come first and the rest depends on them.
+        # Drop chunks from the end first: the switches come first, and other changes depend on them.
         for start in reversed(range(0, len(kept), size)):
             rest = kept[:start] + kept[start + size :]
             if rest and still_fails(rest):

@@ -1,4 +1,4 @@
-"""What else each value of a chart could be."""
+"""Proposes other settings for each of a chart's values."""
 
 import json
 import re
@@ -26,7 +26,7 @@ _REPLICAS = ("replicas", "replicaCount")
 
 
 class Choices:
-    """The switches, choices and samples of a chart, starting from a case's `values`."""
+    """The changes that could be made to a chart's values, starting from a case's `values`."""
 
     def __init__(self, chart: Chart, values: Mapping[str, Any]) -> None:
         self._chart = chart
@@ -37,7 +37,7 @@ class Choices:
 
     @cached_property
     def switches(self) -> Changes:
-        """The opposite of each boolean, parents first. An unset one counts as false."""
+        """A change that flips each boolean, parents first. An unset boolean counts as false."""
         found = [
             Change.to(path, not self.current(path), Kind.SWITCH)
             for path in self.paths
@@ -47,7 +47,7 @@ class Choices:
 
     @cached_property
     def alternatives(self) -> dict[Path, Changes]:
-        """The other choices of each enum, and of each string that templates compare."""
+        """The other options of each enum, and of each value that templates compare with strings."""
         found = {}
         for path in self.paths:
             others = [choice for choice in self._choices(path) if choice != self.current(path)]
@@ -58,7 +58,10 @@ class Choices:
 
     @cached_property
     def samples(self) -> dict[Path, Change]:
-        """A sample that the schema accepts for each other empty value, in the order of use."""
+        """A sample that the schema accepts for each empty value, in the order of `paths`.
+
+        Booleans and values with `alternatives` get no sample.
+        """
         found = {}
         for path in self.paths:
             current = None if self.current(path) is False else self.current(path)
@@ -74,9 +77,10 @@ class Choices:
 
     @cached_property
     def renames(self) -> Changes:
-        """Another number for each port, and another name for each name.
+        """A new number for each port, and a new name for each name.
 
-        Values that are equal stay equal. A value is left alone if one that we can't change has it.
+        Values that are equal stay equal. A port or name is left alone if it also appears in a value
+        that can't be renamed, such as a URL.
         """
         groups: dict[str, list[Path]] = {}
         for path in self.paths:
@@ -97,7 +101,10 @@ class Choices:
         return dig(self.values, *path)
 
     def schema_errors(self, changes: Changes) -> list[str]:
-        """Return where the changes break the chart's own schema. Helm takes far longer to tell."""
+        """Return the errors that the changes add under the chart's own schema.
+
+        Validating here is far faster than a render by Helm.
+        """
         return [error for error in self._errors(changes) if error not in self._known_errors]
 
     @cached_property
@@ -109,17 +116,19 @@ class Choices:
             for path, _ in paths(self._chart.own_values)
             if path[0] not in self._chart.subcharts or path[1:] == ("enabled",)
         ]
-        return [path for path in dict.fromkeys([*used, *declared]) if path and self._fits(path)]
+        return [
+            path for path in dict.fromkeys([*used, *declared]) if path and self._is_settable(path)
+        ]
 
-    def _fits(self, path: Path) -> bool:
-        """Return whether setting a value keeps the types of its parents."""
+    def _is_settable(self, path: Path) -> bool:
+        """Return whether each parent of `path` is a map or unset, so that the value can be set."""
         parents = (self.current(path[:depth]) for depth in range(1, len(path)))
         return all(isinstance(parent, dict | None) for parent in parents)
 
     def _is_boolean(self, path: Path) -> bool:
         current = self.current(path)
         if path[-1].startswith("existing") and self.usage.uses.get(path, set()) - {TESTED}:
-            return False  # `existingSecret: false` is a name that isn't set
+            return False  # `existingSecret: false` stands for an unset name, not for a switch.
         if current is not None:
             return isinstance(current, bool)
         return self._node(path).get("type") in ("boolean", ["boolean", "null"])
@@ -130,7 +139,8 @@ class Choices:
             yield from (choice for choice in enum if choice and isinstance(choice, str | int))
             return
 
-        # Only a value that users can discover: `eq` also guards against obsolete keys.
+        # Use the strings that templates compare the value with only if the values declare its key.
+        # Templates also compare obsolete keys, in order to refuse them.
         is_declared = path[-1] in (self.current(path[:-1]) or {})
         if is_declared and isinstance(current, str | None):
             yield from self.usage.literals.get(path, ())
@@ -159,7 +169,7 @@ class Choices:
         try:
             return jsonschema_rs.validator_for(self._chart.schema, retriever=_refuse_address)
         except (ValueError, jsonschema_rs.ReferencingError):
-            return None  # helm-accepts-the-schema reports it
+            return None  # The rule helm-accepts-the-schema reports a broken schema.
 
 
 def _renamed(path: Path, value: Any) -> int | str | None:
@@ -168,7 +178,9 @@ def _renamed(path: Path, value: Any) -> int | str | None:
     if type(value) is int and 0 < value < _MAX_PORT - _PORT_OFFSET and _PORT.search(key):
         return value + _PORT_OFFSET
     if isinstance(value, str) and _NAME.search(key) and re.fullmatch(r"[a-z][a-z0-9-]+", value):
-        return value[:-1] + ("z" if value.endswith("x") else "x")  # no longer than before
+        return value[:-1] + (
+            "z" if value.endswith("x") else "x"
+        )  # Keep the length: names have limits.
     return None
 
 

@@ -18,7 +18,7 @@ _BUILT_IN = ("Release", "Chart", "Capabilities", "Files", "Template")
 _CONVERSIONS = frozenset(
     {"default", "required", "int", "int64", "float64", "toString", "lower", "upper", "trim"}
 )
-"""Functions that return their last argument, more or less."""
+"""Functions whose result is treated as their last argument, because they change it little."""
 
 
 class Value(NamedTuple):
@@ -41,9 +41,9 @@ class Call(NamedTuple):
 
 
 Expression = Value | Literal | Call | None
-"""None stands for anything else."""
+"""A parsed expression. None stands for one that the parser doesn't understand."""
 Scope = Mapping[str, Expression]
-"""The variables by name, and the dot."""
+"""What each variable holds, by name. The key "." is the template's current dot."""
 
 
 def parse(pipeline: str, scope: Scope) -> Expression:

@@ -1,4 +1,4 @@
-"""Values that make a render take a given branch."""
+"""Works out which values make a render take a given template branch."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
@@ -9,16 +9,19 @@ from chartproof.chart.case_generation.expressions import ITEM, Call, Expression,
 from chartproof.chart.case_generation.usage import Condition, Path
 
 Goal = dict[Path, Change | None]
-"""The values that a branch depends on. None means that one must stay as it is."""
+"""The change to each value that a branch depends on. None means that the value must not change."""
 
 
 def goal_for(conditions: Iterable[Condition], choices: Choices) -> Goal | None:
-    """Return values that meet the conditions, as far as they are understood, or None."""
+    """Return a goal that meets the conditions, or None if none is found.
+
+    Conditions that the parser doesn't understand are ignored.
+    """
     return _all_of(_solve(expression, is_true, choices) for expression, is_true in conditions)
 
 
 def combine(goals: Iterable[Goal]) -> list[Goal]:
-    """Join each goal with the first earlier ones that it doesn't contradict."""
+    """Merge goals into fewer ones: each joins the first group that it doesn't contradict."""
     groups: list[Goal] = []
     for goal in goals:
         group = next((group for group in groups if _agree(group, goal)), None)
@@ -30,7 +33,7 @@ def combine(goals: Iterable[Goal]) -> list[Goal]:
 
 
 def changes_for(goal: Goal, start: Changes = ()) -> Changes:
-    """Return a goal's changes, and those of `start` that it doesn't decide."""
+    """Return a goal's changes, plus the changes in `start` to values that the goal leaves open."""
     others = (change for change in start if change.path not in goal)
     return (*filter(None, goal.values()), *others)
 
@@ -49,8 +52,9 @@ def _all_of(goals: Iterable[Goal | None]) -> Goal | None:
 
 
 def _solve(expression: Expression, is_true: bool, choices: Choices) -> Goal | None:
+    """Return a goal that makes an expression `is_true`: {} if unknown, or None if impossible."""
     if value := value_of(expression):
-        return _truth(value.path, is_true, choices)
+        return _solve_truth(value.path, is_true, choices)
     if not isinstance(expression, Call) or not expression.arguments:
         return {}
 
@@ -58,18 +62,19 @@ def _solve(expression: Expression, is_true: bool, choices: Choices) -> Goal | No
     if name in ("not", "empty"):
         return _solve(arguments[0], not is_true, choices)
     if name in ("eq", "ne", "contains"):
-        return _equality(arguments, is_true != (name == "ne"), choices)
+        return _solve_equality(arguments, is_true != (name == "ne"), choices)
     if name not in ("and", "or", "coalesce"):
         return {}
 
     goals = [_solve(argument, is_true, choices) for argument in arguments]
     if (name == "and") == is_true:
         return _all_of(goals)
-    # The last one, because those before it tend to repeat the enclosing conditions.
+    # One argument is enough. Prefer the last, because the earlier ones tend to repeat the enclosing
+    # conditions.
     return next(filter(None, reversed(goals)), {} if {} in goals else None)
 
 
-def _truth(path: Path, is_true: bool, choices: Choices) -> Goal | None:
+def _solve_truth(path: Path, is_true: bool, choices: Choices) -> Goal | None:
     if ITEM in path or not path:
         return {}
 
@@ -84,19 +89,21 @@ def _truth(path: Path, is_true: bool, choices: Choices) -> Goal | None:
         empty = type(current)() if isinstance(current, str | list) else None
         return {path: Change.to(path, empty, Kind.GUESS)}
 
-    change = next(_fillings(path, choices), None)
+    change = next(_non_empty_changes(path, choices), None)
     return {change.path: change} if change else None
 
 
-def _fillings(path: Path, choices: Choices) -> Iterator[Change]:
-    """Yield the changes that make a value, or a key of it, other than empty."""
+def _non_empty_changes(path: Path, choices: Choices) -> Iterator[Change]:
+    """Yield the changes that fill in the value at `path`, or a key inside it."""
     yield from choices.alternatives.get(path, ())
     for change in (*choices.samples.values(), *choices.switches):
         if change.path[: len(path)] == path:
             yield change
 
 
-def _equality(arguments: Sequence[Expression], is_equal: bool, choices: Choices) -> Goal | None:
+def _solve_equality(
+    arguments: Sequence[Expression], is_equal: bool, choices: Choices
+) -> Goal | None:
     value = next(filter(None, map(value_of, arguments)), None)
     literals: list[Any] = [item.value for item in arguments if isinstance(item, Literal)]
     if value is None or not literals or ITEM in value.path:
@@ -104,7 +111,7 @@ def _equality(arguments: Sequence[Expression], is_equal: bool, choices: Choices)
 
     path = value.path
     if isinstance(literals[0], bool) or literals[0] == "":
-        return _truth(path, is_equal == bool(literals[0]), choices)
+        return _solve_truth(path, is_equal == bool(literals[0]), choices)
     if (_as_text(choices.current(path)) in map(_as_text, literals)) == is_equal:
         return {path: None}
 

@@ -1,4 +1,4 @@
-"""Samples for empty values, shaped by their names, the schema, or what templates read from them."""
+"""Makes up samples for empty values, from their names, the schema, or how templates use them."""
 
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -13,7 +13,7 @@ from chartproof.chart.values_schema import Schema, node_at, resolve
 from chartproof.paths import fields
 
 MARKER = re.compile(r"sample[-_]([0-9a-f]{5})", re.IGNORECASE)
-"""What the strings in samples contain. The digits tell which value they were made for."""
+"""Matches the marker in a sample's strings. Its digits identify the value that got the sample."""
 
 _MAX_DEPTH = 5
 _ACCOUNT = re.compile(r"[sS]erviceAccount\.name$")
@@ -22,69 +22,75 @@ _LIST_FUNCTIONS = {"join", "first", "last", "concat", "append", "has", "uniq", "
 _NUMBER_FUNCTIONS = {"int", "int64", "float64", "add", "sub", "mul", "div", "gt", "ge", "lt", "le"}
 
 
-def _number(word: str, start: int, count: int) -> int:
-    return start + crc32(word.encode()) % count
+def _number(marker: str, start: int, count: int) -> int:
+    return start + crc32(marker.encode()) % count
 
 
-def _labels(word: str) -> dict[str, str]:
-    return {f"{word}-a": "one", f"{word}-b": "two"}  # Two reveal a missing line break.
+def _labels(marker: str) -> dict[str, str]:
+    return {f"{marker}-a": "one", f"{marker}-b": "two"}  # Two labels reveal a lost line break.
 
 
-def _variables(word: str) -> list[dict[str, str]]:
-    name = word.upper().replace("-", "_")
+def _variables(marker: str) -> list[dict[str, str]]:
+    name = marker.upper().replace("-", "_")
     return [{"name": f"{name}_A", "value": "one"}, {"name": f"{name}_B", "value": "two"}]
 
 
-def _affinity(word: str) -> dict[str, Any]:
-    term = {"matchExpressions": [{"key": word, "operator": "Exists"}]}
+def _affinity(marker: str) -> dict[str, Any]:
+    term = {"matchExpressions": [{"key": marker, "operator": "Exists"}]}
     required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
     return {"nodeAffinity": required}
 
 
-def _spread(word: str) -> list[dict[str, Any]]:
-    return [{"maxSkew": 1, "topologyKey": word, "whenUnsatisfiable": "ScheduleAnyway"}]
+def _spread(marker: str) -> list[dict[str, Any]]:
+    return [{"maxSkew": 1, "topologyKey": marker, "whenUnsatisfiable": "ScheduleAnyway"}]
 
 
-def _objects(word: str) -> list[dict[str, Any]]:
-    names = (f"{word}-a", f"{word}-b")
+def _objects(marker: str) -> list[dict[str, Any]]:
+    names = (f"{marker}-a", f"{marker}-b")
     return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}} for name in names]
 
 
 _Table = Mapping[str, Callable[[str], Any]]
-_STANDARD: _Table = {
+_KUBERNETES_FIELDS: _Table = {
     "annotations|labels|node_selector": _labels,
-    "tolerations": lambda word: [{"key": word, "operator": "Exists"}],
+    "tolerations": lambda marker: [{"key": marker, "operator": "Exists"}],
     "(?<!node_)(?<!pod_)(?<!anti_)(?<!session_)affinity": _affinity,
     "topology_spread_constraints": _spread,
     "resources": lambda _: {"limits": {"memory": "64Gi"}, "requests": {"cpu": "1m"}},
     "security_context": lambda _: {"runAsUser": 1000},
     "env|envs|env_vars": _variables,
-    "env_from": lambda word: [{"configMapRef": {"name": word}}],
-    "pull_secrets": lambda word: [{"name": word}],
-    "volumes": lambda word: [{"name": word, "emptyDir": {}}],
-    "volume_mounts": lambda word: [{"name": word, "mountPath": f"/{word}"}],
-    "containers|sidecars": lambda word: [{"name": word, "image": "example.com/sample:1"}],
-    "host_aliases": lambda word: [{"ip": "192.0.2.1", "hostnames": [f"{word}.example.com"]}],
-    "dns_config": lambda word: {"nameservers": ["192.0.2.1"], "searches": [f"{word}.example.com"]},
-    "lifecycle|lifecycle_hooks": lambda word: {"preStop": {"exec": {"command": [word]}}},
-    "args|command": lambda word: [f"--{word}-a", f"--{word}-b"],
-    "relabelings": lambda word: [{"action": "labeldrop", "regex": word}],
+    "env_from": lambda marker: [{"configMapRef": {"name": marker}}],
+    "pull_secrets": lambda marker: [{"name": marker}],
+    "volumes": lambda marker: [{"name": marker, "emptyDir": {}}],
+    "volume_mounts": lambda marker: [{"name": marker, "mountPath": f"/{marker}"}],
+    "containers|sidecars": lambda marker: [{"name": marker, "image": "example.com/sample:1"}],
+    "host_aliases": lambda marker: [{"ip": "192.0.2.1", "hostnames": [f"{marker}.example.com"]}],
+    "dns_config": lambda marker: {
+        "nameservers": ["192.0.2.1"],
+        "searches": [f"{marker}.example.com"],
+    },
+    "lifecycle|lifecycle_hooks": lambda marker: {"preStop": {"exec": {"command": [marker]}}},
+    "args|command": lambda marker: [f"--{marker}-a", f"--{marker}-b"],
+    "relabelings": lambda marker: [{"action": "labeldrop", "regex": marker}],
     "source_ranges": lambda _: ["192.0.2.0/24", "198.51.100.0/24"],
     "external_ips": lambda _: ["192.0.2.1", "192.0.2.2"],
-    "name_override|fullname_override|class_name|storage_class": lambda word: word,
+    "name_override|fullname_override|class_name|storage_class": lambda marker: marker,
     "load_balancer_ip": lambda _: "192.0.2.1",
 }
-"""Samples by the end of a value's name, for the fields of Kubernetes."""
-_LIKELY: _Table = {
+"""Samples for values named after Kubernetes fields.
+
+Each key is a pattern for the end of a value's name, in snake case.
+"""
+_GUESSES: _Table = {
     "(extra|additional)_(objects|manifests|deploy|resources)": _objects,
-    "(liveness|readiness|startup)_probe": lambda word: {"exec": {"command": [word]}},
-    "tls": lambda word: [{"secretName": word, "hosts": [f"{word}.example.com"]}],
-    "node_port": lambda word: _number(word, 30000, 2700),
-    "port|port_number": lambda word: _number(word, 20000, 9000),
+    "(liveness|readiness|startup)_probe": lambda marker: {"exec": {"command": [marker]}},
+    "tls": lambda marker: [{"secretName": marker, "hosts": [f"{marker}.example.com"]}],
+    "node_port": lambda marker: _number(marker, 30000, 2700),
+    "port|port_number": lambda marker: _number(marker, 20000, 9000),
     "replicas|replica_count|seconds|limit|available|unavailable|weight|percentage": lambda _: 2,
-    "host|hostname|host_name|domain": lambda word: f"{word}.example.com",
-    "url|endpoint": lambda word: f"https://{word}.example.com",
-    "path|dir|prefix": lambda word: f"/{word}",
+    "host|hostname|host_name|domain": lambda marker: f"{marker}.example.com",
+    "url|endpoint": lambda marker: f"https://{marker}.example.com",
+    "path|dir|prefix": lambda marker: f"/{marker}",
     "ip": lambda _: "192.0.2.1",
     "interval|timeout|duration|period": lambda _: "30s",
     "size|size_limit|storage|memory": lambda _: "1Gi",
@@ -102,26 +108,28 @@ _LIKELY: _Table = {
     "access_modes": lambda _: ["ReadWriteOnce"],
     "enabled|create|read_only": lambda _: True,
 }
-"""Samples for names that charts use in several ways."""
+"""Samples for names whose shape differs between charts, so that the sample may be wrong."""
 
 
 def marker_of(path: Path) -> str:
-    """Return the word in the samples of a value. It differs by value, so that none collide."""
+    """Return the marker that a value's samples contain. Each path gets a different one."""
     return f"sample-{crc32('.'.join(path).encode()) % 16**5:05x}"
 
 
 def is_kubernetes_field(path: Path) -> bool:
     """Return whether a value is named after a field of Kubernetes, such as `tolerations`."""
-    return _by_name(_STANDARD, path, "") is not None
+    return _by_name(_KUBERNETES_FIELDS, path, "") is not None
 
 
 def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[Change]:
     """Yield samples for an empty value, the best first. The schema may still refuse them."""
-    word = marker_of(path)
+    marker = marker_of(path)
     uses, keys = usage.uses.get(path, set()), usage.keys_of(path)
     reads_items = bool(usage.keys_of((*path, ITEM)))
 
-    standard = word if _ACCOUNT.search(".".join(path)) else _by_name(_STANDARD, path, word)
+    standard = (
+        marker if _ACCOUNT.search(".".join(path)) else _by_name(_KUBERNETES_FIELDS, path, marker)
+    )
     fits_default = default is None or type(standard) is type(default)
     is_iterated = bool(uses & {RANGED, RANGED_BY_KEY})
     is_whole = not keys or (keys == [ITEM] and not reads_items)
@@ -130,72 +138,73 @@ def samples(path: Path, default: Any, usage: Usage, schema: Schema) -> Iterator[
         yield Change.to(path, standard, Kind.SAMPLE if is_certain else Kind.GUESS)
 
     node = node_at(schema, path)
-    guesses = _by_usage(path, default, usage, word), _by_schema(schema, node, path, word)
+    guesses = _by_usage(path, default, usage, marker), _by_schema(schema, node, path, marker)
     yield from (Change.to(path, guess, Kind.GUESS) for guess in guesses if guess)
 
 
-def _by_name(table: _Table, path: Path, word: str) -> Any:
+def _by_name(table: _Table, path: Path, marker: str) -> Any:
     name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])|-", "_", path[-1]).lower()
     for ending, make in table.items():
         if re.search(rf"(?:^|_)(?:{ending})$", name):
-            return make(word)
+            return make(marker)
     return None
 
 
-def _by_usage(path: Path, default: Any, usage: Usage, word: str, depth: int = 0) -> Any:
+def _by_usage(path: Path, default: Any, usage: Usage, marker: str, depth: int = 0) -> Any:
+    """Guess a sample from what the templates do with a value. Return None for no sample."""
     uses = usage.uses.get(path, set())
     keys = [key for key in usage.keys_of(path) if key != ITEM]
     if depth > _MAX_DEPTH:
         return None
     if uses & {RANGED, RANGED_BY_KEY}:
-        return _items(path, default, usage, word, depth)
+        return _items(path, default, usage, marker, depth)
     if keys and ITEM in path:
-        found = {key: _by_usage((*path, key), None, usage, word, depth + 1) for key in keys}
+        found = {key: _by_usage((*path, key), None, usage, marker, depth + 1) for key in keys}
         return {key: value for key, value in found.items() if value}
     if keys and isinstance(default, dict | None):
         return None  # Each key gets a sample of its own.
 
     if literals := usage.literals.get(path):
         return literals[0]
-    named = _by_name(_LIKELY, path, word) or _by_name(_STANDARD, path, word)
+    named = _by_name(_GUESSES, path, marker) or _by_name(_KUBERNETES_FIELDS, path, marker)
     is_number = default == "" and isinstance(named, int)
     if named and (default is None or type(named) is type(default) or is_number):
         return named
     if default == "" and isinstance(named, dict | list):  # some charts take YAML as a string
         return yamlio.dump(named).strip()
-    return _plain(default, uses, word)
+    return _plain(default, uses, marker)
 
 
-def _items(path: Path, default: Any, usage: Usage, word: str, depth: int) -> Any:
+def _items(path: Path, default: Any, usage: Usage, marker: str, depth: int) -> Any:
     """Return a map or a list of two items, which reveal a missing separator."""
-    words = (f"{word}-a", f"{word}-b")
-    items = [_by_usage((*path, ITEM), None, usage, each, depth + 1) or each for each in words]
+    markers = (f"{marker}-a", f"{marker}-b")
+    items = [_by_usage((*path, ITEM), None, usage, each, depth + 1) or each for each in markers]
 
     is_by_key = RANGED_BY_KEY in usage.uses[path] and not isinstance(default, list)
     if is_by_key or isinstance(default, dict):
-        return dict(zip(words, items, strict=True))
+        return dict(zip(markers, items, strict=True))
     if "toYaml" in usage.uses.get((*path, ITEM), ()) or path[-1].startswith("extra"):
-        named = _by_name(_LIKELY, path, word) or _by_name(_STANDARD, path, word)
+        named = _by_name(_GUESSES, path, marker) or _by_name(_KUBERNETES_FIELDS, path, marker)
         if isinstance(named, list) and not usage.keys_of((*path, ITEM)):
             return named
     return items
 
 
-def _plain(default: Any, uses: set[str], word: str) -> Any:
+def _plain(default: Any, uses: set[str], marker: str) -> Any:
     if "tpl" in uses and default in ("", None):
-        return word + "-{{ 1 }}"  # shows whether a template still evaluates it
+        return marker + "-{{ 1 }}"  # The output shows whether `tpl` evaluated it.
     if default == "":
-        return word
+        return marker
     if default == [] or (default is None and uses & _LIST_FUNCTIONS):
-        return [word]
+        return [marker]
     if default == {} or any(map(_MAP_FUNCTIONS.fullmatch, uses)):
-        return {word: "one"}
+        return {marker: "one"}
     if uses & _NUMBER_FUNCTIONS:
         return 2
-    return True if uses == {TESTED} else word
+    return True if uses == {TESTED} else marker
 
 
-def _by_schema(schema: Schema, node: Schema, path: Path, word: str, depth: int = 0) -> Any:
+def _by_schema(schema: Schema, node: Schema, path: Path, marker: str, depth: int = 0) -> Any:
     node = resolve(schema, node)
     if depth > _MAX_DEPTH:
         return None
@@ -204,7 +213,7 @@ def _by_schema(schema: Schema, node: Schema, path: Path, word: str, depth: int =
             return next(filter(None, node[keyword]))
 
     def inner(child: Any, key: str) -> Any:
-        return _by_schema(schema, fields(child), (*path, key), word, depth + 1)
+        return _by_schema(schema, fields(child), (*path, key), marker, depth + 1)
 
     options = node.get("anyOf") or node.get("oneOf")
     if isinstance(options, list) and "type" not in node:
@@ -212,16 +221,16 @@ def _by_schema(schema: Schema, node: Schema, path: Path, word: str, depth: int =
 
     types = node["type"] if isinstance(node.get("type"), list) else [node.get("type")]
     if "array" in types:
-        return [inner(node.get("items"), ITEM) or word]
+        return [inner(node.get("items"), ITEM) or marker]
     if "object" in types:
         properties, required = fields(node, "properties"), node.get("required")
         keys = [*map(str, required)] if isinstance(required, list) else [*properties][:1]
-        others = {word: inner(node.get("additionalProperties"), ITEM) or "one"}
-        return {key: inner(properties.get(key), key) or word for key in keys} or others
+        others = {marker: inner(node.get("additionalProperties"), ITEM) or "one"}
+        return {key: inner(properties.get(key), key) or marker for key in keys} or others
 
-    named = _by_name(_LIKELY, path, word)
+    named = _by_name(_GUESSES, path, marker)
     if "integer" in types or "number" in types:
         return named if type(named) is int else node.get("minimum") or 2
     if "string" in types:
-        return named if isinstance(named, str) else word
+        return named if isinstance(named, str) else marker
     return "boolean" in types

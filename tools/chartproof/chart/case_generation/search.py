@@ -1,7 +1,8 @@
 """Combining changes into a few cases that a chart accepts.
 
-The first cases change many values at once. If the chart refuses one or crashes, the case goes on
-without the change at fault. Later cases aim at the branches that are still unreached.
+The first cases change many values at once. If the chart refuses a case or crashes, the search finds
+the change at fault (the culprit) and tries again without it. Later cases aim at the template
+branches that no case has reached yet.
 """
 
 import re
@@ -37,15 +38,18 @@ NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global"
 """The values that, by convention, move a release to another namespace."""
 
 _MAX_SUSPECTS = 2
-"""How many changes to try leaving out, before halving is faster."""
+"""How many suspected changes to leave out one at a time, before bisecting for the culprit."""
 _MAX_REFUSALS = 10
-"""After this many refused changes, halving a case once more ends it."""
+"""After this many refusals in one case, `fit` also drops the changes that follow a culprit."""
 _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versionOverride$", re.I)
-"""Values that hide the chart's own objects. Only the branches that need them get them."""
+"""Matches values such as `existingSecret`, which hide the chart's own objects.
+
+`_everything` leaves them out, so they are only set by cases that aim at them.
+"""
 
 
 class Failure(NamedTuple):
-    """Changes that the chart refuses or crashes with, and one that is at fault."""
+    """Changes that the chart refuses or crashes with, and the `culprit` among them."""
 
     changes: Changes
     culprit: Change
@@ -54,7 +58,10 @@ class Failure(NamedTuple):
 
 @dataclass
 class Search:
-    """The generated cases of a chart. They change the values of `base`, and keep its options."""
+    """The search for a chart's generated cases, and its results.
+
+    Each case changes the values of the case `base`, and keeps its render options.
+    """
 
     chart: Chart
     base: Case
@@ -72,7 +79,7 @@ class Search:
         self._culprits = set(self._refused_guesses())
         self._needed = self._needed_changes()
         self.switches_on: Changes = ()
-        """The switches that the chart accepts being turned on together."""
+        """The switches that can all be turned on at once without the chart failing."""
 
     def case(self, changes: Changes) -> Case:
         """Return the case for some changes. Its name is the options that reproduce it."""
@@ -93,13 +100,14 @@ class Search:
         for changes in self._variations(everything):
             self._add(self._without_culprits(changes), reach)
 
-        # A helper's conditions don't say what makes templates include it, but `everything` may.
+        # The conditions of a branch in a named template don't cover the `include` that leads there.
+        # So try each goal alone, and then on top of `everything`, which may reach that `include`.
         for start in ((), everything):
             for goal in combine(self.goals(reach.missing)):
                 self._add(changes_for(goal, start), reach)
 
     def goals(self, branches: Iterable[Branch]) -> Iterator[Goal]:
-        """Yield the values that lead to each branch, where that takes changes that may work."""
+        """Yield a goal for each branch, unless it changes nothing or is known to fail."""
         for branch in branches:
             conditions = self.choices.usage.conditions.get((branch.file, branch.start), ())
             goal = goal_for(conditions, self.choices)
@@ -107,11 +115,15 @@ class Search:
                 yield goal
 
     def fit(self, changes: Changes, *, adds_samples: bool = False) -> Changes:
-        """Return as many of the changes as the chart accepts. It must accept the base."""
+        """Drop culprits from `changes` until the chart accepts the rest, and return the rest.
+
+        The chart must accept the base case. With `adds_samples`, a value that a refusal asks for
+        gets a sample.
+        """
         tried = {*changes, *self._culprits}
         refusals = 0
         while changes and isinstance(error := self.result(changes), ChartproofError):
-            if adds_samples and (needed := self._required(error, tried)):
+            if adds_samples and (needed := self._requested_sample(error, tried)):
                 tried.add(needed)
                 changes = (*changes, needed)
                 continue
@@ -123,7 +135,7 @@ class Search:
 
             if isinstance(failure, ValuesError) and not self._breaks_schema(failing):
                 refusals += 1
-            # Give up on the changes after those that fail: the chart would refuse many more.
+            # After many refusals, expect more, and drop the changes that follow `failing` too.
             changes = _without(failing if refusals > _MAX_REFUSALS else changes, culprit)
         return changes
 
@@ -135,8 +147,8 @@ class Search:
         return self._results[key]
 
     def suspects(self, changes: Changes, places: Iterable[Place], text: str = "") -> list[Change]:
-        """Return the changes whose paths are in `text`, or that the `places` depend on."""
-        found = [change for change in reversed(changes) if _names(text, change)]
+        """Return the changes to values that `text` names, or that the lines at `places` use."""
+        found = [change for change in reversed(changes) if _mentions(text, change)]
         for place in places:
             for path in self._paths_at(place):
                 found += (change for change in changes if _overlap(change.path, path))
@@ -149,14 +161,17 @@ class Search:
             yield from filter(None, self.choices.usage.paths_at(file, line))
 
     def _refused_guesses(self) -> Iterator[Change]:
-        """Yield the guesses that lead straight to a `fail`, as those for obsolete values do."""
+        """Yield the guesses that lead straight to a `fail`, such as setting an obsolete value."""
         for conditions in self.choices.usage.refusals:
             changes = changes_for(goal_for(conditions, self.choices) or {})
             if len(changes) == 1 and changes[0].kind is Kind.GUESS:
                 yield changes[0]
 
     def _needed_changes(self) -> Changes:
-        """Return the samples and choices that the chart asks for before it accepts the base."""
+        """Return the changes without which the chart refuses the base case.
+
+        Each is a sample or a choice for a value that the chart's error message names.
+        """
         firsts = (others[0] for others in self.choices.alternatives.values())
         unused = [*self.choices.samples.values(), *firsts]
         needed: Changes = ()
@@ -165,7 +180,7 @@ class Search:
                 self._checked_chart, apply(self.base.values, needed), self.base.options
             )
             message = str(error) if isinstance(error, ValuesError) else ""
-            change = next((change for change in unused if _names(message, change)), None)
+            change = next((change for change in unused if _mentions(message, change)), None)
             if change is None:
                 return needed
             unused.remove(change)
@@ -179,6 +194,7 @@ class Search:
         return tuple(change for change in changes if change not in self._culprits)
 
     def _everything(self) -> Changes:
+        """Return the changes that turn every switch on and fill in the empty values."""
         switches = (switch for switch in self.choices.switches if switch.value)
         samples = (
             sample
@@ -188,11 +204,13 @@ class Search:
         return (*switches, *samples)
 
     def _variations(self, everything: Changes) -> Iterator[Changes]:
+        """Yield sets of changes that `everything` can't show, each with all features turned on."""
         on = _switches(everything)
         samples = [change for change in everything if change not in on]
         features = tuple(switch for switch in on if switch.path[-1] in FEATURE_SWITCHES)
 
-        # Neighbors in a template often share a key, which one of them may forget to write.
+        # Set every second sample, to separate neighboring values. They often share a parent key in
+        # the output, which the template may write for only one of them.
         yield (*features, *samples[0::2])
         yield (*features, *samples[1::2])
         namespaces = [
@@ -231,15 +249,18 @@ class Search:
             self.accepted[changes] = release
             reach.record_marks(self.case(changes), release.files)
 
-    def _required(self, error: ChartproofError, tried: set[Change]) -> Change | None:
+    def _requested_sample(self, error: ChartproofError, tried: set[Change]) -> Change | None:
         """Return a sample for an empty value that a refusal asks for."""
         if not isinstance(error, ValuesError):
             return None
         unused = (sample for sample in self.choices.samples.values() if sample not in tried)
-        return next((sample for sample in unused if _names(str(error), sample)), None)
+        return next((sample for sample in unused if _mentions(str(error), sample)), None)
 
     def _culprit(self, changes: Changes, error: ChartproofError) -> tuple[Change, Changes]:
-        """Return a change at fault, a guess rather than a switch, and changes that fail with it."""
+        """Return a change that causes `error`, and a set of changes that fails with it.
+
+        Among the suspects, blame a guess before a switch.
+        """
         if self._breaks_schema(changes):
             return _first_failing(changes, self._breaks_schema)
 
@@ -261,7 +282,8 @@ class Search:
 
         values = apply(self.base.values, changes)
         try:
-            # A random checksum would make each case parse and check its workloads again.
+            # Pin random values. Otherwise each case gets new checksums, and its workloads have to
+            # be parsed and checked again.
             release = render_pinned(
                 self._fast_chart, values, self.base.options, FIXED, trusts_refusals=True
             )
@@ -273,9 +295,9 @@ class Search:
 
 
 def generate(chart: Chart, cases: Sequence[Case], reach: Reach) -> Search:
-    """Generate cases from the first of `cases` that renders, or else from the first.
+    """Generate cases, based on the first of `cases` that renders, or on the first if none does.
 
-    `reach` has the branches to aim at, and gets those that the new cases take.
+    `reach` lists the branches to aim at, and records which of them the new cases take.
     """
     whole = [case for case in cases if not case.is_partial and case.expected_failure is None]
     fast = with_fake_keys(chart)
@@ -286,7 +308,10 @@ def generate(chart: Chart, cases: Sequence[Case], reach: Reach) -> Search:
 
 
 def failure_key(result: Release | ChartproofError) -> str:
-    """Identify a failure by its place, because other values change its message."""
+    """Return a key that identifies a failure, or "" for a successful render.
+
+    The key of a crash is its place, because its message changes with the other values.
+    """
     if isinstance(result, Release):
         return ""
 
@@ -309,12 +334,13 @@ def render_error(
 
 
 def _first_failing(changes: Changes, fails: Callable[[Changes], bool]) -> tuple[Change, Changes]:
-    """Halve failing changes to one that fails after those before it. Return it, and all those."""
+    """Find the shortest failing prefix of `changes`. Return its last change and the prefix."""
     last = bisect_left(range(len(changes) - 1), 1, key=lambda index: fails(changes[: index + 1]))
     return changes[last], changes[: last + 1]
 
 
-def _names(text: str, change: Change) -> bool:
+def _mentions(text: str, change: Change) -> bool:
+    """Return whether `text`, such as an error message, contains the path of a changed value."""
     path = ".".join(change.path)
     pattern = rf"(?:Values\.|(?<![\w./-])){re.escape(path)}(?!\.?\w)"
     return path in text and re.search(pattern, text) is not None

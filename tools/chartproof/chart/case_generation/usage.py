@@ -24,14 +24,14 @@ Path = tuple[str, ...]
 
 TESTED, PRINTED, RANGED, RANGED_BY_KEY = "if", "print", "range", "range by key"
 ASSIGNED = "="
-"""Uses other than by a function."""
+"""The entries of `Usage.uses` that aren't function names."""
 
 _DECLARATION = re.compile(r"(?P<names>\$\w*(?:\s*,\s*\$\w+)?)\s*(?P<sign>:?=)(?P<rest>.*)", re.S)
 _INDEX = re.compile(r"\$(?:_|i|j|n|id?x|\w*[iI]ndex)")
 _COMPARISONS = ("eq", "ne", "has")
 _LOGIC = ("and", "or", "not", "empty")
 _MAX_TERMS = 200
-"""Variables that hold each other can make an expression of any size."""
+"""Larger expressions are ignored. Variables that refer to each other can make one of any size."""
 
 
 class Condition(NamedTuple):
@@ -49,7 +49,7 @@ class _Block:
     scope: dict[str, Expression]
     conditions: Conditions = ()
     otherwise: Conditions = ()
-    """The conditions of the block's next `else`."""
+    """The conditions under which the block's next `else` branch runs."""
     start: int = 0
 
 
@@ -58,13 +58,16 @@ class Usage:
     """What the templates of a chart, and of its libraries, do with `.Values`."""
 
     uses: dict[Path, set[str]] = field(default_factory=lambda: defaultdict(set))
-    """The functions that get each value, in the order in which templates first read the values."""
+    """How each value is used: a function's name, or a constant such as `TESTED`.
+
+    The values are in the order in which the templates first read them.
+    """
     literals: dict[Path, list[str]] = field(default_factory=lambda: defaultdict(list))
     """The strings that each value is compared with."""
     conditions: dict[tuple[str, int], Conditions] = field(default_factory=dict)
-    """What leads to each branch, by its file and start. A branch that calls `fail` has no entry."""
+    """The conditions of each branch, by its file and offset. Branches that `fail` are left out."""
     refusals: list[Conditions] = field(default_factory=list)
-    """What leads to each `fail`."""
+    """The conditions under which each `fail` is called."""
     _lines: dict[tuple[str, int], list[tuple[Expression, Conditions]]] = field(default_factory=dict)
 
     @classmethod
@@ -88,7 +91,7 @@ class Usage:
             yield from _paths_in(statement)
 
     def paths_at(self, file: str, line: int) -> Iterator[Path]:
-        """Yield the values that a line reads, and then those that lead to it, innermost first."""
+        """Yield the values that a line reads, then those in its conditions, innermost first."""
         yield from self.read_at(file, line)
 
         while line > 1 and (file, line) not in self._lines:  # a line without actions
@@ -107,7 +110,7 @@ class Usage:
             self._lines.setdefault((file, line), []).append((statement, blocks[-1].conditions))
 
     def _read_action(self, file: str, action: Action, blocks: list[_Block]) -> Expression:
-        """Update the open `blocks`, or return the expression of an action that opens none."""
+        """Record an action. Return its expression, or None if it opens or closes a block."""
         is_nested = len(blocks) > 1
         if action.word == "end" and is_nested:
             self.conditions.setdefault((file, action.start), blocks.pop().otherwise)
@@ -194,6 +197,7 @@ def _strings(call: Call) -> Iterator[str]:
 
 
 def _bounded(expression: Expression) -> Expression:
+    """Return the expression, or None if it has too many terms."""
     pending = [expression]
     for _ in range(_MAX_TERMS):
         if not pending:
