@@ -17,7 +17,7 @@ from chartproof.lint.findings import Severity
 from chartproof.lint.options import LintOptions
 from chartproof.lint.rules import RULES
 from chartproof.lint.run import lint
-from chartproof.lint.synthetic.made_up import RULES_OF_WHOLE_RELEASES
+from chartproof.lint.synthetic.made_up import MISSING_OBJECT_RULES
 from chartproof.testing.coverage import measure
 from tests.support.inline import write_chart
 
@@ -292,7 +292,7 @@ def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) ->
 
 
 def test_whole_release_rules_name_existing_rules() -> None:
-    assert RULES.keys() >= RULES_OF_WHOLE_RELEASES
+    assert RULES.keys() >= MISSING_OBJECT_RULES
 
 
 def test_coverage_counts_a_test_that_another_template_refuses(tmp_path: Path) -> None:

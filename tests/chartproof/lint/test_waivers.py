@@ -205,10 +205,10 @@ def test_unused_waiver_is_reported_only_when_all_cases_run(
     chart = chart_with_waivers(
         f"- {{rule: {KEY}, reason: all}}\n- {{rule: yaml-key-is-unique, reason: old}}\n"
     )
-    for is_whole in (True, False):
-        result = lint_with_waivers(chart, [Case("defaults")], is_whole=is_whole)
+    for has_all_cases in (True, False):
+        result = lint_with_waivers(chart, [Case("defaults")], has_all_cases=has_all_cases)
         found = [finding for finding in result.kept if finding.rule == "waiver-is-used"]
-        assert [finding.line for finding in found] == [3] * is_whole
+        assert [finding.line for finding in found] == [3] * has_all_cases
 
 
 def test_unused_waiver_warning_is_sorted_among_the_findings(

@@ -108,5 +108,7 @@ def _lint(
 ) -> tuple[list[str], Report, list[Finding]]:
     """Return the names of a chart's cases, its report, and the errors that nothing may hide."""
     cases = request.cases(path)
-    report = lint_with_waivers(Chart.load(path), cases, options, is_whole=not request.has_values)
+    report = lint_with_waivers(
+        Chart.load(path), cases, options, has_all_cases=not request.has_values
+    )
     return [case.name for case in cases], *split_total_failure(report, cases)

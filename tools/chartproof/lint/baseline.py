@@ -22,13 +22,13 @@ BASELINE_FILE = "chartproof-baseline.yaml"
 _HEADER = "# Known findings, by chart. Written by: chartproof lint --update-baseline\n"
 _GENERATED = "generated"
 _LOCATION = re.compile(r"\S+/(?P<name>[^/\s:]+):\d+(?::\d+)?")
-"""A file and line in a message from Helm."""
+"""A path and line in a message from Helm. A baseline entry keeps only the file's name."""
 _VOLATILE = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*\b")
-"""Line numbers, versions and checksums."""
+"""Line numbers, versions and checksums, which a baseline entry replaces with `N`."""
 
 
 class Entry(NamedTuple):
-    """What identifies a finding while lines move and versions change."""
+    """Identifies a finding, without the line numbers and versions that change between commits."""
 
     rule: str
     file: str
@@ -36,7 +36,11 @@ class Entry(NamedTuple):
     field: str
     message: str
     scope: str
-    """`defaults` if those are affected, `generated` or the options of such a case, or empty."""
+    """Which cases have the finding.
+
+    This is `defaults` if the default values have it. If only a generated case has it, this is
+    `generated`, or that case's options for invalid YAML. Otherwise it is empty.
+    """
 
 
 class Baseline:
@@ -59,7 +63,8 @@ class Baseline:
         known: list[Finding] = []
         for finding in findings:
             entry = self._to_entry(finding)
-            # An entry for the defaults also covers a case, but not the other way round.
+            # An entry for the defaults also covers the same finding in any other case. An entry for
+            # another case doesn't cover the defaults.
             match = entry if unmatched[entry] else entry._replace(scope=DEFAULTS)
             if finding.severity is not Severity.NOTE and unmatched[match]:
                 unmatched[match] -= 1
@@ -73,12 +78,12 @@ class Baseline:
         return len(self._entries.get(self._relative_path(chart), ()))
 
     def record(self, chart: Path, findings: Sequence[Finding]) -> None:
-        """Make a chart's errors and warnings its entries."""
+        """Replace a chart's entries with the errors and warnings among `findings`."""
         failing = (finding for finding in findings if finding.severity is not Severity.NOTE)
         self._entries[self._relative_path(chart)] = sorted(map(self._to_entry, failing))
 
     def save(self) -> None:
-        """Write the file without the charts that are gone, or delete it if nothing is left."""
+        """Write the baseline, leaving out deleted charts. Delete the file if it has no entries."""
         body = {
             chart: [_non_empty_fields(entry) for entry in entries]
             for chart, entries in sorted(self._entries.items())
@@ -107,7 +112,8 @@ def _scope(finding: Finding) -> str:
     if not any(map(is_generated, finding.cases)):
         return ""
 
-    # All invalid YAML in a file has much the same message, so only the options tell it apart.
+    # Findings about invalid YAML in one file have much the same message, so only the case's options
+    # tell them apart.
     return finding.cases[0] if finding.kind is ProblemKind.INVALID_YAML else _GENERATED
 
 

@@ -1,4 +1,4 @@
-"""The CRDs that `--crds` names."""
+"""Reads the CRDs from the files and folders given with `--crds`."""
 
 import re
 from collections.abc import Sequence

@@ -28,11 +28,13 @@ class Severity(StrEnum):
 class Finding:
     """A problem in a chart. `object` (`Kind/name`) and `field` are empty if they don't apply.
 
-    `template` and `line` are its source, if known. `hint` is a suggested name, and `cases` names
-    the affected cases. `manifest` and `path` are the object and the field themselves.
+    `template` and `line` say where the problem is in the chart, if that is known. `lines` has every
+    candidate if several lines could have rendered the field. `hint` is a suggested name, and
+    `cases` names the affected cases. `manifest` is the rendered object, and `path` leads to the
+    field in it.
 
-    Code never reads `message`. It uses `kind`, `names` (the missing fields, or the volumes and
-    files that the message lists), and `lines`, which are all that may be the source.
+    `message` is for people. To tell findings apart in code, use `kind` and `names`: the missing
+    fields, or the volumes and files that the message lists.
     """
 
     message: str
@@ -103,17 +105,17 @@ class Finding:
 
     @property
     def place(self) -> Place:
-        """Its template, with every line that may be the source."""
+        """The finding's template, with every line that may have caused it."""
         return Place(Path(self.template), (self.line,) if self.line else self.lines)
 
     @property
     def object_kind(self) -> str:
-        """The kind of its object, or "" if it has none."""
+        """The Kubernetes kind of the finding's object, or "" if there is no object."""
         return self.manifest.kind if self.manifest else ""
 
     @property
     def value(self) -> Any:
-        """What the field holds, or None."""
+        """The rendered value of the finding's field, or None."""
         return dig(self.manifest.body, *self.path) if self.manifest else None
 
 

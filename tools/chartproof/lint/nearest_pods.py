@@ -51,7 +51,8 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
 
     reason = f"it requires {label}={labels[label]}, but the pods of {workload} have {actual}"
     miss = Miss(reason, Severity.ERROR if similar and len(missing) == 1 else severity)
-    # A near miss is a typo, even if it starts with a custom resource's name.
+    # A value that resembles a pod's label is a typo, even if it starts with the name of a custom
+    # resource.
     if similar and label in closest.labels:
         return miss
     return _operator_miss(release, labels, missing) or miss

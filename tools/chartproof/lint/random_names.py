@@ -1,4 +1,4 @@
-"""Stable names for the objects whose names are random, so that a baseline can recognize them."""
+"""Replaces random object names in findings with stable ones, so that a baseline matches them."""
 
 from dataclasses import replace
 
@@ -8,9 +8,10 @@ from chartproof.lint.findings import Finding, without_notes
 
 
 def with_stable_names(findings: list[Finding], release: Release) -> list[Finding]:
-    """Replace each random name in the findings with the one that a pinned render gives.
+    """Replace each random name in the findings with the object's name in a pinned render.
 
-    The rules don't check the pinned render, because two random calls may agree in it.
+    In a pinned render, random functions return fixed results. The rules still check the real
+    render, because pinning can make two random values equal that would differ in an install.
     """
     if not without_notes(findings):
         return findings

@@ -16,11 +16,14 @@ from chartproof.chart.rendering.release import Release
 
 _BASE64_GROWTH = 4 / 3
 _PARSED = ("Chart.yaml", "values.yaml")
-"""Helm stores their data, without comments."""
+"""Helm stores the parsed data of these files, so their comments take no space."""
 
 
 def may_exceed(release: Release, size: float) -> bool:
-    """Return False if the Secret is below `size` bytes even if the output doesn't compress."""
+    """Return whether the Secret could exceed `size` bytes, without compressing the output.
+
+    This is a cheap upper bound for `secret_size`.
+    """
     output = sum(len(text) for text in _stored_output(release).values())
     return _chart_size(release.chart) + output * _BASE64_GROWTH > size
 

@@ -21,7 +21,7 @@ _SARIF_SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 
 
 def as_json(findings: Sequence[Finding], waived: Sequence[Waived] = ()) -> str:
-    """Write a list of objects with the fields of `Finding`, and `waived`, the reason or null."""
+    """Return the findings as a JSON list. Each has a key `waived`: the waiver's reason, or null."""
     objects = [
         *({**_public_fields(finding), "waived": None} for finding in findings),
         *({**_public_fields(finding), "waived": reason} for finding, reason in waived),

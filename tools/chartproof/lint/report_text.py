@@ -21,7 +21,8 @@ _MAX_CASE_NAMES = 10
 class TextReport:
     """Prints findings and a summary. Lines are never wrapped, so they are easy to search.
 
-    Waived findings are only counted. So are notes, unless it `shows_notes`.
+    Waived findings are only counted, and so are notes unless `shows_notes` is set. `is_single`
+    means that the user named one chart, so the report needs no heading for each chart.
     """
 
     def __init__(
@@ -38,7 +39,10 @@ class TextReport:
         self._reached: list[Reached] = []
 
     def add(self, chart: Path | None, cases: Sequence[str], report: Report) -> None:
-        """Print the findings of a chart, or of none. `cases` names those that were checked."""
+        """Print a chart's findings. `cases` names the cases that were checked.
+
+        `chart` is None for findings about the repository itself, such as an unused shared waiver.
+        """
         self._severities.update(finding.severity for finding in report.kept)
         self._reasons.update(waived.reason for waived in report.waived)
         self._cases += cases

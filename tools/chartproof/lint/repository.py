@@ -1,4 +1,4 @@
-"""What a repository accepts for all its charts: the shared waivers and the baseline."""
+"""Applies a repository's shared waivers and its baseline to the findings of its charts."""
 
 import os
 from collections.abc import Iterator, Sequence
@@ -21,7 +21,7 @@ from chartproof.lint.waivers import (
 from chartproof.workspace import SETTINGS_FILE
 
 IN_BASELINE = "in the baseline"
-"""The reason for which a known finding counts as waived."""
+"""The waiver reason that reports give for a finding in the baseline."""
 
 
 class Repository:
@@ -39,7 +39,7 @@ class Repository:
         self._findings: dict[Path, Sequence[Finding]] = {}
 
     def filter(self, chart: Path, report: Report, *, updates_baseline: bool = False) -> Report:
-        """Set aside a chart's findings that are waived or known."""
+        """Move the findings that a shared waiver or the baseline covers to `report.waived`."""
         name = chart.resolve().relative_to(self._root).as_posix()
         waivers = [waiver for waiver in self._waivers if fnmatchcase(name, waiver.chart)]
         kept, waived, unused = apply_waivers(report.kept, waivers)

@@ -35,14 +35,18 @@ from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
 
 _DEPRECATED = " is deprecated in v"
-"""Left to api-is-served, which accounts for `.Capabilities` checks."""
+"""Marks `helm lint`'s warnings about deprecated APIs, which are dropped.
+
+The rule api-is-served reports those APIs instead, and accounts for `.Capabilities` checks.
+"""
 _HELM_SEVERITIES = {1: Severity.NOTE, 2: Severity.WARNING, 3: Severity.ERROR}
 
 
 class Report(NamedTuple):
-    """The findings to report, those that chartproof.yaml waives, and the kinds without a CRD.
+    """The result of linting a chart.
 
-    `reached` is None without generated cases.
+    `kept` are the findings to report, and `unchecked_kinds` are the custom kinds whose CRD wasn't
+    found. `reached` is the template coverage, or None if no cases were generated.
     """
 
     kept: list[Finding]
@@ -63,18 +67,19 @@ def lint_with_waivers(
     cases: Sequence[Case],
     options: LintOptions = DEFAULT_OPTIONS,
     *,
-    is_whole: bool = True,
+    has_all_cases: bool = True,
 ) -> Report:
     """Lint a chart and apply its waivers. Raises InputError.
 
-    `is_whole` means that `cases` are all the chart's cases, so unused waivers can be reported.
+    `has_all_cases` means that `cases` are all of the chart's cases. Only then are unused waivers
+    reported.
     """
     file = chart.path / SETTINGS_FILE
     waivers = waivers_of(chart.path)
     check_rules(waivers, EXPLAINED, file)
     report = _lint(chart, cases, options)
     kept, waived, unused = apply_waivers(report.kept, waivers)
-    if is_whole:
+    if has_all_cases:
         kept += report_unused(unused, report.kept, file)
     return report._replace(kept=sorted(kept, key=sort_key), waived=waived)
 
@@ -113,9 +118,15 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     releases = [result for _, result in regular if isinstance(result, Release)]
     unchecked = {kind for release in releases for kind in unchecked_kinds(release)}
 
-    # A report goes to another process, and a manifest would take its whole chart along.
+    # The report may be pickled for another process. Drop the manifests, because each refers to the
+    # whole chart.
     findings = [replace(finding, manifest=None) for finding in findings]
-    return Report(sorted(findings, key=sort_key), [], tuple(sorted(unchecked)), reached)
+    return Report(
+        kept=sorted(findings, key=sort_key),
+        waived=[],
+        unchecked_kinds=tuple(sorted(unchecked)),
+        reached=reached,
+    )
 
 
 def _check_chart(chart: Chart, outcomes: Sequence[_Outcome]) -> list[Finding]:
@@ -147,7 +158,9 @@ def _render_case(
         return _Outcome(case, Finding.from_error(error, VALUES_ARE_ACCEPTED.id))
     except (TemplateError, ManifestError) as error:
         return _Outcome(case, Finding.from_error(error, TEMPLATES_RENDER.id))
-    return _Outcome(case, replace(release, chart=with_fake_keys(chart)))  # rules render it again
+
+    # Some rules render the chart again, which is faster with fake keys and certificates.
+    return _Outcome(case, replace(release, chart=with_fake_keys(chart)))
 
 
 def _check_case(outcome: _Outcome) -> list[Finding]:
@@ -173,7 +186,8 @@ def _error_text(result: Release | Finding) -> str | None:
 def _downgrade_rejected_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
     """Downgrade rejected defaults to a note if another case supplies the required values.
 
-    Only the implicit first case counts as the defaults: any other was written to render.
+    This applies only to the implicit first case, which sets no values. Any other case was written
+    by the chart's author, who expects it to render.
     """
     first = outcomes[0].case
 
@@ -222,18 +236,26 @@ def _helm_lint(chart: Chart, copy: Path, outcome: _Outcome) -> Iterator[Finding]
 
 
 def _is_render_error(path: str, outcome: _Outcome) -> bool:
-    """We report those ourselves, and Helm's can be false, since it doesn't get the API versions."""
+    """Return whether an error of `helm lint` at `path` is about rendering the case.
+
+    chartproof reports failed renders itself. Helm's error can also be false, because `helm lint`
+    doesn't get the case's API versions.
+    """
     if isinstance(outcome.result, Finding):
         return path.startswith(("templates/", "values"))
     return path == "templates/"
 
 
 def _is_minor(text: str, outcome: _Outcome) -> bool:
-    """Helm installs a version like v1.2, and we report the YAML and the names that do fail."""
+    """Return whether a message of `helm lint` deserves only a note.
+
+    Helm installs a chart with a version like v1.2. For an indented first line or an invalid name,
+    chartproof's own checks report the cases that really fail.
+    """
     if "object name does not conform" not in text:
         return "is not a valid SemVerV2" in text or "illegal indent" in text
 
-    # Only Helm finds a custom resource without any name.
+    # No rule reports a custom resource that has no name, so keep Helm's severity in that case.
     manifests = outcome.result.manifests if isinstance(outcome.result, Release) else ()
     return all(manifest.name or "generateName" in manifest.metadata for manifest in manifests)
 

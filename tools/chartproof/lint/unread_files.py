@@ -9,14 +9,18 @@ from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, Severity
 
 _LARGE_BYTES = 256 * 1024
-"""A release's Secret holds 1 MiB, after two rounds of base64."""
-_RENDERED = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.json")
+"""Git-ignored files above this total size get a warning instead of a note.
+
+They could overflow the release's Secret, which holds 1 MiB after two rounds of base64.
+"""
+_AFFECTS_OUTPUT = ("templates/", "crds/", "charts/", "values.yaml", "values.schema.json")
 
 
 def unread_files(chart: Chart) -> Iterator[Finding]:
-    """Report files that only git ignores, and dependencies that aren't read from their source.
+    """Report the files that chartproof doesn't check, or reads differently from Helm.
 
-    Also name the environments that aren't checked.
+    These are files that git ignores but .helmignore doesn't, `file://` dependencies whose copy in
+    charts/ may differ from their source, and environments that can't be checked.
     """
     if chart.source is None:
         return
@@ -25,7 +29,7 @@ def unread_files(chart: Chart) -> Iterator[Finding]:
 
     ignored = chart.source.ignored
     if ignored:
-        rendered = [name for name in ignored if name.startswith(_RENDERED)]
+        rendered = [name for name in ignored if name.startswith(_AFFECTS_OUTPUT)]
         largest = max(rendered or ignored, key=ignored.__getitem__)
         others = f" and {len(ignored) - 1:,} more" if len(ignored) > 1 else ""
         size = sum(ignored.values())

@@ -1,4 +1,7 @@
-"""A chart that no written values render whole. Most checks can't run, so nothing accepts that."""
+"""Makes lint fail if none of a chart's cases renders, despite any waiver or baseline.
+
+Most checks can't run on such a chart, so a pass would mean nothing.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -15,7 +18,10 @@ _ADVICE = (
 
 
 def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, list[Finding]]:
-    """If no case renders, take the reasons out of a report, also the waived ones."""
+    """If no case renders, split the render failures from a report, including waived ones.
+
+    Return the rest of the report and the failures, which then bypass the baseline.
+    """
     names = {case.name for case in cases if not case.is_partial and case.expected_failure is None}
     failures = [
         finding
@@ -29,6 +35,6 @@ def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, 
     rest = report._replace(
         kept=[finding for finding in report.kept if finding not in failures],
         waived=[waived for waived in report.waived if waived.finding not in failures],
-        reached=None,  # It would suggest that those branches were fully checked.
+        reached=None,  # A count of reached branches would suggest that they were checked.
     )
-    return rest, [replace(it, message=f"{it.message}\n{_ADVICE}") for it in failures]
+    return rest, [replace(failure, message=f"{failure.message}\n{_ADVICE}") for failure in failures]

@@ -9,7 +9,7 @@ from chartproof.lint.findings import Finding
 
 
 def findings_of(release: Release, *tables: Checks) -> Iterator[Finding]:
-    """Run tables of checks on every object of a release."""
+    """Validate every object of a release with `tables`, from `kubernetes.validation`."""
     schemas, _ = schemas_of(release)
     for manifest in release.manifests:
         for checks in tables:

@@ -53,7 +53,7 @@ class Waiver:
 
 
 class Waived(NamedTuple):
-    """A finding, limited to its waived cases, and the reason."""
+    """A waived finding and the waiver's reason. The finding lists only its waived cases."""
 
     finding: Finding
     reason: str
@@ -124,8 +124,8 @@ def report_unused(
 ) -> Iterator[Finding]:
     """Report unused waivers, with suggestions.
 
-    A finding without a file means that its rule skipped some checks. That rule's waivers may still
-    be needed, so they aren't reported.
+    A rule says that it skipped some checks with a finding that has no file. That rule's waivers may
+    be for the skipped checks, so they aren't reported.
     """
     for waiver in unused:
         rule_findings = [finding for finding in findings if finding.rule == waiver.rule]

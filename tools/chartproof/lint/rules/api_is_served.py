@@ -22,7 +22,8 @@ from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
-# What was gone before our oldest schemas (kubernetes.io/docs/reference/using-api/deprecation-guide)
+# When each group's beta APIs were removed, for versions older than our oldest schemas. Source:
+# kubernetes.io/docs/reference/using-api/deprecation-guide
 _BETA_REMOVED_IN = {
     "apps": (1, 16),
     **dict.fromkeys(
@@ -90,7 +91,10 @@ def _is_built_in(api_version: str, schemas: Schemas) -> bool:
 
 
 def _is_older_beta(api_version: str, release: Release) -> bool:
-    """Return whether the release's Kubernetes is old enough for a beta that no schemas have."""
+    """Return whether the target Kubernetes is so old that it may still serve this beta API.
+
+    Our schemas don't go back that far, so the API can't be checked.
+    """
     removed_in = _BETA_REMOVED_IN.get(group_of(api_version), _OTHER_BETAS_REMOVED_IN)
     return "beta" in api_version and version_of(release) < removed_in
 

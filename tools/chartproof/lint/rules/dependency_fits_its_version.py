@@ -62,7 +62,8 @@ def _is_allowed(dependency: dict[str, Any], subchart: dict[str, Any]) -> bool:
     try:
         return allows(str(constraint), str(version))
     except InputError:
-        return not dependency.get("alias")  # Helm drops it where it cannot compare the versions
+        # Helm can't compare the versions. That matters only with an alias, which Helm then drops.
+        return not dependency.get("alias")
 
 
 def _message(dependency: dict[str, Any], subchart: dict[str, Any]) -> str:

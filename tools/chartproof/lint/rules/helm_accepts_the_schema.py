@@ -85,6 +85,6 @@ def _refuses_global(schema: Schema) -> bool:
     return any(
         part.get("additionalProperties") is False
         and "global" not in fields(part, "properties")
-        and not part.get("patternProperties")  # one may match
+        and not part.get("patternProperties")  # A pattern may match `global`.
         for part in parts
     )

@@ -39,8 +39,8 @@ _MESSAGE = "this immutable field changes with {}, so upgrades will fail"
 
 def check(release: Release) -> Iterator[Finding]:
     """Find immutable fields that change in an upgrade to the next version."""
-    fields = _describe_fields(release)
-    stable = _stable_fields(release.chart, release.options)
+    fields = _fingerprints(release)
+    stable = _stable_fingerprints(release.chart, release.options)
     if fields <= stable:
         return
 
@@ -49,27 +49,34 @@ def check(release: Release) -> Iterator[Finding]:
     with suppress(ChartproofError):  # the chart may reject other versions
         upgrade = render(_next_version(chart), release.values, options)
         upgrade = upgrade.sharing({document: document for document in release.documents})
-        if _describe_fields(upgrade) != fields and any(_changes(release, upgrade)):
-            # `release` may contain real keys, so confirm with the same fake ones on both sides.
+        if _fingerprints(upgrade) != fields and any(_changes(release, upgrade)):
+            # `release` may have real keys and certificates, while `upgrade` has fake ones. Render
+            # it again with fake ones, so that they don't count as a change.
             yield from _explain_changes(render(chart, release.values, release.options), upgrade)
         else:
             stable.update(text for text in fields if not _has_version(text, release.chart))
 
 
-def _describe_fields(release: Release) -> set[str]:
-    """Return a text for each object, which is the same while its immutable fields are."""
+def _fingerprints(release: Release) -> set[str]:
+    """Return a fingerprint of each object's identity and immutable fields."""
     objects = _immutable_objects(release)
     return {repr((key, *immutable_parts(manifest))) for key, manifest in objects.items()}
 
 
 @lru_cache(maxsize=8)
-def _stable_fields(_chart: Chart, _options: RenderOptions) -> set[str]:
-    """Return the fields that survived an upgrade. Most cases have the same, and need no render."""
+def _stable_fingerprints(_chart: Chart, _options: RenderOptions) -> set[str]:
+    """Return the cached set of fingerprints that an upgrade is known not to change.
+
+    `check` adds to the set. Most cases have the same fingerprints, and so need no further render.
+    """
     return set()
 
 
 def _has_version(text: str, chart: Chart) -> bool:
-    """Return whether a text has the chart's version, which one case may pin and another not."""
+    """Return whether a fingerprint contains the chart's version or appVersion.
+
+    Such a fingerprint isn't cached: one case may pin that version while another follows the chart.
+    """
     versions = (chart.version, chart.metadata.get("appVersion"))
     return any(version in text for version in versions if version)
 

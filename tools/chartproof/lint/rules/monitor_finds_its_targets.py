@@ -42,7 +42,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _has_unrendered_targets(release: Release, monitor: Manifest) -> bool:
     labels = fields(monitor.body, "spec", "selector", "matchLabels")
-    # A label that the chart's own pods have too is no sign of an operator.
+    # Only labels that the chart's own pods lack suggest that an operator creates the targets.
     own = {key for pod in pods(release) for key in pod.labels}
     names = (str(value) for key, value in labels.items() if key not in own)
 

@@ -37,5 +37,5 @@ def check(release: Release) -> Iterator[Finding]:
 
 def _collide(first: Manifest, second: Manifest) -> bool:
     if first.is_hook != second.is_hook:
-        return not is_deleted(second)  # hooks come last
+        return not is_deleted(second)  # `second` is the hook, since a release lists hooks last.
     return bool(events(first) & events(second))

@@ -29,7 +29,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def _check_container(release: Release, pod: Pod, container: FieldPath) -> Iterator[Finding]:
-    # Names are local to a container, but the pod's containers share their numbers.
+    # A port's name is valid only in its container, but its number works in the whole pod.
     container_ports = [port for _, port in each(pod.owner.body, *container, "ports")]
     names = [str(port["name"]) for port in container_ports if "name" in port]
     numbers = [port.get("containerPort") for port in pod.ports()]

@@ -104,7 +104,7 @@ def _severity(release: Release, reference: Reference, known: list[str]) -> Sever
 
 
 def _has_fixed_names(release: Release) -> bool:
-    """Return whether most objects lack the release name. A few objects show no convention."""
+    """Return whether most objects' names lack the release name, and enough to be a convention."""
     fixed = [
         manifest for manifest in release.manifests if release.options.release not in manifest.name
     ]
@@ -112,7 +112,10 @@ def _has_fixed_names(release: Release) -> bool:
 
 
 def _creator(release: Release, reference: Reference, value: str | None) -> str | None:
-    """Say who creates the object, or None if the chart should. `value` supplies its name."""
+    """Return a phrase that says who creates a missing object, or None if the chart should.
+
+    `value` is the path of the value that supplies the object's name, if there is one.
+    """
     if value:
         return f"comes from the values ({value}): it must exist before you install"
     if source := operator_resource_for(release, reference.name, reference.kind):

@@ -26,7 +26,7 @@ def check(release: Release) -> Iterator[Finding]:
         findings = list(_check_service(release, service))
         yield from (finding for finding in findings if finding.severity is Severity.ERROR)
 
-        # Several undeclared numbers tend to have one cause.
+        # Merge a Service's undeclared port numbers into one warning: they tend to have one cause.
         if numbers := [finding for finding in findings if finding.severity is Severity.WARNING]:
             first, *others = numbers
             more = "".join(f"; nor port {other.value}" for other in others)

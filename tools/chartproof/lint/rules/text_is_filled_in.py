@@ -29,7 +29,7 @@ def check(release: Release) -> Iterator[Finding]:
             continue
         for path, _ in leaves(manifest.body):
             if path[:1] == ("binaryData",):
-                continue  # Enough base64 has something like 2e+06 by chance.
+                continue  # Long base64 text can contain something like 2e+06 by chance.
             for text in (text_at(manifest, path), *path[-1:]):
                 if placeholder := _PLACEHOLDER.search(str(text)):
                     yield Finding.at(manifest, path, _message(placeholder))

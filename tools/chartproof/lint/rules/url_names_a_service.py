@@ -82,7 +82,8 @@ def _missing_service(release: Release, address: Address, name: str, value: str |
         operator = f"the operator of {resource.kind} {resource.name}"
         return _note(address, f"Service {address.host} may be created by {operator}")
     if name == release.options.release and not _any_service_exposes(release, address.port):
-        # Such as the program that an exporter watches. No rendered Service could be the target.
+        # No rendered Service has this port, so the host is probably outside the release, such as
+        # the program that an exporter watches.
         return _note(address, f"host {address.host} must come from another release")
 
     is_certain = _belongs_to_release(release, name) and _any_service_exposes(release, address.port)

@@ -53,7 +53,7 @@ def check_chart(context: LintContext) -> Iterator[Finding]:
 
 @lru_cache(maxsize=1024)
 def _duplicates_in_output(text: str) -> list[DuplicateKey]:
-    """Cached, because cases render mostly the same documents."""
+    """Return a document's duplicate keys. Cached, because cases render mostly the same text."""
     return duplicate_keys(text)
 
 

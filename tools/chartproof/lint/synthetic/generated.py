@@ -1,4 +1,4 @@
-"""Linting the generated cases: the problems that only other values than the written ones cause."""
+"""Lints the generated cases, to find the problems that the chart's written cases don't show."""
 
 import re
 from collections.abc import Collection, Iterator, Sequence
@@ -25,28 +25,31 @@ from chartproof.chart.rendering.template_errors import missing_template
 from chartproof.errors import ChartproofError, InputError, Place, ProblemKind
 from chartproof.kubernetes.texts import text_at
 from chartproof.lint.explanations import TEMPLATES_RENDER
-from chartproof.lint.findings import Finding, Severity
+from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.synthetic.made_up import (
-    RULES_OF_WHOLE_RELEASES,
+    MISSING_OBJECT_RULES,
     is_key_in_template,
     lacks_input,
-    rate,
     turns_off,
+    with_made_up_severity,
 )
 from chartproof.lint.synthetic.partly_honored import find_partly_honored
 
 _Key = tuple[str, object, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
-"""These render or compress a release again, so they only get those with a new template."""
+"""These rules render or compress a release again, which is slow.
+
+They check only the generated cases that render a template that no earlier case did.
+"""
 _SKIPPED_RULES = (
     "config-map-holds-no-secret",
     "pod-reaches-its-security-level",
     "spread-counts-its-own-pods",
     "stateful-set-service-is-headless",
 )
-"""They would warn about our own made-up values, or about examples in values.yaml."""
-_RULES_OF_REFERENCES = RULES_OF_WHOLE_RELEASES | {
+"""These rules would warn about the made-up values themselves, or about examples in values.yaml."""
+_REFERENCE_RULES = MISSING_OBJECT_RULES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
     "target-port-is-a-container-port",
@@ -55,6 +58,7 @@ _FAILS_WITH_ANY_VALUE = re.compile(
     r"wrong number of args"
     r"|(?:evaluate field |evaluating interface \{\}\.)(?:Values|Release|Chart|Capabilities|Files)\b"
 )
+"""Template errors that occur whatever the values are, such as `.Values` on the wrong dot."""
 
 
 class Reached(NamedTuple):
@@ -68,10 +72,10 @@ class Reached(NamedTuple):
 def check_generated(
     chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]], known: Collection[Finding]
 ) -> tuple[list[Finding], Reached]:
-    """Return the problems that only generated cases show, each once, and what all cases reached.
+    """Return the problems that only generated cases show, and the template coverage of all cases.
 
-    `outcomes` are the written cases, and `known` their findings. A new finding's case is the
-    fewest options that reproduce it.
+    `outcomes` are the written cases, and `known` their findings. Each new problem is reported once.
+    Its case is named by the fewest `--set` options that reproduce it.
     """
     reach = Reach(chart, branches_of(chart))
     templates: set[str] = set()
@@ -81,20 +85,21 @@ def check_generated(
             templates |= _templates(result)
 
     search = generate(chart, [case for case, _ in outcomes], reach)
-    alarms = (finding for finding in known if finding.severity is not Severity.NOTE)
-    reported = {key for alarm in alarms for key in _keys(alarm)}
+    reported = {key for finding in without_notes(known) for key in _keys(finding)}
     findings = [
         *_crashes(search, reported),
-        *_broken_rules(search, reported, templates),
+        *_rule_findings(search, reported, templates),
         *find_partly_honored(search),
     ]
-    return findings, Reached(len(search.accepted), len(reach.taken), len(reach.branches))
+    return findings, Reached(
+        cases=len(search.accepted), taken=len(reach.taken), branches=len(reach.branches)
+    )
 
 
 def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
     seen: set[str] = set()
     for crash in search.failures:
-        key = _place(crash.error, [crash.culprit])
+        key = _crash_key(crash.error, [crash.culprit])
         if isinstance(crash.error, InputError) or key in seen:
             continue
         if _is_in_subchart(search.chart, crash.error.places):
@@ -102,24 +107,29 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
 
         values = search.case(crash.changes).values
         needs_value = lacks_input(search.chart, values, Finding.from_error(crash.error))
-        if needs_value or _is_our_mistake(crash, [crash.culprit]):
+        if needs_value or _may_be_bad_input(crash, [crash.culprit]):
             continue
 
         changes = _fewest_for_crash(search, crash)
+        # The search doesn't check subcharts' schemas, so confirm the crash with a full render.
         case = search.case(changes)
         error = render_error(search.chart, case.values, case.options)
-        if error is None or isinstance(error, InputError) or _is_our_mistake(crash, changes):
-            continue  # A subchart's schema may refuse it, which the search doesn't check.
+        if error is None or isinstance(error, InputError) or _may_be_bad_input(crash, changes):
+            continue
 
-        is_new = _place(error, changes) not in seen
-        seen |= {key, _place(error, changes)}
+        is_new = _crash_key(error, changes) not in seen
+        seen |= {key, _crash_key(error, changes)}
         finding = replace(Finding.from_error(error, TEMPLATES_RENDER.id), cases=(case.name,))
         if is_new and reported.isdisjoint(_keys(finding)):
             yield finding
 
 
-def _place(error: ChartproofError, changes: Sequence[Change]) -> str:
-    """Identify a crash. Tell invalid YAML in one template apart, by its line or else its values."""
+def _crash_key(error: ChartproofError, changes: Sequence[Change]) -> str:
+    """Return a key that is the same for crashes with the same cause.
+
+    One template can render invalid YAML in several ways. The line tells those apart, or the changed
+    values if the line is unknown.
+    """
     if not isinstance(error, ManifestError):
         return failure_key(error)
 
@@ -127,7 +137,8 @@ def _place(error: ChartproofError, changes: Sequence[Change]) -> str:
     return str(place) if place.line else f"{place} {sorted(change.path for change in changes)}"
 
 
-def _is_our_mistake(crash: Failure, changes: Sequence[Change]) -> bool:
+def _may_be_bad_input(crash: Failure, changes: Sequence[Change]) -> bool:
+    """Return whether a renamed or guessed value may have caused a crash, rather than the chart."""
     problem = crash.error.problem
     helm_report = str(crash.error.__cause__)
     always_fails = missing_template(helm_report) or _FAILS_WITH_ANY_VALUE.search(problem)
@@ -151,7 +162,7 @@ def _templates(release: Release) -> set[str]:
     return {manifest.source for manifest in release.manifests}
 
 
-def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
+def _rule_findings(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
     for changes, release in search.accepted.items():
         skipped = _SKIPPED_RULES + (_SLOW_RULES if _templates(release) <= templates else ())
         templates |= _templates(release)
@@ -160,10 +171,10 @@ def _broken_rules(search: Search, reported: set[_Key], templates: set[str]) -> I
         for finding in chain.from_iterable(found):
             if reported & _keys(finding) or _is_in_subchart(search.chart, [finding.place]):
                 continue
-            if _is_half_a_pair(finding, changes):
+            if _needs_companion_value(finding, changes):
                 continue
 
-            if reproduced := _reproduce(search, _without_doubts(changes, finding), finding):
+            if reproduced := _reproduce(search, _trusted_changes(changes, finding), finding):
                 reported |= _keys(finding) | _keys(reproduced)
                 yield reproduced
 
@@ -175,21 +186,27 @@ def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
             yield finding
 
 
-def _is_half_a_pair(finding: Finding, changes: Changes) -> bool:
-    """Return whether users set a value only together with something else."""
+def _needs_companion_value(finding: Finding, changes: Changes) -> bool:
+    """Return whether a finding only means that a sample lacks a value that users set with it."""
     if finding.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
-        return any(map(MARKER.search, finding.names))  # a mount, with its volume
+        # Users who add a mount also add its volume.
+        return any(map(MARKER.search, finding.names))
     if finding.rule == "api-is-served":
-        return finding.object_kind == "PodSecurityPolicy"  # its switch, with an old cluster
+        # Users turn on a PodSecurityPolicy only for an old cluster that still serves it.
+        return finding.object_kind == "PodSecurityPolicy"
 
-    # Such as `loadBalancerSourceRanges`, with `type: LoadBalancer`.
+    # For example, users set `loadBalancerSourceRanges` only with `type: LoadBalancer`.
     samples = (change.value for change in changes if change.kind is Kind.SAMPLE)
     return finding.rule == "object-is-valid" and finding.value in samples
 
 
-def _without_doubts(changes: Changes, finding: Finding) -> Changes:
-    """Leave out the changes that would make a finding our own mistake."""
-    if finding.rule in RULES_OF_WHOLE_RELEASES:
+def _trusted_changes(changes: Changes, finding: Finding) -> Changes:
+    """Return the changes without those that could cause `finding` in a correct chart.
+
+    Turning an object off makes it missing on purpose, and a guessed value may have the wrong shape.
+    Guesses stay if the finding is about a key that the template itself writes.
+    """
+    if finding.rule in MISSING_OBJECT_RULES:
         changes = tuple(change for change in changes if not turns_off(change.path, change.value))
 
     is_about_key = finding.kind is ProblemKind.UNKNOWN_FIELD or finding.rule == "yaml-key-is-unique"
@@ -199,7 +216,10 @@ def _without_doubts(changes: Changes, finding: Finding) -> Changes:
 
 
 def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | None:
-    """Return a finding as the fewest of the changes cause it, or None if they don't."""
+    """Reproduce a finding with as few of the changes as possible.
+
+    Return None if the changes don't cause it, or if it turns out not to be the chart's mistake.
+    """
 
     def same_finding(subset: Changes) -> Finding | None:
         release = search.result(subset)
@@ -216,31 +236,44 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
         return None
 
     finding = same_finding(smallest) or finding
-    if not all(_is_left_behind(finding, change) for change in smallest):
+    if not all(_is_chart_at_fault(finding, change) for change in smallest):
         return None
-    return replace(rate(finding), cases=(case.name,))
+    return replace(with_made_up_severity(finding), cases=(case.name,))
 
 
-def _is_left_behind(finding: Finding, change: Change) -> bool:
-    """Return False if a change renames the reference itself, instead of what it refers to."""
+def _is_chart_at_fault(finding: Finding, change: Change) -> bool:
+    """Return whether a finding is the chart's mistake although `change` is needed to cause it.
+
+    After renaming a name or a port, that is only so if a reference still has the old one. If the
+    reference has the new one, the value only sets the reference, and the user must supply the
+    target.
+    """
     if change.kind is not Kind.RENAME:
         return True
-    if finding.rule not in _RULES_OF_REFERENCES or finding.manifest is None:
+    if finding.rule not in _REFERENCE_RULES or finding.manifest is None:
         return False
     return str(change.value) not in text_at(finding.manifest, finding.path)
 
 
 def _is_in_subchart(chart: Chart, places: Sequence[Place]) -> bool:
-    """Return whether all places are in subcharts. A chart that calls their helper may be wrong."""
+    """Return whether all places are in subcharts.
+
+    A crash in a subchart's helper also has a place in the calling template. If that template is the
+    chart's own, the call may be the mistake.
+    """
     subcharts = chart.path / "charts"
     return bool(places) and all(place.file.is_relative_to(subcharts) for place in places)
 
 
 def _keys(finding: Finding) -> set[_Key]:
-    """Identify a problem by its line or by its field, because other values change either."""
+    """Return the keys of a finding. Two findings that share a key are the same problem.
+
+    One key has the template's line, and one has the exact field, because different values can
+    change either.
+    """
     is_duplicate = finding.rule == "yaml-key-is-unique" and finding.path
     if is_duplicate and (sample := MARKER.search(str(finding.path[-1]))):
-        return {(finding.rule, sample[0], "")}  # One helper repeats it in many objects.
+        return {(finding.rule, sample[0], "")}  # One helper may repeat it in many objects.
     if not finding.template:
         return {(finding.rule, finding.message, "")}
 

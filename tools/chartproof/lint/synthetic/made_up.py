@@ -18,7 +18,7 @@ from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, fields
 
-RULES_OF_WHOLE_RELEASES = frozenset(
+MISSING_OBJECT_RULES = frozenset(
     {
         "hook-finds-what-it-needs",
         "monitor-finds-its-targets",
@@ -31,7 +31,7 @@ RULES_OF_WHOLE_RELEASES = frozenset(
         "url-names-a-service",
     }
 )
-"""Rules that report an object as absent."""
+"""The rules that report a missing object. They are reliable only if the whole release renders."""
 
 _CREATES = re.compile("enable|create|install|deploy", re.IGNORECASE)
 _NIL_ARGUMENT = re.compile(r"invalid value; expected|wrong type for value; .* got interface \{\}")
@@ -41,8 +41,8 @@ _GAP_IN_NAME = re.compile(r"^[-.:/]|(?://|@)[-.:/]|[-.:]$|^[^:]*/$")
 """A separator with nothing on one side, as in `-settings`. A URL may end in a slash."""
 
 
-def rate(finding: Finding) -> Finding:
-    """Give a finding the severity that it has under made-up values."""
+def with_made_up_severity(finding: Finding) -> Finding:
+    """Return the finding as an error if it is a crash or an unknown field, or else as a warning."""
     is_error = finding.rule == TEMPLATES_RENDER.id or finding.kind is ProblemKind.UNKNOWN_FIELD
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
 
@@ -59,7 +59,10 @@ def is_key_in_template(finding: Finding) -> bool:
 
 
 def turns_off(path: FieldPath, value: Any) -> bool:
-    """Return whether a value turns an object off. Users who do that bring their own."""
+    """Return whether a value turns an object off, as `serviceAccount.create: false` does.
+
+    Users who do that create the object themselves, so its absence is no mistake.
+    """
     return value is False and _CREATES.search(str(path[-1])) is not None
 
 
@@ -69,12 +72,12 @@ def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bo
     For example, `ingress.enabled` needs a host and a certificate.
     """
     is_certificate = finding.object_kind == "Ingress" and "secretName" in finding.path
-    if is_certificate and finding.rule in RULES_OF_WHOLE_RELEASES:
+    if is_certificate and finding.rule in MISSING_OBJECT_RULES:
         return True
 
     summary = finding.message.partition("\n")[0]
     is_empty = _is_field_empty(finding) or _NIL_ARGUMENT.search(summary)
-    if not (is_empty or _PRINTED_NIL.search(summary) or _shows_a_gap(finding)):
+    if not (is_empty or _PRINTED_NIL.search(summary) or _suggests_empty_value(finding)):
         return False
 
     all_values = merge(chart.own_values, values)
@@ -82,8 +85,8 @@ def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bo
     return bool(is_empty or unset) and all(_is_documented(chart, path) for path in unset)
 
 
-def _shows_a_gap(finding: Finding) -> bool:
-    """Return whether an empty value may have left a hole in the YAML, a key or a name."""
+def _suggests_empty_value(finding: Finding) -> bool:
+    """Return whether an empty value may explain invalid YAML, or an incomplete key or name."""
     if finding.kind is ProblemKind.INVALID_YAML:
         return True
     texts = (finding.value, *finding.path[-1:])
@@ -91,7 +94,7 @@ def _shows_a_gap(finding: Finding) -> bool:
 
 
 def _read_by(chart: Chart, finding: Finding) -> list[Path]:
-    """Return the values that a finding's lines read."""
+    """Return the paths of the values that are read on a finding's template lines."""
     usage = Usage()
     usage.add(finding.template, chart.template_at(finding.place.file))
     paths = (path for line in finding.place.lines for path in usage.read_at(finding.template, line))
@@ -99,14 +102,17 @@ def _read_by(chart: Chart, finding: Finding) -> list[Path]:
 
 
 def _is_documented(chart: Chart, path: Path) -> bool:
-    """Return whether values.yaml has a key, if only in a comment. Otherwise it may be a typo."""
+    """Return whether values.yaml has a value's key, even in a comment.
+
+    If it doesn't, the template that reads the value may have misspelled it.
+    """
     text = chart.files.get(f"{chart.name}/values.yaml", "")
     is_in_comment = re.search(rf"#\s*{re.escape(path[-1])}:", text) is not None
     return is_in_comment or path[-1] in fields(chart.own_values, *path[:-1])
 
 
 def _is_field_empty(finding: Finding) -> bool:
-    """Return whether a template writes the faulty or lacking field, but with nothing in it."""
+    """Return whether the template writes the finding's field, but leaves its value empty."""
     lacking = finding.names[:1] if finding.kind is ProblemKind.MISSING_FIELD else ()
     path = (*finding.path, *lacking)
     if not (finding.manifest and path) or finding.kind is ProblemKind.UNKNOWN_FIELD:

@@ -21,11 +21,11 @@ from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.rules import RULES
 from chartproof.lint.synthetic.made_up import (
-    RULES_OF_WHOLE_RELEASES,
+    MISSING_OBJECT_RULES,
     is_key_in_template,
     lacks_input,
-    rate,
     turns_off,
+    with_made_up_severity,
 )
 from chartproof.paths import FieldPath, dig
 from chartproof.threads import parallel_map
@@ -33,9 +33,12 @@ from chartproof.threads import parallel_map
 _SKIPPED_RULES = frozenset(
     {"api-is-served", "pod-reaches-its-security-level", "release-fits-its-secret"}
 )
-"""Suites pin old versions and weaken pods on purpose, and hardly change a release's size."""
+"""The rules that don't check the cases of suites.
+
+Tests set old Kubernetes versions and insecure pods on purpose, and hardly change a release's size.
+"""
 _SHORTEST_PLACEHOLDER = 3
-"""A shorter string is part of another by chance."""
+"""A test's string needs this many characters to count as part of a field, rather than chance."""
 
 Documents = MutableMapping[Manifest, Manifest]
 
@@ -43,9 +46,10 @@ Documents = MutableMapping[Manifest, Manifest]
 def with_partial_cases(
     chart: Chart, cases: Sequence[Case], findings: Sequence[Finding]
 ) -> list[Finding]:
-    """Add what the partial `cases` show to the `findings` of the other cases.
+    """Return `findings`, plus the new findings of the `cases` from helm-unittest suites.
 
-    A problem is reported once for its place in a template, whatever the release is called.
+    A problem is reported once for its place in a template, even if the tests use different release
+    names.
     """
     checked = [case for case in cases if case.expected_failure is None]
     if not checked:
@@ -96,25 +100,31 @@ def _check(chart: Chart, case: Case, documents: Documents) -> Iterator[Finding]:
 
     skipped = _SKIPPED_RULES
     if outside_error or _turns_anything_off(chart, case):
-        skipped |= RULES_OF_WHOLE_RELEASES
+        skipped |= MISSING_OBJECT_RULES
 
     for rule in RULES.values():
         if rule.id in skipped or Severity.ERROR not in rule.severities:
             continue
         for finding in rule.findings(release):
-            if _counts(finding) and not _is_placeholder(finding, case.values):
-                yield rate(finding)
+            if _is_worth_reporting(finding) and not _is_placeholder(finding, case.values):
+                yield with_made_up_severity(finding)
 
 
-def _counts(finding: Finding) -> bool:
-    """Of the warnings, keep the absent objects. Others tend to be about a test's own ports."""
+def _is_worth_reporting(finding: Finding) -> bool:
+    """Return whether a finding is an error, or a warning about a missing object.
+
+    Other warnings tend to be about ports that the test made up.
+    """
     if finding.severity is Severity.WARNING:
-        return finding.rule in RULES_OF_WHOLE_RELEASES
+        return finding.rule in MISSING_OBJECT_RULES
     return finding.severity is Severity.ERROR
 
 
 def _render_case(chart: Chart, case: Case) -> tuple[Release, ChartproofError | None]:
-    """Render all templates, or else the suite's. Also return why the others don't render."""
+    """Render the whole chart or, if that fails, only the templates that the suite selects.
+
+    Also return the error of the whole chart, or None.
+    """
     try:
         return render_pinned(chart, case.values, case.options, FIXED), None
     except ChartproofError as error:
@@ -130,7 +140,11 @@ def _turns_anything_off(chart: Chart, case: Case) -> bool:
 
 
 def _is_placeholder(finding: Finding, values: Mapping[str, Any]) -> bool:
-    """Return whether a test leaves a field out, or supplies its text, key and value, or block."""
+    """Return whether a finding comes from a test's placeholder values, not from the template.
+
+    That is so if a required field is missing, or if the test's values supply the field's value, a
+    part of its text, or a whole block around it.
+    """
     if finding.kind is ProblemKind.MISSING_FIELD:
         return True
 

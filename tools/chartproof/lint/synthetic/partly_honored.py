@@ -1,4 +1,4 @@
-"""Values that a chart honors in only some places, where that is clearly a mistake."""
+"""The check value-is-honored: finds places that ignore a value that they clearly should use."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -20,7 +20,7 @@ _Field = tuple[Manifest, FieldPath]
 
 def find_partly_honored(search: Search) -> Iterator[Finding]:
     """Yield a warning for each place that ignores a value."""
-    findings = [*_only_tested(search), *_stale_namespaces(search), *_stale_registries(search)]
+    findings = [*_only_tested(search), *_ignored_namespaces(search), *_ignored_registries(search)]
     for finding in {found.place: found for found in findings}.values():
         yield replace(finding, rule=VALUE_IS_HONORED.id, cases=finding.cases or (search.base.name,))
 
@@ -36,7 +36,7 @@ def _only_tested(search: Search) -> Iterator[Finding]:
 
         if usage.uses.get(path) == {TESTED} and not _may_be_rendered(usage, path):
             sample = search.choices.samples.get(path)
-            if sample and _was_tried_in_vain(search, sample):
+            if sample and _never_reached_output(search, sample):
                 message = f"{format_path(path)} has no effect: templates test it, but never use it"
                 yield LintContext(search.chart, ()).finding(path, message, Severity.WARNING)
 
@@ -46,13 +46,15 @@ def _may_be_rendered(usage: Usage, path: Path) -> bool:
     return bool(usage.keys_of(path)) or any(uses - {TESTED, ASSIGNED} for uses in parents)
 
 
-def _was_tried_in_vain(search: Search, sample: Change) -> bool:
+def _never_reached_output(search: Search, sample: Change) -> bool:
+    """Return whether generated cases set a sample, but none of them rendered its marker."""
     releases = [release for changes, release in search.accepted.items() if sample in changes]
     marker = marker_of(sample.path)
     return bool(releases) and not any(marker in str(release).lower() for release in releases)
 
 
-def _stale_namespaces(search: Search) -> Iterator[Finding]:
+def _ignored_namespaces(search: Search) -> Iterator[Finding]:
+    """Find the objects that stay in the old namespace when an override moves most others."""
     for path in NAMESPACES:
         if path not in search.choices.paths:
             continue
@@ -61,14 +63,21 @@ def _stale_namespaces(search: Search) -> Iterator[Finding]:
         old = search.base.options.namespace
         fields = _fields(search, (change,), "namespace")
         moved = [found for found, value in fields if value == change.value]
-        stale = [found for found, value in fields if value == old and _is_own_namespace(*found)]
+        stale = [
+            found
+            for found, value in fields
+            if value == old and _is_always_release_namespace(*found)
+        ]
         if len(moved) > len(stale):
             message = f"this stays {old!r}, although other objects follow {format_path(path)}"
-            yield from (_describe(search, (change,), found, message) for found in stale)
+            yield from (_warning(search, (change,), found, message) for found in stale)
 
 
-def _is_own_namespace(manifest: Manifest, path: FieldPath) -> bool:
-    """Return whether a field places an object or an account, and no other value can set it."""
+def _is_always_release_namespace(manifest: Manifest, path: FieldPath) -> bool:
+    """Return whether a field is an object's or a subject's namespace, fixed to the release's.
+
+    That is so if the template writes `.Release.Namespace` there, without a `default`.
+    """
     if path[:2] != ("metadata", "namespace") and path[0] != "subjects":
         return False
 
@@ -81,7 +90,8 @@ def _is_own_namespace(manifest: Manifest, path: FieldPath) -> bool:
     return all(".Release.Namespace" in line and "default" not in line for line in lines)
 
 
-def _stale_registries(search: Search) -> Iterator[Finding]:
+def _ignored_registries(search: Search) -> Iterator[Finding]:
+    """Find the images that use a `repository` value without the `registry` value beside it."""
     known = set(search.choices.paths)
     pairs = [
         tuple(
@@ -99,11 +109,11 @@ def _stale_registries(search: Search) -> Iterator[Finding]:
         stale = [found for found, image in images if image.startswith(repository.value)]
         if any(registry.value in image for _, image in images):
             message = f"this image ignores {format_path(registry.path)}, which others follow"
-            yield from (_describe(search, (registry,), found, message) for found in stale)
+            yield from (_warning(search, (registry,), found, message) for found in stale)
 
 
 def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, str]]:
-    """Return the strings at a key, with the changes made and every feature turned on."""
+    """Render with `changes` and every feature on, and return the string fields named `key`."""
     release = search.result((*search.switches_on, *changes))
     if not isinstance(release, Release):
         return []
@@ -118,8 +128,8 @@ def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, st
     ]
 
 
-def _describe(search: Search, changes: Changes, found: _Field, message: str) -> Finding:
-    """Create a warning, with the fewest switches that render its object."""
+def _warning(search: Search, changes: Changes, found: _Field, message: str) -> Finding:
+    """Create a warning for a field. Its case has the fewest switches that render the field."""
     manifest, path = found
 
     def same_object(switches: Changes) -> Manifest | None:

@@ -32,7 +32,7 @@ class LintContext:
 
     @cached_property
     def subchart_defaults(self) -> dict[str, Any]:
-        """The subcharts' own values, with their nulls, and under their aliases."""
+        """Each subchart's values.yaml, nested under its name or alias. Nulls are kept."""
         values: dict[str, Any] = {}
         for prefix, folder in reversed(self.mentions.folders.items()):
             if prefix:

@@ -1,4 +1,4 @@
-"""Whether values have an effect: change them, render again, and compare."""
+"""Tests whether values have an effect: changes them, renders again, and compares the output."""
 
 import re
 from collections import Counter
@@ -21,9 +21,10 @@ _MARKER = re.compile(r"changed\d+x")
 
 @dataclass(frozen=True)
 class Trial:
-    """A chart with the values and options of a case, ready to render with values changed.
+    """A chart with the values and options of one case, ready to render with some values changed.
 
-    Values are changed together, so a render is needed for each effect, not for each value.
+    Many values are changed in one render. So the number of renders grows with the values that have
+    an effect, not with all values.
     """
 
     chart: Chart
@@ -38,11 +39,11 @@ class Trial:
 
     @cached_property
     def lines(self) -> list[str] | None:
-        """The unchanged output, or None if the render fails."""
+        """The output's lines with no value changed, or None if the render fails."""
         return self._render(self.values)
 
     def markers(self, paths: Iterable[FieldPath]) -> Changes:
-        """Return a replacement for each value that can be recognized in the output."""
+        """Return a new value for each path, with a unique marker to search for in the output."""
         return {
             path: _shaped_like(dig(self.all_values, *path), f"changed{number}x")
             for number, path in enumerate(paths)
@@ -53,7 +54,12 @@ class Trial:
         return {path: self._alternative(path) for path in paths}
 
     def without_effect(self, groups: Sequence[Changes]) -> list[Changes]:
-        """Return the groups that neither break the render, nor alter a line that isn't random."""
+        """Return the groups of changes that have no effect on the output.
+
+        A group has an effect if it breaks the render or alters a line that isn't random. All groups
+        are applied at once, and then bisected if the output changes but shows none of their
+        markers.
+        """
         if not groups or self.lines is None:
             return list(groups)
 
@@ -85,12 +91,14 @@ class Trial:
         if isinstance(value, list):
             return [] if value else ["changed"]
         if isinstance(value, Mapping):
-            # It may be read only by key, as in `dig "options" "timeout"`.
-            near = (text for text in self.chart.templates.values() if str(path[-1]) in text)
-            return dict.fromkeys(_KEY.findall("\n".join(near)), "changed")
+            # A template may read only certain keys of the map, as in `dig "options" "timeout"`. So
+            # set every possible key from the templates that mention the map.
+            sources = (text for text in self.chart.templates.values() if str(path[-1]) in text)
+            return dict.fromkeys(_KEY.findall("\n".join(sources)), "changed")
         return "" if value else "changed"
 
     def _differs(self, lines: list[str]) -> bool:
+        """Return whether `lines` differ from the unchanged output, ignoring its random lines."""
         if lines == self.lines or self.lines is None:
             return False
 

@@ -30,66 +30,74 @@ _SERIALIZED = (
 
 
 @dataclass(frozen=True)
-class _Words:
-    """What one chart mentions."""
+class _ChartMentions:
+    """The value paths and keys that appear in the templates of one chart or subchart."""
 
     names: set[str]
-    """`a.b` for `.Values.a.b`."""
+    """The dotted paths that templates name: `a.b` for `.Values.a.b`."""
     parents: set[str]
-    """`a` for `.Values.a.b`."""
+    """The maps that contain those paths: `a` for `.Values.a.b`."""
     keys: set[str]
-    """Fields of variables, and strings."""
+    """Words that may be the key of a value: `b` in `$item.b`, and quoted strings such as `"b"`."""
     copied: set[str]
     """The maps that are read with all their keys, as by `toYaml`."""
 
 
 class Mentions:
-    """The values that a chart and its subcharts mention.
+    """The values that the templates of a chart and its subcharts mention.
 
-    `folders` has the folder of each of these charts, by the path to its values.
+    `folders` maps the path of each chart's values to that chart's folder. The path is `()` for the
+    chart itself, and `("db",)` for a subchart named db.
     """
 
     def __init__(self, chart: Chart) -> None:
         self.folders = dict(_folders(chart, chart.name))
-        self._words = {folder: _read_words(chart, folder) for folder in {*self.folders.values()}}
+        self._by_folder = {
+            folder: _read_mentions(chart, folder) for folder in {*self.folders.values()}
+        }
 
     def has_value(self, path: FieldPath) -> bool:
-        """Return whether a template names a value or a part of it, or its key and a parent."""
-        if path == ("enabled",) or path[0] == "exports":  # for a parent chart
+        """Return whether a template mentions the value at `path`, or anything inside it.
+
+        A template that names a map around the value counts too, if it copies the whole map or if
+        the value's key appears somewhere in the chart's templates.
+        """
+        if path == ("enabled",) or path[0] == "exports":  # A parent chart reads these.
             return True
-        if path == ("global",) or path in self.folders:  # for a subchart
+        if path == ("global",) or path in self.folders:  # Helm passes these to subcharts.
             return True
 
-        for local, words in self._scopes(path):
-            if _dotted(local) in words.names or _dotted(local) in words.parents:
+        for local, mentioned in self._scopes(path):
+            if _dotted(local) in mentioned.names or _dotted(local) in mentioned.parents:
                 return True
 
-            for depth in _named_depths(local, words):
-                if _dotted(local[:depth]) in words.copied:
+            for depth in _named_depths(local, mentioned):
+                if _dotted(local[:depth]) in mentioned.copied:
                     return True
-                # The map may be merged into the top-level values.
-                if str(local[-1]) in words.keys or _dotted(local[depth:]) in words.names:
+                # Look for the key alone, and for the rest of the path under `.Values`, because a
+                # template may merge the map into the top-level values.
+                if str(local[-1]) in mentioned.keys or _dotted(local[depth:]) in mentioned.names:
                     return True
         return False
 
     def has_parent(self, path: FieldPath) -> bool:
         """Return whether a template takes a whole map that contains a value."""
-        return any(_named_depths(local, words) for local, words in self._scopes(path))
+        return any(_named_depths(local, mentioned) for local, mentioned in self._scopes(path))
 
     def paths(self) -> Iterator[FieldPath]:
         """Yield the values that templates name, and the maps around them."""
         for prefix, folder in self.folders.items():
-            for name in self._words[folder].names | self._words[folder].parents:
+            for name in self._by_folder[folder].names | self._by_folder[folder].parents:
                 path = tuple(name.split("."))
                 yield path if path[0] in _SHARED_WITH_SUBCHARTS else (*prefix, *path)
 
-    def _scopes(self, path: FieldPath) -> Iterator[tuple[FieldPath, _Words]]:
-        """Yield a value's path in each chart that gets it, with that chart's words."""
+    def _scopes(self, path: FieldPath) -> Iterator[tuple[FieldPath, _ChartMentions]]:
+        """For each chart that receives a value, yield the path there and that chart's mentions."""
         for prefix, folder in self.folders.items():
             for depth, key in enumerate(path):
                 is_passed_on = depth == len(prefix) or key in _SHARED_WITH_SUBCHARTS
                 if is_passed_on and path[:depth] == prefix[:depth]:
-                    yield path[depth:], self._words[folder]
+                    yield path[depth:], self._by_folder[folder]
 
 
 def _folders(chart: Chart, folder: str, prefix: FieldPath = ()) -> Iterator[tuple[FieldPath, str]]:
@@ -117,7 +125,7 @@ def _dependencies(chart: Chart, folder: str) -> Iterator[tuple[str, dict[str, An
 
 
 def _read_by_helm(chart: Chart, folder: str) -> Iterator[str]:
-    """Yield the values that switch a chart's subcharts, and those that it imports from them."""
+    """Yield the values that Helm itself reads: dependencies' conditions, tags and imports."""
     for key, dependency in _dependencies(chart, folder):
         yield from re.findall(r"[^,\s]+", str(dependency.get("condition", "")))
         yield from (f"tags.{tag}" for tag in dependency.get("tags") or ())
@@ -142,7 +150,11 @@ def _sources(chart: Chart, folder: str) -> Iterator[str]:
 
 
 def _code(source: str) -> str:
-    """Return the actions, and a copy with `.Values.a` for a variable, `with` or `index`."""
+    """Return a template's actions, followed by a copy that spells out indirect reads of values.
+
+    In the copy, `$values.a`, `.a` inside `with .Values`, and `index .Values "a"` become
+    `.Values.a`.
+    """
     code = "\n".join(action.text for action in actions(source))
     code = _SUBCHART_VALUES.sub(r".Values.\1", code)
 
@@ -155,9 +167,9 @@ def _code(source: str) -> str:
     return "\n".join(dict.fromkeys([code, text]))
 
 
-def _read_words(chart: Chart, folder: str) -> _Words:
+def _read_mentions(chart: Chart, folder: str) -> _ChartMentions:
     own = "\n".join(map(_code, _sources(chart, folder)))
-    # Any chart can include another's definitions, which then read the caller's values.
+    # A chart can include another chart's named templates, which then read the caller's values.
     included = chart.includes.definitions(_SUBCHART_INCLUDE.sub("", own))
     code = "\n".join([own, *(_code(body) for _, body in included)])
 
@@ -169,11 +181,12 @@ def _read_words(chart: Chart, folder: str) -> _Words:
     keys = set(_QUOTED.findall(code))
     for chain in set(_FIELDS.findall(code)):
         keys.update(chain.split(".")[1:])
-    return _Words(names, parents, keys, copied)
+    return _ChartMentions(names, parents, keys, copied)
 
 
-def _named_depths(path: FieldPath, words: _Words) -> list[int]:
-    return [depth for depth in range(1, len(path)) if _dotted(path[:depth]) in words.names]
+def _named_depths(path: FieldPath, mentioned: _ChartMentions) -> list[int]:
+    """Return the length of each prefix of `path` that a template names, except the whole path."""
+    return [depth for depth in range(1, len(path)) if _dotted(path[:depth]) in mentioned.names]
 
 
 def _dotted(path: FieldPath) -> str:

@@ -1,4 +1,4 @@
-"""From unread values to the keys to report, and the keys that were probably meant."""
+"""Groups unread values into the keys to report, and suggests the keys that were probably meant."""
 
 import re
 from collections.abc import Collection, Iterator, Mapping
@@ -16,19 +16,26 @@ _ANCHOR = re.compile(r"[^#]*:\s+&([\w.-]+)")
 
 
 class StrayKey(NamedTuple):
-    """A value or a whole map that nothing reads. Its `path` is right up to `parent`."""
+    """A value or a whole map that no template reads.
+
+    `parent` is the part of `path` that is correct. The key after it is the wrong one.
+    """
 
     path: FieldPath
     parent: FieldPath
 
     def in_subcharts(self, context: LintContext, known: Collection[FieldPath]) -> list[FieldPath]:
-        """Return the same key in each outermost subchart that has it."""
+        """Return the paths that this key would have in the subcharts that know it.
+
+        If a subchart knows the key, its own subcharts aren't searched.
+        """
         found: dict[FieldPath, FieldPath] = {}
         for prefix, folder in context.mentions.folders.items():
             if any(parent in found for parent in _ancestors(prefix)):
                 continue
 
-            # The path may skip a level of subcharts, or have a name in place of its alias.
+            # The user may have left out a level of subcharts, or written a subchart's name instead
+            # of its alias.
             names = {*prefix, *folder.split("/charts/")[1:]}
             moved = (*prefix, *dropwhile(names.__contains__, self.path))
             is_known = moved in known or context.mentions.has_value(moved)
@@ -41,7 +48,7 @@ class StrayKey(NamedTuple):
         return is_typo(str(self.path[len(self.parent)]), self._siblings(known))
 
     def respelled(self, known: Collection[FieldPath]) -> list[FieldPath]:
-        """Return the path with the most similar known key, if there is one."""
+        """Return the path with its wrong key replaced by the most similar known key, or []."""
         key, *rest = self.path[len(self.parent) :]
         similar = nearest(str(key), self._siblings(known))
         return [(*self.parent, similar, *rest)] if similar else []
@@ -60,14 +67,14 @@ def stray_keys(
 ) -> Iterator[StrayKey]:
     """Yield one key for each unread part of `values`, whose YAML is `text`."""
     leaves = leaf_paths(values)
-    dead = [path for path in leaves if path in unread and not _is_anchored(text, path)]
-    right = known.union(*map(_ancestors, {*leaves} - {*dead}))
+    unread_leaves = [path for path in leaves if path in unread and not _is_anchored(text, path)]
+    correct = known.union(*map(_ancestors, {*leaves} - {*unread_leaves}))
 
     def first_wrong(leaf: FieldPath) -> FieldPath:
-        return next((path for path in _ancestors(leaf) if path not in right), leaf)
+        return next((path for path in _ancestors(leaf) if path not in correct), leaf)
 
-    for wrong in dict.fromkeys(map(first_wrong, dead)):
-        # At the top, `image.tag` says more than `image`.
+    for wrong in dict.fromkeys(map(first_wrong, unread_leaves)):
+        # If a top-level map has only one key, report both: `image.tag` says more than `image`.
         children = fields(values, *wrong)
         path = (*wrong, *children) if len(wrong) == len(children) == 1 else wrong
         yield StrayKey(path, parent=wrong[:-1])

@@ -21,7 +21,7 @@ def leaf_paths(values: Mapping[str, Any]) -> list[FieldPath]:
 def find_unread(
     context: LintContext, cases: Sequence[Case], leaves: Collection[FieldPath]
 ) -> set[FieldPath]:
-    """Return those of the `leaves` that no template reads, as far as `cases` can show that."""
+    """Return the `leaves` that no template mentions, and whose change alters no case's output."""
     mentions = context.mentions
     pending = [path for path in leaves if not mentions.has_value(path)]
 
@@ -45,7 +45,8 @@ def find_unread(
         read = _read_behind_flags(trial, suspects, mentions)
         unread += [path for path in suspects if path not in read]
 
-    # Only what we are about to report is worth a render of every case.
+    # Confirm the result with the smaller cases. This renders every case, so it is done only for the
+    # few values that would be reported.
     for trial in trials[1:]:
         present = _present_in(trial, unread)
         read = {*present} - {*_without_effect(trial, trial.markers(present), mentions)}
@@ -54,7 +55,11 @@ def find_unread(
 
 
 def _switched_off(trial: Trial, suspects: list[FieldPath], mentions: Mentions) -> set[FieldPath]:
-    """Return the suspects in a map that a template takes, but in which no value has an effect."""
+    """Return the suspects that this case can't judge, because it doesn't use their map at all.
+
+    A template takes the whole map, but no value in it has an effect. Another case may turn on the
+    feature that uses the map.
+    """
     maps = {path[:-1] for path in suspects if mentions.has_parent(path)}
     siblings = [path for path in leaf_paths(trial.all_values) if path[:-1] in maps]
     return {*suspects} & {*_without_effect(trial, trial.markers(siblings), mentions)}
@@ -63,8 +68,8 @@ def _switched_off(trial: Trial, suspects: list[FieldPath], mentions: Mentions) -
 def _without_effect(trial: Trial, changes: Changes, mentions: Mentions) -> list[FieldPath]:
     """Return the paths whose change has no effect.
 
-    A template that takes a map, and reads one key without naming it, may read any. So those keys
-    count as one.
+    A template that takes a whole map may read any key without naming it. So the keys of such a map
+    are changed as one group: if one has an effect, all count as read.
     """
     groups: dict[FieldPath, dict[FieldPath, Any]] = {}
     for path, value in changes.items():
@@ -84,7 +89,8 @@ def _read_behind_flags(
     by_flags: dict[tuple[FieldPath, ...], list[FieldPath]] = {}
     for path in suspects:
         nearby = tuple(_flags_off(trial.all_values, path))
-        # Alone too, because an unrelated flag may make the chart refuse the values.
+        # Also try the feature switches without the other flags, because an unrelated flag may make
+        # the chart refuse the values.
         switches = tuple(flag for flag in nearby if flag[-1] in FEATURE_SWITCHES)
         for flags in filter(None, dict.fromkeys([switches, nearby])):
             by_flags.setdefault(flags, []).append(path)
@@ -97,7 +103,8 @@ def _read_behind_flags(
 
         switched = replace(trial, values=values)
         if switched.lines is None and all(flag[-1] in FEATURE_SWITCHES for flag in flags):
-            read.update(filter(mentions.has_parent, group))  # the feature needs other values
+            # The feature doesn't render without further values, so assume that it reads its maps.
+            read.update(filter(mentions.has_parent, group))
 
         unread = [path for path in group if path not in read]
         unread = _without_effect(switched, switched.markers(unread), mentions)

@@ -1,8 +1,9 @@
-"""Finding out whether a name comes from the values or from the chart.
+"""Finding out whether a name in a rendered object comes from the values or from the chart.
 
-A name from the values, such as an existing Secret, may refer to something outside the release.
-A name that a case spells out is the user's. But a default may contain a name by chance, or build it
-with `tpl`. So we mark those values, render once more, and look at the field.
+A name from the values, such as an existing Secret, may refer to something outside the release. If a
+case's own values contain the name, it comes from there. The chart's defaults are less clear: one
+may contain the name by chance, or build it with `tpl`. So we add a marker to each such value,
+render again, and look for the marker in the field.
 """
 
 import re
@@ -25,12 +26,13 @@ Mention = tuple[Manifest, FieldPath, str]
 
 def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
     """Return the path of the value behind each name that comes from the values."""
-    paths = {mention: _spelled_out(release.values, mention[2]) for mention in mentions}
+    paths = {mention: _value_containing(release.values, mention[2]) for mention in mentions}
     paths |= _trace(release, [mention for mention, path in paths.items() if not path])
     return {mention: format_path(path) for mention, path in paths.items() if path}
 
 
 def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath | None]:
+    """Mark the values that may supply each name, render, and return the one that reaches it."""
     marked: dict[FieldPath, str] = {}
     for _, _, name in mentions:
         for path, text in _strings(_possible_sources(release, name)):
@@ -41,8 +43,11 @@ def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath
     if not marked:
         return {}
 
-    # If the chart refuses a mark, the text of the values has to do.
-    paths = {it: _spelled_out(_possible_sources(release, it[2]), it[2]) for it in mentions}
+    # If the chart refuses the marked values, fall back to the first value that contains the name.
+    paths = {
+        (manifest, field, name): _value_containing(_possible_sources(release, name), name)
+        for manifest, field, name in mentions
+    }
     with suppress(ChartproofError, LookupError):
         values = _with_changes(merge(release.all_values, release.values), marked)
         changed = render(release.chart.without_schema, values, release.options)
@@ -55,16 +60,23 @@ def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath
 
 
 def _possible_sources(release: Release, name: str) -> Mapping[str, Any]:
-    """Return the values to search. A default with the release's name is the chart's own."""
+    """Return the values that may supply `name`.
+
+    A name that contains the release name belongs to the chart, even if a default builds it. So only
+    the case's own values are searched for such a name.
+    """
     return release.values if release.options.release in name else release.all_values
 
 
-def _spelled_out(values: Mapping[str, Any], name: str) -> FieldPath | None:
+def _value_containing(values: Mapping[str, Any], name: str) -> FieldPath | None:
     return next((path for path, text in _strings(values) if _has_word(text, name)), None)
 
 
 def _strings(values: Mapping[str, Any]) -> Iterator[tuple[FieldPath, str]]:
-    """Yield the strings, except those that name the chart's own objects."""
+    """Yield each string value with its path, except `nameOverride` and `fullnameOverride`.
+
+    Those two name the chart's own objects, not objects outside the release.
+    """
     for path, text in leaves(values):
         if isinstance(text, str) and path != ("nameOverride",) and path[-1] != "fullnameOverride":
             yield path, text
