@@ -1,4 +1,4 @@
-"""An error is certain to break, a warning has good evidence, and a guess is at most a note."""
+"""Lint reports an error only if it is certain, a warning on good evidence, and else a note."""
 
 import json
 from pathlib import Path
@@ -131,7 +131,7 @@ def test_empty_map_that_is_read_by_key_has_an_effect(tmp_path: Path, template: s
     assert [finding.field for finding in findings] == ["dead"]
 
 
-def test_value_encoded_with_a_random_one_is_not_called_dead(tmp_path: Path) -> None:
+def test_value_encoded_with_a_random_one_is_not_called_unread(tmp_path: Path) -> None:
     template = (
         "a: {{ print (toYaml .Values.conf) (randAlpha 20) | b64enc }}\nb: {{ .Values.conf.port }}"
     )

@@ -42,14 +42,16 @@ def config_map(value: str) -> str:
 BAD_MOUNT = pod("volumeMounts: [{name: data, mountPath: /data}]")
 
 
-def generated(folder: Path, values: str, template: str, schema: object = None) -> list[Finding]:
+def lint_generated(
+    folder: Path, values: str, template: str, schema: object = None
+) -> list[Finding]:
     files = {"values.yaml": values, "templates/a.yaml": template}
     if schema:
         files["values.schema.json"] = json.dumps(schema)
-    return of_generated(lint(write_chart(folder, files), [DEFAULTS]))
+    return from_generated_cases(lint(write_chart(folder, files), [DEFAULTS]))
 
 
-def of_generated(findings: list[Finding]) -> list[Finding]:
+def from_generated_cases(findings: list[Finding]) -> list[Finding]:
     return [finding for finding in findings if any(map(is_generated, finding.cases))]
 
 
@@ -73,7 +75,7 @@ def of_generated(findings: list[Finding]) -> list[Finding]:
 def test_problem_behind_a_switch_is_one_warning_with_the_fewest_options(
     tmp_path: Path, values: str, condition: str, options: str
 ) -> None:
-    (finding,) = generated(tmp_path, values, when(condition, BAD_MOUNT))
+    (finding,) = lint_generated(tmp_path, values, when(condition, BAD_MOUNT))
     assert (finding.rule, finding.severity) == ("mount-names-a-volume", Severity.WARNING)
     assert finding.cases == (options,)
 
@@ -82,7 +84,7 @@ def test_problem_behind_a_switch_is_one_warning_with_the_fewest_options(
     ("node", "options"), [({"enum": ["", "b"]}, "--set a=b"), ({"type": "boolean"}, "--set a=true")]
 )
 def test_choices_in_the_schema_are_tried(tmp_path: Path, node: object, options: str) -> None:
-    (finding,) = generated(tmp_path, "", when(".Values.a", CRASH), {"properties": {"a": node}})
+    (finding,) = lint_generated(tmp_path, "", when(".Values.a", CRASH), {"properties": {"a": node}})
     assert (finding.rule, finding.cases) == ("templates-render", (options,))
 
 
@@ -95,7 +97,7 @@ def test_choices_in_the_schema_are_tried(tmp_path: Path, node: object, options: 
     ],
 )
 def test_refused_switch_is_no_finding(tmp_path: Path, body: str, schema: object) -> None:
-    assert generated(tmp_path, "a: false", when(".Values.a", body), schema) == []
+    assert lint_generated(tmp_path, "a: false", when(".Values.a", body), schema) == []
 
 
 NEED_B = [
@@ -113,12 +115,12 @@ NEED_B = [
 def test_switch_that_needs_another_value_is_no_finding(
     tmp_path: Path, values: str, body: str
 ) -> None:
-    assert generated(tmp_path, values, when(".Values.a", body)) == []
+    assert lint_generated(tmp_path, values, when(".Values.a", body)) == []
 
 
 @pytest.mark.parametrize("body", NEED_B)
 def test_switch_that_needs_an_undocumented_value_is_reported(tmp_path: Path, body: str) -> None:
-    (finding,) = generated(tmp_path, "a: false", when(".Values.a", body))
+    (finding,) = lint_generated(tmp_path, "a: false", when(".Values.a", body))
     assert finding.severity is not Severity.NOTE
     assert finding.cases == ("--set a=true",)
 
@@ -137,7 +139,7 @@ def test_switch_that_needs_an_undocumented_value_is_reported(tmp_path: Path, bod
 def test_mistake_beside_an_empty_value_is_reported(
     tmp_path: Path, body: str, severity: str
 ) -> None:
-    (finding,) = generated(tmp_path, '{a: false, b: ""}', when(".Values.a", body))
+    (finding,) = lint_generated(tmp_path, '{a: false, b: ""}', when(".Values.a", body))
     assert finding.severity == severity
 
 
@@ -151,7 +153,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
 subjects:
 - kind: ServiceAccount
   name: {{ include "account" . }}"""
-    assert generated(tmp_path, "create: true", binding) == []
+    assert lint_generated(tmp_path, "create: true", binding) == []
 
 
 @pytest.mark.parametrize(("function", "severities"), [("toJson", []), ("print", ["warning"])])
@@ -160,7 +162,7 @@ def test_sample_that_needs_another_service_type_is_reported_only_if_it_is_garble
 ) -> None:
     service = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec:\n  ports: [{port: 80}]\n"
     ranges = f"  loadBalancerSourceRanges: {{{{ {function} .Values.sourceRanges }}}}"
-    findings = generated(tmp_path, "sourceRanges: []", service + ranges)
+    findings = lint_generated(tmp_path, "sourceRanges: []", service + ranges)
     assert [finding.severity for finding in findings] == severities
 
 
@@ -176,57 +178,62 @@ spec:
       {{- range (first .Values.hosts).paths }}
       - path: {{ . }}
       {{- end }}"""
-    assert generated(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress)) == []
+    assert (
+        lint_generated(tmp_path, "{a: false, hosts: [{paths: []}]}", when(".Values.a", ingress))
+        == []
+    )
 
 
 def test_nil_argument_of_a_certificate_is_no_missing_value(tmp_path: Path) -> None:
     certificate = config_map("{{ (genSelfSignedCert `a` nil nil 9).Cert | quote }}")
-    assert generated(tmp_path, "a: false", when(".Values.a", certificate)) == []
+    assert lint_generated(tmp_path, "a: false", when(".Values.a", certificate)) == []
 
 
 @pytest.mark.parametrize("key", ["create", "enabled"])
 def test_missing_object_that_was_turned_off_is_no_finding(tmp_path: Path, key: str) -> None:
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: release-name}\n---"
     user = pod("envFrom: [{secretRef: {name: release-name}}]")
-    assert generated(tmp_path, f"{key}: true", when(f".Values.{key}", secret) + user) == []
+    assert lint_generated(tmp_path, f"{key}: true", when(f".Values.{key}", secret) + user) == []
 
 
 def test_value_that_a_switch_requires_gets_a_sample(tmp_path: Path) -> None:
     template = when(".Values.a", '{{ $_ := required "give b" .Values.b }}' + CRASH)
-    (finding,) = generated(tmp_path, "a: false", template)
+    (finding,) = lint_generated(tmp_path, "a: false", template)
     assert finding.cases == (f"--set a=true,b={marker_of(('b',))}",)
 
 
 def test_chart_that_refuses_its_defaults_gets_the_values_that_it_asks_for(tmp_path: Path) -> None:
     schema = {"properties": {"mode": {"enum": ["one", "two"]}}}
-    (finding,) = generated(tmp_path, '{a: false, mode: ""}', when(".Values.a", CRASH), schema)
+    (finding,) = lint_generated(tmp_path, '{a: false, mode: ""}', when(".Values.a", CRASH), schema)
     assert finding.cases == ("--set mode=one,a=true",)
 
 
 def test_cases_start_from_the_first_written_one_that_renders(tmp_path: Path) -> None:
     template = '{{ $_ := required "give b" .Values.b }}' + when(".Values.a", CRASH)
     chart = write_chart(tmp_path, {"values.yaml": "a: false", "templates/a.yaml": template})
-    (finding,) = of_generated(lint(chart, [DEFAULTS, Case("full", sets=("b=1",))]))
+    (finding,) = from_generated_cases(lint(chart, [DEFAULTS, Case("full", sets=("b=1",))]))
     assert finding.cases == ("full --set a=true",)
 
 
 def test_switches_that_exclude_each_other_are_both_tried(tmp_path: Path) -> None:
     template = when("and .Values.a .Values.b", '{{ fail "choose one" }}') + when(".Values.b", CRASH)
-    (finding,) = generated(tmp_path, "{a: false, b: false}", template)
+    (finding,) = lint_generated(tmp_path, "{a: false, b: false}", template)
     assert finding.cases == ("--set b=true",)
 
 
 def test_branch_that_other_switches_hide_is_reached(tmp_path: Path) -> None:
     inner = when('and .b (not .a) (eq .mode "x") (not $.Values.c)', CRASH)
     template = "{{ with .Values.part }}" + inner + "{{ end }}"
-    (finding,) = generated(tmp_path, "{part: {a: false, b: false, mode: w}, c: true}", template)
+    (finding,) = lint_generated(
+        tmp_path, "{part: {a: false, b: false, mode: w}, c: true}", template
+    )
     assert finding.cases == ("--set c=false,part.b=true,part.mode=x",)
 
 
 def test_every_crash_among_many_switches_is_reported(tmp_path: Path) -> None:
     values = json.dumps({f"s{number}": False for number in range(60)})
     template = "".join(when(f".Values.s{number}", CRASH) for number in range(0, 60, 7))
-    cases = {finding.cases for finding in generated(tmp_path, values, template)}
+    cases = {finding.cases for finding in lint_generated(tmp_path, values, template)}
     assert cases == {(f"--set s{number}=true",) for number in range(0, 60, 7)}
 
 
@@ -255,7 +262,7 @@ def test_mistake_behind_an_empty_value_is_an_error(
     tmp_path: Path, values: str, body: str, rule: str
 ) -> None:
     template = pod(body).replace("    tolerations", "  tolerations")
-    finding, *_ = generated(tmp_path, values, template)
+    finding, *_ = lint_generated(tmp_path, values, template)
     assert (finding.rule, finding.severity) == (rule, Severity.ERROR)
     assert values.partition(":")[0] in finding.cases[0]
 
@@ -275,13 +282,13 @@ def test_mistake_behind_an_empty_value_is_an_error(
     ],
 )
 def test_sample_of_the_wrong_shape_is_no_finding(tmp_path: Path, values: str, body: str) -> None:
-    assert generated(tmp_path, values, pod(body)) == []
+    assert lint_generated(tmp_path, values, pod(body)) == []
 
 
 def test_sample_fits_the_schema(tmp_path: Path) -> None:
     item = {"type": "object", "required": ["n"], "properties": {"n": {"enum": ["x"]}}}
     schema = {"properties": {"a": {"type": "array", "items": item}}}
-    (finding,) = generated(tmp_path, "a: []", when(".Values.a", CRASH), schema)
+    (finding,) = lint_generated(tmp_path, "a: []", when(".Values.a", CRASH), schema)
     assert finding.cases == ("""--set-json 'a=[{"n":"x"}]'""",)
 
 
@@ -319,11 +326,13 @@ def test_printed_options_give_plain_helm_the_same_values(tmp_path: Path, version
 
 def test_prefix_that_a_template_tests_is_no_choice(tmp_path: Path) -> None:
     template = when('hasPrefix "sha256:" .Values.a', config_map("{{ .Values.a }}"))
-    assert generated(tmp_path, "a: ''", template) == []
+    assert lint_generated(tmp_path, "a: ''", template) == []
 
 
 def test_duplicate_key_behind_a_switch_is_a_warning(tmp_path: Path) -> None:
-    (finding,) = generated(tmp_path, "a: false", config_map("b\n") + when(".Values.a", "  a: b"))
+    (finding,) = lint_generated(
+        tmp_path, "a: false", config_map("b\n") + when(".Values.a", "  a: b")
+    )
     assert (finding.rule, finding.severity) == ("yaml-key-is-unique", Severity.WARNING)
 
 
@@ -334,7 +343,7 @@ def test_removed_api_behind_a_switch_is_a_warning_if_it_has_a_successor(
     tmp_path: Path, kind: str, severities: list[str]
 ) -> None:
     body = f"apiVersion: policy/v1beta1\nkind: {kind}\nmetadata: {{name: a}}"
-    findings = generated(tmp_path, "a: false", when(".Values.a", body))
+    findings = lint_generated(tmp_path, "a: false", when(".Values.a", body))
     assert [it.severity for it in findings if it.rule == "api-is-served"] == severities
 
 
@@ -350,7 +359,7 @@ def test_missing_secret_is_an_error_only_with_written_values(
 
 def test_invalid_yaml_behind_two_switches_of_one_template_is_two_errors(tmp_path: Path) -> None:
     lines = when(".Values.a", "  b: c: d") + when(".Values.b", "  e: f: g")
-    findings = generated(tmp_path, "{a: false, b: false}", f"{config_map('a')}\n{lines}")
+    findings = lint_generated(tmp_path, "{a: false, b: false}", f"{config_map('a')}\n{lines}")
     assert sorted(finding.cases for finding in findings) == [("--set a=true",), ("--set b=true",)]
 
 
@@ -359,13 +368,15 @@ def test_labels_that_a_helper_repeats_in_every_object_are_one_warning(tmp_path: 
     header = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  labels:\n    a: b"
     files = {f"templates/{name}.yaml": f"{header}{labels}\n  name: {name}" for name in "ab"}
     chart = write_chart(tmp_path, {"values.yaml": "labels: {}", **files})
-    assert [it.rule for it in of_generated(lint(chart, [DEFAULTS]))] == ["yaml-key-is-unique"]
+    assert [it.rule for it in from_generated_cases(lint(chart, [DEFAULTS]))] == [
+        "yaml-key-is-unique"
+    ]
 
 
 def test_false_in_place_of_an_existing_name_is_no_switch(tmp_path: Path) -> None:
     user = pod("envFrom: [{secretRef: {name: {{ .Values.existingSecret }} }}]")
     template = when(".Values.existingSecret", user)
-    assert generated(tmp_path, "existingSecret: false", template) == []
+    assert lint_generated(tmp_path, "existingSecret: false", template) == []
 
 
 @pytest.mark.parametrize("body", [CRASH, config_map("b: c: d")])
@@ -376,7 +387,7 @@ def test_crash_in_a_subchart_is_no_finding(tmp_path: Path, body: str) -> None:
         "charts/sub/templates/a.yaml": when(".Values.a", body),
         "templates/a.yaml": when(".Values.sub.a", "# on"),
     }
-    assert of_generated(lint(write_chart(tmp_path, files), [DEFAULTS])) == []
+    assert from_generated_cases(lint(write_chart(tmp_path, files), [DEFAULTS])) == []
 
 
 def test_crash_in_a_subcharts_helper_is_an_error_if_the_chart_calls_it(tmp_path: Path) -> None:
@@ -386,37 +397,37 @@ def test_crash_in_a_subcharts_helper_is_an_error_if_the_chart_calls_it(tmp_path:
         "charts/sub/templates/_a.tpl": '{{ define "name" }}{{ .Release.Name }}{{ end }}',
         "templates/a.yaml": when(".Values.a", '{{ include "name" "no context" }}'),
     }
-    (finding,) = of_generated(lint(write_chart(tmp_path, files), [DEFAULTS]))
+    (finding,) = from_generated_cases(lint(write_chart(tmp_path, files), [DEFAULTS]))
     assert (finding.rule, finding.severity) == ("templates-render", Severity.ERROR)
 
 
 def test_crash_has_its_template_and_line(tmp_path: Path) -> None:
-    (finding,) = generated(tmp_path, "a: false", when(".Values.a", CRASH))
+    (finding,) = lint_generated(tmp_path, "a: false", when(".Values.a", CRASH))
     assert (finding.template, finding.line) == (str(tmp_path / "templates/a.yaml"), 2)
     assert finding.message.startswith("no template 'missing' is defined")
 
 
 def test_pull_secrets_that_break_the_yaml_are_an_error(tmp_path: Path) -> None:
     secrets = "\n  imagePullSecrets: {{ toYaml .Values.imagePullSecrets }}"
-    (finding,) = generated(tmp_path, "imagePullSecrets: []", pod("") + secrets)
+    (finding,) = lint_generated(tmp_path, "imagePullSecrets: []", pod("") + secrets)
     assert (finding.rule, finding.severity) == ("templates-render", Severity.ERROR)
 
 
 def test_misplaced_key_in_an_item_with_a_made_up_name_is_an_error(tmp_path: Path) -> None:
     volume = "  - name: {{ .name }}\n    secretName: a"
     volumes = "\n  volumes:\n{{- range .Values.mounts }}\n" + volume + "\n{{- end }}"
-    (finding,) = generated(tmp_path, "mounts: []", pod("") + volumes)
+    (finding,) = lint_generated(tmp_path, "mounts: []", pod("") + volumes)
     assert (finding.message, finding.severity) == ("unknown field 'secretName'", Severity.ERROR)
 
 
 def test_misplaced_key_in_two_branches_is_an_error_without_a_line(tmp_path: Path) -> None:
     key = "    workdir: {{ .Values.thing }}"
     branches = when(".Release.IsInstall", f"{key}\n{{{{ else }}}}\n{key}")
-    (finding,) = generated(tmp_path, "thing: ''", pod("\n") + when(".Values.thing", branches))
+    (finding,) = lint_generated(tmp_path, "thing: ''", pod("\n") + when(".Values.thing", branches))
     assert (finding.severity, finding.line) == (Severity.ERROR, None)
 
 
-def refusing(count: int) -> dict[str, str]:
+def chart_that_refuses(count: int) -> dict[str, str]:
     """Return the files of a chart that refuses `count` switches, without saying which."""
     switches = ", ".join(f"s{number}: false" for number in range(count))
     check = '{{ if contains "true" (toJson (index . "Values" "old")) }}{{ fail "no" }}{{ end }}'
@@ -424,17 +435,17 @@ def refusing(count: int) -> dict[str, str]:
 
 
 def test_search_gives_up_on_a_case_after_many_refusals(tmp_path: Path) -> None:
-    search = Search(write_chart(tmp_path, refusing(30)), DEFAULTS)
+    search = Search(write_chart(tmp_path, chart_that_refuses(30)), DEFAULTS)
 
     assert search.fit(search.choices.switches) == ()
     assert len(search.failures) < 15
 
 
 def test_crash_behind_many_refusals_is_still_found(tmp_path: Path) -> None:
-    files = refusing(12)
+    files = chart_that_refuses(12)
     files["values.yaml"] += "x: {w: {z: false}}\n"
     files["templates/z.yaml"] = when(".Values.x.w.z", CRASH)
 
-    findings = of_generated(lint(write_chart(tmp_path, files), [DEFAULTS]))
+    findings = from_generated_cases(lint(write_chart(tmp_path, files), [DEFAULTS]))
 
     assert [finding.cases for finding in findings] == [("--set x.w.z=true",)]

@@ -153,7 +153,7 @@ spec:
 
 
 def report(findings: list[Finding], *cases: str, terminal: bool = False) -> str:
-    """Return what is printed on a console 40 columns wide."""
+    """Return the text report, as printed on a console 40 columns wide."""
     stream = io.StringIO()
     console = Console(file=stream, width=40, soft_wrap=True, force_terminal=terminal)
     text = TextReport(console=console)
@@ -220,13 +220,15 @@ def test_helm_lints_a_template_that_only_a_later_case_renders(tmp_path: Path) ->
     assert any('"A_"' in finding.message for finding in by_rule(findings, "helm-lint"))
 
 
-def alarms(folder: Path, files: dict[str, str]) -> list[Finding]:
+def errors_and_warnings(folder: Path, files: dict[str, str]) -> list[Finding]:
     findings = lint(write_chart(folder, files), [DEFAULTS])
     return [finding for finding in findings if finding.severity is not Severity.NOTE]
 
 
 def test_unknown_key_in_chart_yaml_is_named(tmp_path: Path) -> None:
-    (found,) = alarms(tmp_path, {"Chart.yaml": f"{CHART_YAML}color: red", "templates/a.yaml": ""})
+    (found,) = errors_and_warnings(
+        tmp_path, {"Chart.yaml": f"{CHART_YAML}color: red", "templates/a.yaml": ""}
+    )
     assert found.message.endswith('unknown field "color"')
 
 
@@ -245,16 +247,16 @@ def test_unknown_key_in_chart_yaml_is_named(tmp_path: Path) -> None:
     ids=["wrapper", "only CRDs", "version with v", "indented comment", "list without a name"],
 )
 def test_chart_that_helm_installs_gets_no_warning(files: dict[str, str], tmp_path: Path) -> None:
-    assert alarms(tmp_path, files) == []
+    assert errors_and_warnings(tmp_path, files) == []
 
 
 def test_chart_with_nothing_to_install_gets_a_warning(tmp_path: Path) -> None:
-    (found,) = alarms(tmp_path, {"template/a.yaml": ""})
+    (found,) = errors_and_warnings(tmp_path, {"template/a.yaml": ""})
     assert found.template == str(tmp_path / "templates")
 
 
 @pytest.mark.parametrize(("name", "rule"), [("A_", "name-fits-its-limits"), ("''", "helm-lint")])
 def test_invalid_name_is_reported_once(name: str, rule: str, tmp_path: Path) -> None:
     template = f"{{apiVersion: example.org/v1, kind: Shelf, metadata: {{name: {name}}}}}"
-    (found,) = alarms(tmp_path, {"templates/a.yaml": template})
+    (found,) = errors_and_warnings(tmp_path, {"templates/a.yaml": template})
     assert found.rule == rule

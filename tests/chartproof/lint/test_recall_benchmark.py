@@ -1,4 +1,4 @@
-"""The benchmark of real bugs credits lint only with what a fix removes."""
+"""The benchmark of real bugs counts a finding only if the bug's fix makes it disappear."""
 
 from collections import Counter
 from pathlib import Path

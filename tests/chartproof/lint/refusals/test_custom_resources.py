@@ -19,7 +19,7 @@ UNCHECKED = "Not checked without a CRD (use --crds): Widget.verdicts.example.com
 
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Lint a chart with a Widget but no CRD."""
+    """Return a function that lints a chart with a Widget but no CRD for it."""
     write_chart(tmp_path / "chart", {"templates/a.yaml": f"{WIDGET}  size: 10\n"})
     return runner(monkeypatch, capsys, "lint", str(tmp_path / "chart"))
 

@@ -63,7 +63,7 @@ def with_latin_file(folder: Path, value: str) -> Chart:
 
 def size_findings(folder: Path, name: str, size: int) -> list[Finding]:
     write_chart(folder, {**SUBCHART, ".helmignore": "ignored.bin"})
-    (folder / name).write_bytes(random.Random(1).randbytes(size))  # noqa: S311 - no secret
+    (folder / name).write_bytes(random.Random(1).randbytes(size))  # noqa: S311 - only test data
     return list(RULES["release-fits-its-secret"].findings(render(Chart.load(folder))))
 
 

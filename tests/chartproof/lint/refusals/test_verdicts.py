@@ -1,4 +1,4 @@
-"""Offline, lint refuses exactly what the table says that an API server refuses."""
+"""Without a cluster, lint reports exactly the objects that verdicts.yaml marks as refused."""
 
 from dataclasses import replace
 from pathlib import Path

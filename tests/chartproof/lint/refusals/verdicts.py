@@ -1,4 +1,4 @@
-"""The table of objects that an API server accepts or refuses, from verdicts.yaml."""
+"""Loads verdicts.yaml: a table of objects, and whether an API server accepts each one."""
 
 import copy
 from collections.abc import Iterator
@@ -15,7 +15,7 @@ WIDGETS = HERE / "widgets.yaml"
 
 
 class Row(NamedTuple):
-    """An object, and the change that made it from a valid one."""
+    """An object to validate. `body` is a valid object with the fields in `change` replaced."""
 
     name: str
     change: dict[str, Any]
@@ -30,12 +30,14 @@ def _rows() -> Iterator[Row]:
                 name = f"{group['name']}-{verdict}-{number}"
                 body = {"metadata": {"name": name}, **copy.deepcopy(group["object"])}
                 dig(body, *group["at"]).update(change)
-                yield Row(name, change, body, verdict == "refused")
+                yield Row(name, change, body, is_refused=verdict == "refused")
 
 
 ROWS = list(_rows())
 
 
 def write_table(folder: Path) -> Chart:
-    """Write a chart with one template for each row, named like it."""
-    return write_chart(folder, {f"templates/{it.name}.yaml": yamlio.dump(it.body) for it in ROWS})
+    """Write a chart with one template for each row, named after the row."""
+    return write_chart(
+        folder, {f"templates/{row.name}.yaml": yamlio.dump(row.body) for row in ROWS}
+    )

@@ -13,5 +13,5 @@ spec:
 
 
 def pod(container: str = "env: []", labels: str = "{}") -> str:
-    """Return a Pod whose only container has one more line of YAML."""
+    """Return a Pod's YAML. `container` is one more line for its only container."""
     return _POD.replace("CONTAINER", container).replace("LABELS", labels)

@@ -97,17 +97,18 @@ def nodes() -> st.SearchStrategy[tuple[Release, int, FieldPath]]:
     return st.integers(0, len(places) - 1).map(lambda at: places[at])
 
 
-ODDITIES: list[object] = [None, 7, True, "text", "http://a:1", [], [None], {}, {"a": None}, [{}]]
+ODD_VALUES: list[object] = [None, 7, True, "text", "http://a:1", [], [None], {}, {"a": None}, [{}]]
 
 
-@pytest.mark.filterwarnings("ignore:Generating overly large repr")  # it buries the rule's error
-@given(st.deferred(nodes), st.sampled_from(ODDITIES))
+# Hypothesis's warning about a large example would bury the rule's own error.
+@pytest.mark.filterwarnings("ignore:Generating overly large repr")
+@given(st.deferred(nodes), st.sampled_from(ODD_VALUES))
 def test_no_oddly_shaped_object_makes_a_rule_fail(
-    node: tuple[Release, int, FieldPath], oddity: object
+    node: tuple[Release, int, FieldPath], odd_value: object
 ) -> None:
     release, position, path = node
     bodies = [copy.deepcopy(manifest.body) for manifest in release.manifests]
-    dig(bodies[position], *path[:-1])[path[-1]] = oddity
+    dig(bodies[position], *path[:-1])[path[-1]] = odd_value
     documents = tuple(
         replace(manifest, text=yamlio.dump(body))
         for manifest, body in zip(release.manifests, bodies, strict=True)

@@ -78,7 +78,7 @@ def role_and_binding(name: str, when: str, *accounts: str) -> str:
 
 
 def check_migration(*others: str, environment: str = "") -> list[str]:
-    """Return the messages about a hook Job whose own account and role exist in time."""
+    """Return the messages about a hook Job whose ServiceAccount and Role are created before it."""
     own = ACCOUNT.replace("NAME", "migrate") + role_and_binding("migrate", EARLY, "migrate")
     return messages(
         found_in(RULE, MIGRATE.replace("ENVIRONMENT", environment) + own + "".join(others))

@@ -82,11 +82,12 @@ def test_policy_without_pods_is_reported_with_mismatched_label() -> None:
 def test_overlapping_selectors_are_reported_once_per_pair() -> None:
     findings = found("selectors-do-not-overlap", "selectors-do-not-overlap/bad")
     assert [location_of(finding) for finding in findings] == [
-        (None, "DaemonSet/wide", "spec.selector"),  # The loop's lines match it as well.
+        # No line, because a loop in the same template could also have rendered this selector.
+        (None, "DaemonSet/wide", "spec.selector"),
         (8, "Deployment/web", "spec.selector"),
     ]
-    victim = "the selector matches the pods of StatefulSet/release-name-worker as well"
-    assert {finding.message for finding in findings} == {victim}
+    message = "the selector matches the pods of StatefulSet/release-name-worker as well"
+    assert {finding.message for finding in findings} == {message}
 
 
 def test_spread_rule_without_own_pods_is_reported_with_mismatched_label() -> None:
