@@ -15,12 +15,12 @@ _SERVICE_TYPES = ("ClusterIP", "NodePort", "LoadBalancer")
 
 
 def find_broken_addresses(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield removed ports and hosts, changed types, and Services that briefly have no pods."""
+    """Yield removed ports and hosts, changed Service types, and Services briefly without pods."""
     for pair in upgrade.objects.same:
         if pair.old.kind == "Service":
             yield from _removed_ports(pair)
             yield from _changed_type(pair)
-            yield from _selector_gap(pair, upgrade)
+            yield from _selector_mismatch(pair, upgrade)
         if pair.old.kind == "Ingress" or pair.old.kind.endswith("Route"):
             yield from _removed_hosts(pair)
 
@@ -59,7 +59,7 @@ def _changed_type(pair: Pair) -> Iterator[Change]:
     yield Change("service-type-changes", level, pair.old.label, message, "spec.type")
 
 
-def _selector_gap(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
+def _selector_mismatch(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
     """Report a Service whose new selector doesn't match its running pods."""
     old, new = (fields(side.body, "spec", "selector") for side in pair)
     if not old or not new or old == new:

@@ -1,7 +1,8 @@
 """Separates what every upgrade of the old chart does from what the new chart adds.
 
-The baseline is the installed release, upgraded to its own chart. Where it agrees with the new
-release, the change is routine: a regenerated password, a revision number or a timestamp.
+The baseline is the installed release, upgraded to the same chart again. A change that both the
+baseline and the real upgrade make is called routine. Examples are a regenerated password, a
+revision number and a timestamp.
 """
 
 from collections.abc import Sequence
@@ -39,7 +40,7 @@ def split_upgrade(
 
 
 def _with_routine_changes(old: Any, baseline: Any, new: Any) -> Any:
-    """Return `old` with the changes that both upgrades make. Any side may be MISSING."""
+    """Return `old` with the changes that `baseline` and `new` share. Any of them may be MISSING."""
     if old == baseline:
         return old
     if baseline == new:

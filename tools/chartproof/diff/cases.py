@@ -12,7 +12,10 @@ from chartproof.errors import InputError, nearest
 
 @dataclass(frozen=True)
 class CaseSelection:
-    """The cases to compare, and values to override them. Values without names form one case."""
+    """Which cases to compare, and values that override theirs.
+
+    If there are `files` or `sets` but no `names`, those values are compared as a single case.
+    """
 
     names: Sequence[str] = ()
     files: Sequence[Path] = ()
@@ -20,14 +23,15 @@ class CaseSelection:
 
     @property
     def is_whole(self) -> bool:
-        """Whether it asks for the charts' own cases, unchanged."""
+        """Whether all of the charts' own cases are compared, without overrides."""
         return not (self.names or self.files or self.sets)
 
 
 def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]:
-    """Return the defaults and both charts' cases, except those expected to fail.
+    """Return the selected cases: by default, the defaults and the cases of both charts.
 
-    A case that changed is returned in both forms. Raises InputError for an unknown name.
+    Cases that are expected to fail are left out. If a case differs between the charts, both
+    versions are returned. Raises InputError for an unknown name.
     """
     old_cases = {case.name: case for case in old.cases() if is_readable(case)}
     new_cases = {case.name: case for case in all_cases(new.path)}
@@ -54,7 +58,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
 
 
 def is_readable(case: Case) -> bool:
-    """Return whether a case's values load. No release runs with invalid ones."""
+    """Return whether a case's values load. If they don't, no running release can have them."""
     try:
         _ = case.values
     except InputError:

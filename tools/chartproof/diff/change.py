@@ -11,7 +11,7 @@ from chartproof.diff.redaction import redacted
 from chartproof.semver import Version
 
 VALUES, CHART_YAML = "values", "Chart.yaml"
-"""Subjects of changes that don't concern an object."""
+"""The `Change.subject` of changes that don't concern a Kubernetes object."""
 _DIGEST = re.compile(r"[0-9a-f]{32,}")
 _DATED = re.compile(r"v?(?:\d{3}|(?:\d+\.)*0\d)")
 
@@ -31,8 +31,8 @@ class Level(IntEnum):
 def bump_between(old: str, new: str) -> Level | None:
     """Return the bump between two versions, in either direction, or None if one isn't SemVer.
 
-    A major of 100 or more, or a leading zero as in 24.04, means a date or build number.
-    A change in the suffix alone is a patch.
+    Dates and build numbers don't count as SemVer. They are recognized by a major of 100 or more, or
+    by a leading zero as in 24.04. A change in the suffix alone is a patch.
     """
     before, after = Version.read(old), Version.read(new)
     if before is None or after is None or _DATED.match(old) or _DATED.match(new):
@@ -46,9 +46,10 @@ def bump_between(old: str, new: str) -> Level | None:
 
 
 def needed_version(old: Version, level: Level) -> Version:
-    """Return the release that SemVer asks for after `old`. Below 1.0.0, bumps shift down by one.
+    """Return the version that SemVer requires after `old` for a change of this level.
 
-    A pre-release has announced its bump already, so 2.0.0 may break what 2.0.0-rc.1 did.
+    Below 1.0.0, a major change needs only a minor bump, and a minor change only a patch. A
+    pre-release already includes its bump, so 2.0.0 may break compatibility with 2.0.0-rc.1.
     """
     if level is Level.NONE:
         return Version(*old.numbers)
@@ -78,7 +79,10 @@ class Change:
     is_routine: bool = False
 
     def as_routine(self) -> "Change":
-        """Return the change as information. Its values vary, so only name the fields."""
+        """Mark the change as routine, so that it needs no version bump.
+
+        Keep only the names of its fields, because their values vary between upgrades.
+        """
         notes = (*(field.name for field in self.fields), *self.notes)
         return replace(self, level=Level.NONE, fields=(), notes=notes, is_routine=True)
 
@@ -89,15 +93,20 @@ def is_digest(value: Any) -> bool:
 
 
 def merge_cases(by_case: Iterable[tuple[str, Iterable[Change]]]) -> list[Change]:
-    """Redact changes, merge them across cases, and sort by severity. The case "" means none."""
+    """Redact changes, merge equal ones from different cases, and sort them by severity.
+
+    Changes that belong to no case, such as those to Chart.yaml, have the case name "".
+    """
     merged: dict[tuple[str, ...], Change] = {}
     for case, changes in by_case:
         for change in changes:
             kind = change.subject.partition("/")[0]
 
-            hidden = replace(change, fields=tuple(redacted(kind, field) for field in change.fields))
-            key = merge_key(hidden)
-            first = merged.setdefault(key, hidden)
+            redacted_change = replace(
+                change, fields=tuple(redacted(kind, field) for field in change.fields)
+            )
+            key = merge_key(redacted_change)
+            first = merged.setdefault(key, redacted_change)
             if case and case not in first.cases:
                 merged[key] = replace(first, cases=(*first.cases, case))
 

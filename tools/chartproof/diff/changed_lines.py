@@ -20,7 +20,7 @@ _OPENS_BLOCK_SCALAR = re.compile(r"[:-]\s+[|>][-+\d]*(\s+#.*|\s*\{\{.*)?$")
 
 
 class Lines(NamedTuple):
-    """A run of changed lines. Those that were only removed are in the old chart."""
+    """A range of consecutive changed lines. If `is_removed`, the numbers are the old chart's."""
 
     file: str
     first: int
@@ -37,44 +37,51 @@ class _Line(NamedTuple):
     number: int
     is_replaced: bool
     branches: Sequence[Branch]
-    """The innermost branch around it, and those that it opens."""
+    """The innermost branch around the line, and the branches that the line opens."""
 
 
 class ChangedLines:
-    """The lines of a chart's templates that `other` lacks, except for comments and blank ones.
+    """The lines of a chart's templates that `other` lacks, except for comments and blank lines.
 
-    A line that names a changed file, as for `.Files.Get`, has changed too.
+    A line that names a changed file, as in `.Files.Get "app.conf"`, also counts as changed.
     """
 
     def __init__(self, chart: Chart, other: Chart) -> None:
         self._chart = chart
         folders = tuple(f"{name}/templates/" for name in chart.local_charts)
-        edited = [
+        changed_files = [
             f'"{file.partition("/")[2]}"'
             for file, content in chart.contents.items()
-            if content != other.contents.get(_renamed(file, other)) and file not in chart.templates
+            if content != other.contents.get(_path_in(file, other)) and file not in chart.templates
         ]
         self._lines = [
             line
             for file, text in sorted(chart.templates.items())
             if file.startswith(folders) and not file.endswith("/NOTES.txt")
-            for line in _changed(file, text, other.files.get(_renamed(file, other), ""), edited)
+            for line in _changed(
+                file, text, other.files.get(_path_in(file, other), ""), changed_files
+            )
         ]
         self.branches = [*dict.fromkeys(branch for line in self._lines for branch in line.branches)]
 
     @property
     def places(self) -> list[Place]:
-        """The place of each line."""
+        """The file and number of each changed line."""
         return [Place(self._chart.locate(line.file), (line.number,)) for line in self._lines]
 
-    def runs(self, *, is_old: bool) -> Iterator[Lines]:
-        """Yield the runs of changed lines. Of the old chart, only those that were removed."""
-        return _runs(self._listed(is_old), is_old)
+    def ranges(self, *, is_old: bool) -> Iterator[Lines]:
+        """Yield the ranges of changed lines. For the old chart, yield only the removed lines."""
+        return _ranges(self._reportable(is_old), is_old)
 
     def unreached(self, cases: Sequence[Case], *, is_old: bool) -> Iterator[Lines]:
-        """Yield the runs that no case reaches. A condition must be both true and false."""
-        lines = self._listed(is_old)
-        reach = Reach(self._chart, [*dict.fromkeys(one for line in lines for one in line.branches)])
+        """Yield the ranges of changed lines that no case reaches.
+
+        A line with a condition counts as reached only if the cases make it both true and false.
+        """
+        lines = self._reportable(is_old)
+        reach = Reach(
+            self._chart, [*dict.fromkeys(branch for line in lines for branch in line.branches)]
+        )
         for record in (reach.record_marks, reach.record_failures):
             for case in cases:
                 if reach.missing:
@@ -82,20 +89,20 @@ class ChangedLines:
                         record(case)
 
         unreached = [line for line in lines if not reach.taken.keys() >= set(line.branches)]
-        return _runs(unreached, is_old)
+        return _ranges(unreached, is_old)
 
-    def _listed(self, is_old: bool) -> list[_Line]:
+    def _reportable(self, is_old: bool) -> list[_Line]:
         return [line for line in self._lines if not (is_old and line.is_replaced)]
 
 
-def _renamed(file: str, chart: Chart) -> str:
+def _path_in(file: str, chart: Chart) -> str:
     return f"{chart.name}/{file.partition('/')[2]}"
 
 
-def _changed(file: str, text: str, other: str, edited: Sequence[str]) -> Iterator[_Line]:
-    """Yield the changed lines. `edited` are the names of changed files, in quotes."""
-    edited = [name for name in edited if name in text]
-    if text == other and not edited:
+def _changed(file: str, text: str, other: str, changed_files: Sequence[str]) -> Iterator[_Line]:
+    """Yield the lines of `text` that `other` lacks, or that name one of the `changed_files`."""
+    changed_files = [name for name in changed_files if name in text]
+    if text == other and not changed_files:
         return
 
     lines, others = _without_comments(file, text), _without_comments(file, other)
@@ -107,7 +114,7 @@ def _changed(file: str, text: str, other: str, edited: Sequence[str]) -> Iterato
     ).get_opcodes():
         is_replaced = any(others[other_first:other_end])
         for index in range(first, end):
-            is_changed = tag != "equal" or any(name in lines[index] for name in edited)
+            is_changed = tag != "equal" or any(name in lines[index] for name in changed_files)
             if not (lines[index] and is_changed):
                 continue
 
@@ -124,7 +131,8 @@ def _without_comments(file: str, text: str) -> list[str]:
         return re.sub(r"[^\n]", " ", action) if _COMMENT.match(action) else action
 
     lines = [line.rstrip() for line in with_actions(text, blank).split("\n")]
-    is_helper = file.rpartition("/")[2].startswith("_")  # its output may be a script
+    # A helper may render a script, in which a `#` line is content.
+    is_helper = file.rpartition("/")[2].startswith("_")
     return lines if is_helper else [*_without_yaml_comments(lines)]
 
 
@@ -141,11 +149,12 @@ def _without_yaml_comments(lines: Sequence[str]) -> Iterator[str]:
             block_indent = indent if not is_comment and _OPENS_BLOCK_SCALAR.search(line) else None
 
 
-def _runs(lines: Sequence[_Line], is_removed: bool) -> Iterator[Lines]:
-    def run_of(pair: tuple[int, _Line]) -> tuple[str, int]:
+def _ranges(lines: Sequence[_Line], is_removed: bool) -> Iterator[Lines]:
+    def range_key(pair: tuple[int, _Line]) -> tuple[str, int]:
+        """Return a key that is the same for consecutive lines of a file."""
         index, line = pair
         return line.file, line.number - index
 
-    for (file, _), run in groupby(enumerate(lines), run_of):
-        numbers = [line.number for _, line in run]
+    for (file, _), group in groupby(enumerate(lines), range_key):
+        numbers = [line.number for _, line in group]
         yield Lines(file.partition("/")[2], numbers[0], numbers[-1], is_removed)

@@ -11,7 +11,7 @@ from chartproof.kubernetes.crds import CRD, parsed_objects
 from chartproof.paths import Item, dig, each, fields, format_path
 from chartproof.terminal import pluralize
 
-_BY_HAND = "Helm never upgrades crds/, so apply it yourself"
+_CRD_ADVICE = "Helm never upgrades crds/, so apply it yourself"
 _NARROWED = "definition-narrowed"
 
 
@@ -24,9 +24,9 @@ def find_crd_changes(upgrade: Upgrade) -> Iterator[Change]:
         yield Change("definition-left-behind", Level.MINOR, label, message)
     for label, body in new_files.items():
         if label not in old_files:
-            yield Change("definition-added", Level.MINOR, label, f"is new in crds/. {_BY_HAND}")
+            yield Change("definition-added", Level.MINOR, label, f"is new in crds/. {_CRD_ADVICE}")
         elif old_files[label] != body:
-            yield Change("definition-by-hand", Level.MINOR, label, f"changes. {_BY_HAND}")
+            yield Change("definition-by-hand", Level.MINOR, label, f"changes. {_CRD_ADVICE}")
             yield from _immutable_changes(label, old_files[label], body)
 
     # A CRD may have moved between crds/ and the templates.
@@ -48,7 +48,7 @@ def _versions(body: Any) -> dict[str, Mapping[str, Any]]:
 
 
 def _immutable_changes(label: str, old: Any, new: Any) -> Iterator[Change]:
-    """For crds/ only: a templated CRD is checked like any other object."""
+    """Check the immutable fields of a CRD in crds/. `objects.py` checks templated CRDs."""
     for path in (("spec", "scope"), ("spec", "names", "kind")):
         if dig(old, *path) != dig(new, *path):
             message = f"is {dig(new, *path)} instead of {dig(old, *path)}, but is immutable"
@@ -68,7 +68,10 @@ def _narrowed_crd(label: str, old: Any, new: Any) -> Iterator[Change]:
 
 
 def _narrowed_version(label: str, name: str, old: Any, new: Any) -> Iterator[Change]:
-    """Report a field once, even if its type, such as a pod's spec, is embedded in many places."""
+    """Yield what a CRD version's schema stops accepting.
+
+    A type such as a pod's spec may be embedded in many places. Report each of its fields once.
+    """
     places: dict[tuple[object, ...], list[Narrowing]] = {}
     for narrowing in narrowings(_version_schema(old), _version_schema(new)):
         names = [step for step in narrowing.path if step not in ("[]", "*")]
@@ -92,7 +95,10 @@ def _version_schema(version: Any) -> Schema:
 
 
 def _as_json_schema(structural: Schema) -> dict[str, Any]:
-    """Spell out what the API server implies, such as that it drops unknown fields."""
+    """Convert a CRD's schema to JSON Schema, adding the rules that the API server implies.
+
+    For example, the API server drops unknown fields, so this schema forbids them.
+    """
     schema = dict(structural)
     properties = fields(structural, "properties")
     schema["properties"] = {key: _as_json_schema(fields(properties, key)) for key in properties}

@@ -26,9 +26,10 @@ Differences = Mapping[tuple[Key, FieldPath], FieldChange]
 
 
 def find_replaced_secrets(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield each replaced secret, in a Secret or under a name like `password`.
+    """Yield each secret that is replaced, in a Secret or in a field named like `password`.
 
-    Hooks count if they stay in the cluster. What the old chart also replaces is routine.
+    This includes hooks that stay in the cluster. A replacement is routine if an upgrade to the old
+    chart makes it too.
     """
     comparison = _Comparison(upgrade)
     for (key, path), change in comparison.upgrade_changes.items():
@@ -44,7 +45,11 @@ def find_replaced_secrets(upgrade: Upgrade) -> Iterator[Change]:
 
 @dataclass(frozen=True)
 class _Comparison:
-    """The secrets of an upgrade. It renders with other random values only if one changes."""
+    """Compares the secrets before and after an upgrade.
+
+    To recognize generated values, it renders the charts again with other random numbers. Those
+    renders are lazy, so they happen only if a secret changes.
+    """
 
     upgrade: Upgrade
 
@@ -85,7 +90,7 @@ class _Comparison:
         return None
 
     def _generated_words(self, key: Key, change: FieldChange) -> set[str]:
-        """Return the words of an installed value that another install wouldn't have."""
+        """Return the random words of an installed value: those that a second install lacks."""
         other = self._second_install_changes.get((key, change.path))
         return _words(key, change.old) - _words(key, other.new) if other else set()
 
@@ -135,7 +140,7 @@ def _objects_by_key(release: Release) -> Objects:
 
 
 def _find_successor(old: Resource, added: list[Resource]) -> Resource | None:
-    """Return the new Secret that has all keys of a Secret that is gone, or None."""
+    """Return the added Secret that has all the keys of the removed Secret `old`, or None."""
     keys = fields(old.body, "data").keys()
     secrets = [secret for secret in added if secret.kind == old.kind == "Secret"]
     return next((secret for secret in secrets if fields(secret.body, "data").keys() >= keys), None)
@@ -153,14 +158,14 @@ def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
 
 
 def _changes_secret_line(kind: str, change: FieldChange) -> bool:
-    """Return whether a line with a secret is gone. A shell variable doesn't count as one."""
+    """Return whether a line with a secret changes or disappears. Ignore lines with `$VARIABLE`."""
     hidden = set(change.old.splitlines()) - set(redacted(kind, change).old.splitlines())
     gone = hidden - set(str(change.new).splitlines())
     return any(not _VARIABLE.search(line) for line in gone)
 
 
 def _words(key: Key, value: Any) -> set[str]:
-    """Split a value into words, decoding it if it is a Secret's."""
+    """Split a value into words. Decode a Secret's value from base64 first."""
     text = value if isinstance(value, str) else ""
     if key.kind != "Secret":
         return set(_WORD.findall(text))

@@ -1,6 +1,7 @@
-"""Generated cases and those of helm-unittest suites, which show changes behind other values.
+"""Finds extra cases, which reveal changes that the charts' own cases don't.
 
-There can be hundreds, so only those that show something new are compared in full.
+Extra cases are generated, or come from helm-unittest suites. There can be hundreds, so only those
+that show a new difference are compared in full.
 """
 
 from collections import Counter
@@ -24,14 +25,17 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import name_of
 
 _FAILURE = ""
-"""In the place of a kind, it means that the new chart fails."""
+"""Takes the place of the kind in `_Difference.place` when the new chart fails to render."""
 _MAX_SHRUNK = 5
-"""How many generated cases to reduce to their fewest values. Later ones only lose their names."""
+"""How many generated cases to shrink to their fewest values.
+
+From later cases, only the made-up object names are removed.
+"""
 _MAX_NAME = 300
 
 
 class ExtraCase(NamedTuple):
-    """A case to compare. Unless it `is_realistic`, no running release may have its values."""
+    """A case to compare. `is_realistic` means that a running release could have its values."""
 
     case: Case
     is_realistic: bool
@@ -39,7 +43,7 @@ class ExtraCase(NamedTuple):
 
 
 class _Difference(NamedTuple):
-    """A value that only one of the charts renders."""
+    """A value that only one of the charts renders. `place` is its kind, template and path."""
 
     place: tuple[str, ...]
     value: str
@@ -47,7 +51,7 @@ class _Difference(NamedTuple):
 
 @dataclass
 class ExtraCases:
-    """Finds the cases that show more than the `written` ones."""
+    """Finds the cases that show differences which the charts' own (`written`) cases don't."""
 
     old: Chart
     new: Chart
@@ -61,8 +65,7 @@ class ExtraCases:
         self._new_lines = ChangedLines(self.new, self.old)
 
     def changed_lines(self) -> list[Lines]:
-        """Return all changed lines."""
-        return [*self._new_lines.runs(is_old=False), *self._old_lines.runs(is_old=True)]
+        return [*self._new_lines.ranges(is_old=False), *self._old_lines.ranges(is_old=True)]
 
     def unreached(self) -> list[Lines]:
         """Return the changed lines that none of the cases tried so far reaches."""
@@ -75,9 +78,9 @@ class ExtraCases:
         ]
 
     def find(self) -> Iterator[ExtraCase]:
-        """Yield the cases. Raises InputError if a suite of the new chart is invalid."""
+        """Yield the extra cases. Raises InputError if the new chart has an invalid test suite."""
         for case in self.written:
-            self._learn(case)
+            self._record_differences(case)
 
         yield from self._from_suites()
         yield from self._generated()
@@ -85,7 +88,7 @@ class ExtraCases:
     def _from_suites(self) -> Iterator[ExtraCase]:
         try:
             old_cases = suite_cases(self.old.path)
-        except InputError:  # The new chart may be the repair.
+        except InputError:  # The new chart may fix the invalid suite.
             old_cases = []
 
         old_values = [case.values for case in old_cases]
@@ -93,11 +96,14 @@ class ExtraCases:
         templates = self._affected_templates()
         for case in (*old_cases, *added):
             is_affected = any(is_selected(self.new, case, template) for template in templates)
-            if is_affected and case.expected_failure is None and self._learn(case):
+            if is_affected and case.expected_failure is None and self._record_differences(case):
                 yield ExtraCase(case, is_realistic=case.values in old_values)
 
     def _affected_templates(self) -> list[str]:
-        """Return the templates that changed, or that include one. New defaults affect all."""
+        """Return the changed templates and those that include them.
+
+        Return all templates if the defaults changed, or if only other files did.
+        """
         old, new = self.old.templates, self.new.templates
         changed = {name for name in {*old, *new} if old.get(name) != new.get(name)}
         if not changed or self.old.values != self.new.values:
@@ -105,48 +111,48 @@ class ExtraCases:
         return [*changed, *(name for name in new if changed & self.new.includes.partials(name))]
 
     def _generated(self) -> Iterator[ExtraCase]:
-        """Generate values for the old chart, because those are what running releases have."""
+        """Yield generated cases. They are based on the old chart's values, which releases have."""
         before = generate(self.old, self.written, Reach(self.old, self._old_lines.branches))
         after = Search(self.new, before.case(()))
         if isinstance(after.result(()), ChartproofError):
             return
 
-        candidates = [*before.accepted, *self._aimed_at_new_lines(before, after)]
+        candidates = [*before.accepted, *self._changes_reaching_new_lines(before, after)]
         accepted = [after.fit(changes) for changes in candidates]
 
         failures = {failure_key(failure.error): failure.changes for failure in after.failures}
         for changes in failures.values():
-            if not after.choices.schema_errors(changes):  # Comparing the schemas shows those.
+            if not after.choices.schema_errors(changes):  # `schema_changes` reports schema errors.
                 yield from self._smallest_cases(after, without_guesses(changes))
         for changes in accepted:
             yield from self._smallest_cases(after, without_guesses(changes))
             yield from self._smallest_cases(after, changes)
 
-    def _aimed_at_new_lines(self, before: Search, after: Search) -> Iterator[Changes]:
+    def _changes_reaching_new_lines(self, before: Search, after: Search) -> Iterator[Changes]:
         known = set(before.choices.paths)
         goals = after.goals(self._new_lines.branches)
         for goal in combine(goal for goal in goals if goal.keys() <= known):
             yield before.fit(changes_for(goal))
 
     def _smallest_cases(self, search: Search, changes: Changes) -> Iterator[ExtraCase]:
-        """Yield a case with the fewest changes for each new difference that `changes` show."""
+        """For each new difference that the value `changes` cause, yield a minimal case."""
         whole = search.case(changes)
         differences = self._differences(whole)
         if differences is None:
             return
 
         self._record_tried(whole, differences)
-        while new := self._unknown(differences):
-            smallest = self._fewest(search, changes, min(new).place)
+        while new := self._new_differences(differences):
+            smallest = self._shrink(search, changes, min(new).place)
             case = search.case(smallest)
             if len(case.name) > _MAX_NAME:
                 case = replace(case, name=f"generated-{self._shrunk}")
-            self._learn(case)
+            self._record_differences(case)
             self._known.add(min(new).place)
             is_realistic = all(change.kind is not Kind.GUESS for change in smallest)
-            yield ExtraCase(case, is_realistic, [name.value for name in _names(smallest)])
+            yield ExtraCase(case, is_realistic, [name.value for name in _name_changes(smallest)])
 
-    def _fewest(self, search: Search, changes: Changes, place: tuple[str, ...]) -> Changes:
+    def _shrink(self, search: Search, changes: Changes, place: tuple[str, ...]) -> Changes:
         def differs(subset: Changes) -> bool:
             return any(
                 found.place == place for found in self._differences(search.case(subset)) or ()
@@ -154,22 +160,19 @@ class ExtraCases:
 
         self._shrunk += 1
         if self._shrunk > _MAX_SHRUNK:
-            names = _names(changes)
+            names = _name_changes(changes)
             with_real_names = tuple(change for change in changes if change not in names)
             return with_real_names if differs(with_real_names) else changes
-        return fewest(changes, self._suspects(search, changes), differs)
+        return fewest(changes, search.suspects(changes, self._new_lines.places), differs)
 
-    def _suspects(self, search: Search, changes: Changes) -> list[Change]:
-        return search.suspects(changes, self._new_lines.places)
-
-    def _learn(self, case: Case) -> bool:
-        """Remember what a case shows, and return whether any of it is new."""
+    def _record_differences(self, case: Case) -> bool:
+        """Record the differences that a case shows, and return whether any of them is new."""
         differences = self._differences(case)
         if differences is None:
             return False
 
         self._record_tried(case, differences)
-        is_new = bool(self._unknown(differences))
+        is_new = bool(self._new_differences(differences))
         for place, value in differences:
             self._known |= {place, (place[-1], value)}
         return is_new
@@ -178,8 +181,12 @@ class ExtraCases:
         if all(place[0] != _FAILURE for place, _ in differences):
             self._tried.append(case)
 
-    def _unknown(self, differences: set[_Difference]) -> list[_Difference]:
-        """Leave out known fields, and known values in other objects, such as an image."""
+    def _new_differences(self, differences: set[_Difference]) -> list[_Difference]:
+        """Return the differences that no earlier case has shown.
+
+        A difference is known if its field is, or if another object had the same key and value, as
+        when several workloads get the same new image.
+        """
         return [
             found
             for found in differences
@@ -198,12 +205,12 @@ class ExtraCases:
             return {_Difference((_FAILURE, failure_key(error)), "")}
 
         same = set(old) & set(new)
-        before = Counter(_values([each for each in old if each not in same], self.old))
-        after = Counter(_values([each for each in new if each not in same], self.new))
+        before = Counter(_fields([each for each in old if each not in same], self.old))
+        after = Counter(_fields([each for each in new if each not in same], self.new))
         return {*(before - after), *(after - before)}
 
 
-def _names(changes: Changes) -> list[Change]:
+def _name_changes(changes: Changes) -> list[Change]:
     """Return the changes that may give an object a made-up name."""
     return [
         change
@@ -214,7 +221,7 @@ def _names(changes: Changes) -> list[Change]:
     ]
 
 
-def _values(manifests: Sequence[Manifest], chart: Chart) -> Iterator[_Difference]:
+def _fields(manifests: Sequence[Manifest], chart: Chart) -> Iterator[_Difference]:
     """Yield every field. Leave out the chart's version, which any object may have in a label."""
     for manifest in manifests:
         body = {**manifest.body, "metadata": {**manifest.metadata, "namespace": manifest.namespace}}
@@ -227,10 +234,11 @@ def _leaves(body: Any, place: tuple[str, ...]) -> Iterator[_Difference]:
         for key, child in body.items():
             yield from _leaves(child, (*place, str(key)))
     elif body and isinstance(body, list):
-        # Generated values rename containers, which would make a known change look new.
+        # Identify containers by index. Generated values can rename them, which would make a known
+        # difference look new.
         is_named = place[-1] not in ("containers", "initContainers")
         for index, item in enumerate(body):
             name = name_of(item) if is_named else None
             yield from _leaves(item, (*place, name or str(index)))
-    elif not is_digest(body):  # What a checksum covers differs too.
+    elif not is_digest(body):  # Skip checksums: their input shows the same difference.
         yield _Difference(place, repr(body))

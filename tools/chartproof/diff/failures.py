@@ -22,7 +22,10 @@ REUSE_VALUES = "reuse-values-fails"
 
 
 def render_failure(error: ChartproofError, installed: Release, new: Chart) -> Change:
-    """Rate the new chart's error. It is routine if upgrading to the old chart has it too."""
+    """Turn the new chart's render error into a change.
+
+    The change is routine if an upgrade to the old chart fails with the same error.
+    """
     if isinstance(error, ValuesError):
         rule, subject = "values-refused", VALUES
         summary = "the new chart rejects values that the old one accepts"
@@ -96,7 +99,7 @@ def _upgrade_problem(installed: Release, chart: Chart, values: Mapping[str, Any]
 
 
 def _problem(error: ChartproofError, chart: Chart) -> str:
-    """Return an error without its place and source line, which any edit of the chart moves."""
+    """Return an error's text without its location and source line, which unrelated edits change."""
     return format_error(ChartproofError(error.problem), chart)
 
 
@@ -110,7 +113,7 @@ def _coalesced(release: Release) -> dict[str, Any]:
 
     for name in set(subcharts.values()) - subcharts.keys():
         values.pop(name, None)
-    # This restores the nulls and the integers of --set.
+    # Merging the user's values again restores their nulls, and the integer types from --set.
     return merge(values, release.values)
 
 

@@ -75,7 +75,11 @@ def find_removed_objects(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _becomes_hook(resource: Resource, hook: Resource) -> Change:
-    """Helm deletes what left the manifest, after the pre-upgrade hooks and before the others."""
+    """Rate an ordinary object that becomes a hook.
+
+    Helm deletes the object because it has left the release's manifest. That happens after the
+    pre-upgrade hooks and before the post-upgrade hooks, so only a post-upgrade hook restores it.
+    """
     level, effect = _rate_deletion(resource)
     survives = _is_kept(resource) or "post-upgrade" in hook.manifest.hook_events
     if survives or level < Level.MAJOR:
@@ -108,7 +112,9 @@ def _rate_rename(pair: Pair) -> Change:
         level = Level.PATCH
         message = f"is now {new.label}: its name includes a checksum or version"
 
-    fields = tuple(change for change in pair.own_changes if change.path != ("metadata", "name"))
+    fields = tuple(
+        change for change in pair.significant_changes if change.path != ("metadata", "name")
+    )
     return Change("object-renamed", level, resource.label, message, fields=fields)
 
 
@@ -139,14 +145,14 @@ def _rate_deletion(resource: Resource) -> Loss:
 
 
 def _claim_names(workload: Resource) -> str:
-    """List a StatefulSet's claims, with `*` for the pod's ordinal."""
+    """List a StatefulSet's PersistentVolumeClaims, with `*` for the pod's ordinal."""
     name = workload.manifest.name
     templates = each(workload.body, "spec", "volumeClaimTemplates")
     return ", ".join(f"{dig(claim, 'metadata', 'name')}-{name}-*" for _, claim in templates)
 
 
 def find_abandoned_claims(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield the claims that pods stop using."""
+    """Yield the PersistentVolumeClaims that pods stop using."""
     for pair in upgrade.objects.same:
         label = pair.old.label
         before, after = (_claims(side) for side in pair)

@@ -21,7 +21,7 @@ from chartproof.diff.wording import (
 COMMENT_LIMIT = 60_000
 """The longest comment, in characters. GitHub allows 65,536."""
 _TEXT_LIMIT = 500
-"""The longest name or message, so that one can't push the others out."""
+"""The longest name or message, so that a single one can't fill the comment."""
 _TRUNCATED = "The remaining differences do not fit in a comment.\n"
 _MARKUP = re.compile(r"[\\`*_\[\]<>|#&~$!]")
 # GitHub and GitLab link mentions, issues, URLs and emoji after parsing, so escaping isn't enough.
@@ -30,9 +30,10 @@ _ZERO_WIDTH_SPACE = "\u200b"
 
 
 def format_markdown(verdict: Verdict, limit: int = COMMENT_LIMIT) -> str:
-    """Format a verdict in at most `limit` characters. Its first line lets a bot find it again.
+    """Format a verdict in at most `limit` characters.
 
-    The least important parts are dropped first, and no block is ever left open.
+    The first line is a hidden marker, by which a CI job finds its earlier comment. If the text is
+    too long, the least important parts are dropped, and any open block is closed.
     """
     parts = list(_parts(verdict))
     if sum(len(text) for text, _ in parts) <= limit:
@@ -138,5 +139,5 @@ def _without_links(text: str) -> str:
 
 
 def _without_marker(text: str) -> str:
-    """Break up `<!--`, so that a bot doesn't take this comment for another chart's."""
+    """Break up `<!--`, so that a chart's text can't forge the marker of another chart's comment."""
     return text.replace("<!--", f"<{_ZERO_WIDTH_SPACE}!--")

@@ -47,7 +47,7 @@ def _kube_version_changes(old: Chart, new: Chart) -> Iterator[Change]:
 
 
 def _allowed_minors(constraint: str) -> set[int]:
-    """Return the minor versions of which a range allows an early or late patch."""
+    """Return the Kubernetes minor versions that a range allows, by trying a few patches of each."""
     return {
         minor
         for minor in range(_OLDEST_MINOR, _NEWEST_MINOR)
@@ -56,9 +56,9 @@ def _allowed_minors(constraint: str) -> set[int]:
 
 
 def _format_ranges(minors: set[int]) -> str:
-    """Write releases as ranges: 1.16 to 1.24, 1.30."""
+    """Format minor versions as ranges: `1.16 to 1.24, 1.30`."""
     runs = []
-    # Consecutive numbers have the same distance from their index.
+    # Within a run of consecutive numbers, number minus index is constant.
     for _, run in groupby(enumerate(sorted(minors)), key=lambda item: item[1] - item[0]):
         members = [minor for _, minor in run]
         first, last = members[0], members[-1]

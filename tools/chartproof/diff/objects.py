@@ -22,7 +22,7 @@ def find_immutable_changes(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def immutable_fields(pair: Pair) -> Iterator[Change]:
-    """Yield one object's rejected changes, and growing claims."""
+    """Yield the changes to an object that Kubernetes rejects, or may reject: a growing volume."""
     if deletes_itself(pair.old.manifest):
         return
 
@@ -86,7 +86,7 @@ def find_changed_objects(upgrade: Upgrade) -> Iterator[Change]:
         yield from _changed_in_place(pair)
 
     for pair in upgrade.objects.recreated:
-        if fields := pair.own_changes:
+        if fields := pair.significant_changes:
             message = "changes, and is created by the upgrade"
             yield Change("object-changes", Level.PATCH, pair.new.label, message, fields=fields)
 
@@ -96,8 +96,8 @@ def _changed_in_place(pair: Pair) -> Iterator[Change]:
     reported = {change.field for change in immutable_fields(pair)}
     changes = tuple(
         change
-        for change in pair.own_changes
-        # Paired objects share a namespace, whether or not it is explicit.
+        for change in pair.significant_changes
+        # Paired objects are in the same namespace, even if only one of them states it.
         if change.path not in (("apiVersion",), ("metadata", "namespace"))
         and change.name not in reported
         and not (template and change.path[: len(template)] == template)
@@ -108,14 +108,15 @@ def _changed_in_place(pair: Pair) -> Iterator[Change]:
 
     if changes:
         message = "changes in place"
-        # An immutable change only gets here for a Job that deletes itself.
+        # `immutable_fields` has reported all immutable changes, unless this is a Job that deletes
+        # itself.
         if any(is_immutable(pair.old.manifest, change) for change in changes):
             message = "runs again if it has deleted itself by then; otherwise the upgrade fails"
         yield Change("object-changes", Level.PATCH, pair.old.label, message, fields=changes)
 
 
 def find_changed_hooks(upgrade: Upgrade) -> Iterator[Change]:
-    """Yield added, removed and changed hooks. Tests are at most a patch."""
+    """Yield added, removed and changed hooks. A change to a `helm test` hook is only a patch."""
     for resource in upgrade.hooks.added:
         yield Change(
             "hook-added",
@@ -133,9 +134,9 @@ def find_changed_hooks(upgrade: Upgrade) -> Iterator[Change]:
         if before != after:
             message = f"runs at {after} instead of {before}"
             yield Change("hook-moves", max(map(_hook_level, pair)), pair.old.label, message)
-        if pair.own_changes:
+        if pair.significant_changes:
             message = f"changes, and runs at {after}"
-            fields = pair.own_changes
+            fields = pair.significant_changes
             yield Change("hook-changes", Level.PATCH, pair.old.label, message, fields=fields)
 
 

@@ -22,7 +22,7 @@ from chartproof.paths import fields
 RENAME_SIMILARITY = 0.75
 """The similarity, from 0 to 1, at which two objects count as a rename."""
 _VERSION_LABELS = {"helm.sh/chart", "chart", "app.kubernetes.io/version"}
-"""They follow the chart's version (helm.sh/docs/chart_best_practices/labels).
+"""Labels that change with the chart's version (helm.sh/docs/chart_best_practices/labels).
 
 Older charts have `chart` in place of `helm.sh/chart`.
 """
@@ -87,8 +87,8 @@ class Pair:
         )
 
     @cached_property
-    def own_changes(self) -> tuple[FieldChange, ...]:
-        """The changes, except to version labels."""
+    def significant_changes(self) -> tuple[FieldChange, ...]:
+        """The `changes` without those to version labels."""
         return tuple(change for change in self.changes if not is_version_label(change))
 
 
@@ -96,7 +96,8 @@ class Pair:
 class Pairing:
     """The objects of two releases, grouped by what happens to them.
 
-    `recreated` objects aren't installed, but any upgrade creates them, such as a Job per revision.
+    `recreated` are objects that the installed release lacks and that every upgrade creates, such as
+    a Job with the revision number in its name.
     """
 
     same: tuple[Pair, ...]

@@ -24,7 +24,7 @@ def redacted(kind: str, change: FieldChange) -> FieldChange:
 
 
 def hidden_change(path: FieldPath, old: Any, new: Any) -> FieldChange:
-    """Create a change from hidden values, and mark it if hiding made them look equal."""
+    """Create a change from redacted values. If they now look equal, mark the new one as changed."""
     if isinstance(old, str) and old == new:
         new = HIDDEN_CHANGED if new == HIDDEN else f"{new} {HIDDEN_CHANGED}"
     return FieldChange(path, old, new)
@@ -68,7 +68,10 @@ def _hide_secrets(body: Any, key: str) -> Any:
 
 
 def _may_be_secret(name: str, value: str) -> bool:
-    """Unlike lint, count what looks like a placeholder: a leak is worse than a false alarm."""
+    """Return whether a value may be a secret.
+
+    Unlike lint, this includes what looks like a placeholder: a leak is worse than hiding too much.
+    """
     if is_secret_name(name):
         return value.lower() not in ("", "true", "false")
     return "PRIVATE KEY-----" in value

@@ -84,8 +84,9 @@ def _unpack(archive: Path, target: Path) -> Chart:
         raise InputError(f"{archive}: not a chart archive: {error}") from error
 
     (folder,) = target.iterdir()
-    (target / ".git").mkdir(exist_ok=True)  # marks how far the paths of cases may lead
-    # Helm ignores some files of a folder, but none of an archive.
+    # Mark `target` as a repository's root, so that the paths in cases can't lead outside it.
+    (target / ".git").mkdir(exist_ok=True)
+    # Load the archive itself: Helm would ignore some files of the unpacked folder.
     return replace(Chart.load(archive), path=folder)
 
 
@@ -115,7 +116,10 @@ def _split_version(reference: str, source: Source) -> tuple[str, str | None]:
 
 
 def _path_in_repository(reference: str) -> str:
-    """Return the other chart's path in its git repository. Raises InputError if it has none."""
+    """Return a chart's path in its git repository. Raises InputError if it has none.
+
+    `git:REVISION` names no path, so it uses that of the chart that it is compared with.
+    """
     folder = Path(reference)
     if folder.is_dir():
         top = Git(folder).top
@@ -152,16 +156,17 @@ def check_out(revision: str, target: Path, cwd: Path) -> Path:
         raise InputError(f"{revision}: no such revision in the repository at {cwd.absolute()}")
 
     tree = target / "tree"
-    (tree / ".git").mkdir(parents=True)  # marks how far links may lead
+    # Mark `tree` as a repository's root, so that symbolic links can't lead outside it.
+    (tree / ".git").mkdir(parents=True)
     _write_tree(top, revision, tree, target / "index")
     return tree
 
 
 def _write_tree(clone: Path, revision: str, tree: Path, index_file: Path) -> None:
-    """Write a revision into `tree`, with the submodules whose commits are at hand."""
+    """Write a revision into `tree`, including the submodules whose commits exist locally."""
     git, index = Git(clone), {"GIT_INDEX_FILE": str(index_file)}
     git.output("read-tree", revision, env=index)
-    # With --prefix instead, the .gitattributes of today's work tree would apply.
+    # Use GIT_WORK_TREE: with --prefix, git would apply the current work tree's .gitattributes.
     git.output("checkout-index", "--all", env={**index, "GIT_WORK_TREE": str(tree)})
 
     for folder, commit in git.submodules(index).items():
@@ -172,7 +177,10 @@ def _write_tree(clone: Path, revision: str, tree: Path, index_file: Path) -> Non
 
 
 def load_checked_out(tree: Path, path: str, revision: str) -> Chart:
-    """Load a chart of what `check_out` wrote, downloading its subcharts. Raises InputError."""
+    """Load a chart from a tree that `check_out` wrote, and download its subcharts.
+
+    Raises InputError.
+    """
     try:
         folder = Workspace(tree).resolve(tree / path)
         list(download_missing(folder))

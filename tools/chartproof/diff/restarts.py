@@ -20,7 +20,7 @@ WORKLOAD_TEMPLATE: Mapping[str, tuple[str, ...]] = {
 """The path of the pod or job template, by kind."""
 
 IMAGE_CHANGES = "image-changes"
-_VARIANT = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
+_TAG_SUFFIX = re.compile(r"(?:[-_]|\.[A-Za-z]).*")
 """What follows the version in a tag, as in 15.4-alpine or 2.7.0.Final."""
 Target = tuple[str, str, str]
 """Kind, namespace and name."""
@@ -62,7 +62,7 @@ def find_restarts(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
-    """Yield each new image, and then the changes to the pods that don't follow from it."""
+    """Yield each new image, and then the pod template's changes that the images don't explain."""
     label, changes = pair.new.label, template_changes(pair)
     rule, rollout = _describe_rollout(pair.new)
 
@@ -93,7 +93,7 @@ def _is_image(change: FieldChange) -> bool:
 
 
 def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
-    """Return the ConfigMaps and Secrets that change, and whether more than metadata does."""
+    """Map each changed ConfigMap and Secret to whether more than its metadata changes."""
     changed = {}
     for pair in upgrade.objects.same:
         key = pair.old.key
@@ -141,7 +141,7 @@ def _describe_rollout(workload: Resource) -> tuple[str, str]:
 def _describe_configuration(
     read: Sequence[Reference], changed: Mapping[Target, bool]
 ) -> Iterator[str]:
-    """Name the changed ConfigMaps and Secrets that pods read, which may explain a checksum."""
+    """Name the changed ConfigMaps and Secrets that pods read, to explain a changed checksum."""
     for target in dict.fromkeys(reference.target for reference in read):
         kind, _, name = target
         how = "which changes" if changed[target] else "where only metadata changes"
@@ -167,9 +167,10 @@ def _is_read_once(reference: Reference) -> bool:
 
 
 def image_bump(old: str, new: str) -> tuple[Level, bool]:
-    """Rate an image change, and return whether the tags determined that.
+    """Return the level of an image change, and whether the tags' versions determined it.
 
-    A new registry or organization is at least minor. Tags of different programs say nothing.
+    A new registry or organization is at least minor. If the last part of the name changes too, the
+    image is another program, and its tag isn't compared.
     """
     old_name, old_tag = _split_image(old)
     new_name, new_tag = _split_image(new)
@@ -178,7 +179,7 @@ def image_bump(old: str, new: str) -> tuple[Level, bool]:
         return lowest, False
 
     is_same_program = old_name.rpartition("/")[2] == new_name.rpartition("/")[2]
-    level = bump_between(_VARIANT.sub("", old_tag), _VARIANT.sub("", new_tag))
+    level = bump_between(_TAG_SUFFIX.sub("", old_tag), _TAG_SUFFIX.sub("", new_tag))
     if level is None or not is_same_program:
         return Level.MINOR, False
     return max(level, lowest), level >= lowest

@@ -64,7 +64,7 @@ def _load_schema(chart: Chart, name: str) -> Mapping[str, Any] | None:
 
     validator = validator_for(schema, default=Draft202012Validator)
     try:
-        # Unlike check_schema, this accepts a pattern that only Go can read.
+        # Don't use `check_schema`: it rejects regular expressions that are valid only in Go.
         validator(validator.META_SCHEMA).validate(schema)
     except ValidationError as error:
         at = f"{chart.path}: values.schema.json of {name}: invalid JSON schema at {error.json_path}"

@@ -34,7 +34,7 @@ _BOUNDS = {
     "minProperties": ("object", 1, 0),
     "maxProperties": ("object", -1, inf),
 }
-"""For each bound: the type it applies to, its stricter direction, and its default."""
+"""For each bound: the type it applies to, 1 if higher is stricter or else -1, and its default."""
 _SAMPLED_KEYWORDS = {"pattern": "string", "multipleOf": "number", "uniqueItems": "array"}
 _SAMPLE_NUMBERS = (0, 1, -1, 2, 1.5, 65536)
 _SAMPLE_COLLECTIONS: tuple[Any, ...] = ([], ["a"], [1], {}, {"a": "b"})
@@ -55,10 +55,10 @@ _MAX_TEXT_LENGTH = 60
 
 @dataclass(frozen=True)
 class Narrowing:
-    """A keyword that is stricter in one schema, with its value in both.
+    """A keyword that is stricter in the `narrow` schema than in the `wide` one, with both values.
 
-    In `path`, `*` is any key and `[]` any list item. `witness` is a rejected example, as JSON.
-    Without `is_certain`, the keyword changed but may reject nothing.
+    In `path`, `*` is any key and `[]` any list item. `witness` is an example that only the narrow
+    schema rejects, as JSON. If not `is_certain`, the keyword changed but may reject nothing new.
     """
 
     path: FieldPath
@@ -96,13 +96,13 @@ class Narrowing:
 
 
 def truncate(text: str) -> str:
-    """Truncate text to fit on a line."""
+    """Cut a long text, and mark the cut with `...`."""
     return text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}..."
 
 
 @dataclass(frozen=True)
 class _Node:
-    """Both subschemas and both defaults for one value."""
+    """One value's subschemas in the wide and the narrow schema, and its default on each side."""
 
     path: FieldPath
     wide: Any
@@ -125,13 +125,14 @@ def narrowings(
 ) -> Iterator[Narrowing]:
     """Yield each keyword with which `narrow` rejects something that `wide` accepts.
 
-    `defaults` holds both sides' defaults. A required key with a default doesn't affect users.
+    `defaults` are the default values that go with `wide` and with `narrow`. A newly required key
+    isn't reported if it has a default, because users needn't set it.
     """
     yield from _Comparison(wide, narrow).narrowings(_Node((), wide, narrow, defaults), frozenset())
 
 
 class _Comparison:
-    """Two root schemas, for resolving references and validating samples."""
+    """Compares two schemas. It keeps their roots to resolve `$ref` and to validate samples."""
 
     def __init__(self, wide: Schema, narrow: Schema) -> None:
         self._wide = wide
@@ -185,7 +186,10 @@ class _Comparison:
                 return
 
     def _find_witness(self, wide: Schema, narrow: Schema, node: _Node) -> str | None:
-        """Return, as JSON, the shortest sample that only `wide` accepts on top of the defaults."""
+        """Return the shortest sample that `wide` accepts and `narrow` rejects, as JSON, or None.
+
+        A sample that is a map is merged into the defaults first, as Helm does.
+        """
         accepting = self._wide_validator.evolve(schema=wide)
         refusing = self._narrow_validator.evolve(schema=narrow)
         before, after = node.defaults
@@ -300,7 +304,6 @@ def _format_choices(values: Any) -> str:
 
 
 def _format_value(value: Any) -> str:
-    """Format a keyword's value."""
     if value is None:
         return "none"
     return str(value).lower() if isinstance(value, bool) else str(value)

@@ -1,6 +1,6 @@
-"""Hides the secrets that their field's name doesn't reveal, wherever a report would print them.
+"""Hides the secrets that `redaction` misses because their field's name doesn't reveal them.
 
-Unlike `redaction`, this never affects a rating, so it may hide too much.
+This only changes a report's text and never a change's level, so hiding too much is harmless.
 """
 
 import re
@@ -37,12 +37,15 @@ _LOOSE_NAME = re.compile(
     re.IGNORECASE,
 )
 """Names that suggest a secret, but too weakly to rate its change as major."""
-_WORD = re.compile(r"[a-z-]*|.{0,5}")
-"""A secret such as `postgres` is also part of names and images, which must stay readable."""
+_TOO_COMMON_TO_HIDE = re.compile(r"[a-z-]*|.{0,5}")
+"""Secrets that aren't hidden inside other text: plain words, and very short ones.
+
+A password such as `postgres` is also part of names and images, which must stay readable.
+"""
 
 
 def collect_secrets(releases: Iterable[Release]) -> list[str]:
-    """Return the passwords in Secrets and those that follow a flag, longest first."""
+    """Return the passwords in Secrets and after flags such as `--password`, longest first."""
     found = {secret for release in releases for secret in _secrets_in(release)}
     return sorted(found - {"", "true", "false"}, key=lambda secret: (-len(secret), secret))
 
@@ -86,7 +89,8 @@ def _has_loose_name(name: object) -> bool:
 
 def _hide(body: Any, secrets: list[str], is_secret: bool) -> Any:
     if isinstance(body, Mapping):
-        names = {"value": body.get("name")}  # a variable's name describes its value
+        # In {name: ..., value: ...}, as in `env`, the name says whether the value is secret.
+        names = {"value": body.get("name")}
         return {
             key: _hide(value, secrets, is_secret or _has_loose_name(names.get(key, key)))
             for key, value in body.items()
@@ -103,6 +107,6 @@ def _hide(body: Any, secrets: list[str], is_secret: bool) -> Any:
 
 def _without_known(text: str, secrets: list[str]) -> str:
     for secret in secrets:
-        if not _WORD.fullmatch(secret):
+        if not _TOO_COMMON_TO_HIDE.fullmatch(secret):
             text = text.replace(secret, HIDDEN)
     return text

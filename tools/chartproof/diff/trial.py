@@ -15,7 +15,7 @@ _MARKER = "chartproof-trial"
 
 
 class Outcome(IntEnum):
-    """What a chart does with a value. Across cases, the lowest wins."""
+    """What the new chart does with a removed value. If cases disagree, the lowest member wins."""
 
     REFUSED = 1
     READ = 2
@@ -34,7 +34,8 @@ def try_value(upgrade: Upgrade, path: FieldPath, default: Any) -> Outcome:
     if _bodies_with(upgrade.old, path, other) == _bodies(upgrade.old):
         return Outcome.NEVER_READ
 
-    # The old release is an install, which may read more values than an upgrade.
+    # The old release was rendered as an install, and some values are read only then. Render the new
+    # chart as an install too, before calling the value ignored.
     install = replace(upgrade.new, options=upgrade.old.options)
     is_read = _bodies_with(install, path, other) != _bodies_with(install, path, default)
     return Outcome.READ if is_read else Outcome.IGNORED

@@ -23,11 +23,11 @@ UPGRADE_EVENTS = {"pre-upgrade", INSTALL, "post-upgrade"}
 
 @dataclass(frozen=True)
 class Upgrade:
-    """The releases of a case, and their paired objects.
+    """One case's releases before and after an upgrade, and their paired objects.
 
-    `baseline` is `old` upgraded to its own chart. What it and `new` both do is in `routine`, and
-    the rest is in `objects`. Hooks are paired between `baseline` and `new`, because some only
-    appear in an upgrade.
+    `baseline` is `old`, upgraded to the same chart again. `routine` has the changes that both this
+    upgrade and the upgrade to `new` make, and `objects` has the rest. `hooks` compares `baseline`
+    with `new`, because some hooks are rendered only in an upgrade.
     """
 
     case: Case
@@ -56,7 +56,10 @@ def simulate_upgrade(installed: Release, chart: Chart, case: Case) -> Upgrade:
 def render_upgrade(
     installed: Release, chart: Chart, values: Mapping[str, Any], variant: int = 0
 ) -> Release:
-    """Render the revision after `installed`, whose objects `lookup` finds. Raises as `render`."""
+    """Render an upgrade of `installed`, in which `lookup` finds the installed objects.
+
+    Raises the same errors as `render`.
+    """
     objects = installed.options.objects
     if _may_look_up(chart) or "lookup" in json.dumps(values):
         objects = (*objects, *_as_stored(installed))
@@ -67,19 +70,27 @@ def render_upgrade(
 def render_parsed(
     chart: Chart, values: Mapping[str, Any], options: RenderOptions, variant: int = 0
 ) -> Release:
-    """Render an install or an upgrade with repeatable random values. Raises as `render`."""
+    """Render and parse a release, with repeatable random values.
+
+    Raises the same errors as `render`.
+    """
     release = render_pinned(chart, values, options, Draw(options.is_upgrade, variant))
-    shared = release.sharing({document: _first_equal(document) for document in release.documents})
+    shared = release.sharing({document: _interned(document) for document in release.documents})
     try:
         shared.parse()
     except ManifestError:
-        release.parse()  # A shared document may name the other chart in its error.
+        # A cached document may come from the other chart, and name that chart in its error. Raise
+        # the error from this release's own documents instead.
+        release.parse()
     return shared
 
 
 @lru_cache(maxsize=1024)
-def _first_equal(document: Manifest) -> Manifest:
-    """Parse equal documents once. Most recur in every render, and parsing costs the most."""
+def _interned(document: Manifest) -> Manifest:
+    """Return the first equal document that was seen, so that it is parsed only once.
+
+    Most documents recur in every render, and parsing is the slowest step.
+    """
     return document
 
 
@@ -113,7 +124,7 @@ def _hooks(release: Release) -> list[Resource]:
 
 @lru_cache(maxsize=8)
 def _may_look_up(chart: Chart) -> bool:
-    """Search all files, because `tpl` can run any of them."""
+    """Return whether a chart may call `lookup`. Search all files, because `tpl` can run any."""
     return any(b"lookup" in content for content in chart.contents.values())
 
 

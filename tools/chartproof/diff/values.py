@@ -16,7 +16,6 @@ from chartproof.diff.upgrade import Upgrade
 from chartproof.paths import FieldPath, format_path
 
 PathAndValue = tuple[FieldPath, Any]
-"""A path and its value."""
 
 _KINDS: Mapping[type, str] = {dict: "a map", list: "a list"}
 RENAME_SIMILARITY = 0.7
@@ -39,7 +38,7 @@ def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterat
     """Compare the defaults of two charts and subcharts, testing removed values in `upgrades`."""
     differences = list(changes(_defaults(old), _defaults(new), maps))
     added = tuple(change for change in differences if change.old is MISSING)
-    candidates = [item for change in added for item in _with_all_inside(change.path, change.new)]
+    candidates = [item for change in added for item in _with_descendants(change.path, change.new)]
 
     classify = partial(_classify, old, new, upgrades)
     for change in differences:
@@ -64,7 +63,7 @@ def _defaults(chart: Chart) -> Mapping[str, Any]:
     return values
 
 
-def _with_all_inside(path: FieldPath, value: Any) -> Iterator[PathAndValue]:
+def _with_descendants(path: FieldPath, value: Any) -> Iterator[PathAndValue]:
     yield path, value
     if isinstance(value, Mapping):
         yield from paths(value, path)
@@ -73,7 +72,10 @@ def _with_all_inside(path: FieldPath, value: Any) -> Iterator[PathAndValue]:
 def _classify(
     old: Chart, new: Chart, upgrades: Sequence[Upgrade], path: FieldPath, default: Any
 ) -> Outcome:
-    """Classify a removed value. If it affects no case, search the templates for its name."""
+    """Find out what the new chart does with a removed value, by rendering with it.
+
+    If the value has no effect in any case, search the templates for its name instead.
+    """
     found = Outcome.NEVER_READ
     for upgrade in upgrades:
         found = min(found, try_value(upgrade, path, default))
@@ -84,7 +86,7 @@ def _classify(
 
     if _is_named(new, path[-2:]):
         return Outcome.READ
-    keys = [path[-1:], *(child[-1:] for child, _ in _with_all_inside(path, default))]
+    keys = [path[-1:], *(child[-1:] for child, _ in _with_descendants(path, default))]
     return Outcome.IGNORED if any(_is_named(old, key) for key in keys) else Outcome.NEVER_READ
 
 
@@ -164,9 +166,10 @@ def _rate_changed(change: FieldChange, upgrades: Sequence[Upgrade]) -> Change:
         message = f"is {kinds[1]} instead of {kinds[0]}"
         return Change("value-retyped", Level.MAJOR, VALUES, message, format_path(path), (change,))
 
-    # Effects on objects are reported separately.
+    # This rates only the default. Other checks report what it does to the objects.
     level, key = Level.MINOR, str(path[-1])
-    if key.lower().startswith("digest"):  # A digest just follows its tag.
+    # An image's digest changes with its tag, which is rated separately.
+    if key.lower().startswith("digest"):
         level = Level.PATCH
     elif key in ("tag", "image"):
         old, new = (f":{side}" if key == "tag" else str(side) for side in sides)

@@ -67,8 +67,9 @@ class Skipped:
 class Verdict:
     """What an upgrade does. `skipped` lists the cases that the old chart rejects.
 
-    `unreached` are the changed template lines that no case reaches, if all cases were selected.
-    `without_effect` are the other changed lines, if no case shows any difference.
+    `unreached` are the changed template lines that no case reaches. `without_effect` are the
+    changed lines that a case does reach, and is filled only if no case shows any difference. Both
+    are empty unless all cases were selected.
     """
 
     old: Chart
@@ -88,7 +89,7 @@ class Verdict:
 
     @property
     def needed(self) -> Version | None:
-        """The lowest acceptable release, or None if the old version isn't SemVer.
+        """The lowest acceptable new version, or None if the old version isn't SemVer.
 
         A patch is enough for a minor change, because many charts release new values that way.
         """
@@ -96,7 +97,7 @@ class Verdict:
 
     @property
     def suggested(self) -> Version | None:
-        """The release that SemVer asks for, or None if the old version isn't SemVer."""
+        """The new version that SemVer asks for, or None if the old version isn't SemVer."""
         return self._version_for(self.level)
 
     def _version_for(self, level: Level) -> Version | None:
@@ -105,7 +106,7 @@ class Verdict:
 
     @property
     def is_bump_enough(self) -> bool:
-        """Whether a changed chart has a higher version, which announces any breaking change."""
+        """Whether nothing changed, or the new version is higher and at least `needed`."""
         if self.level is Level.NONE:
             return True
         old, new = Version.read(self.old.version), Version.read(self.new.version)
@@ -167,9 +168,11 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
                 upgrades.append(upgrade)
         unreached = extra_cases.unreached()
 
-        # To reach a line is not to try every value on it, so its change may still matter.
+        # No case shows a difference, but a changed line may still matter with other values.
         if all(change.is_routine for _, changes in by_case for change in changes):
-            without_effect = [run for run in extra_cases.changed_lines() if run not in unreached]
+            without_effect = [
+                lines for lines in extra_cases.changed_lines() if lines not in unreached
+            ]
 
     compared = [name for name, _ in by_case]
     images = [
@@ -185,19 +188,23 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
 
 
 def _worth_showing(changes: list[Change], extra: ExtraCase, known: list[Change]) -> list[Change]:
-    """Drop known changes to objects with made-up names, and all changes if none is new."""
-    gists = set(map(_gist, known))
+    """Return the changes of an extra case that are worth reporting.
 
-    def is_echo(change: Change) -> bool:
+    Drop those that repeat a `known` change on an object with a made-up name. Return [] if all the
+    others are known too.
+    """
+    known_keys = set(map(_nameless_key, known))
+
+    def is_repeat(change: Change) -> bool:
         is_made_up = any(name in change.subject for name in extra.made_up_names)
-        return is_made_up and _gist(change) in gists
+        return is_made_up and _nameless_key(change) in known_keys
 
-    kept = [change for change in changes if not is_echo(change)]
+    kept = [change for change in changes if not is_repeat(change)]
     return kept if set(map(merge_key, kept)) - set(map(merge_key, known)) else []
 
 
-def _gist(change: Change) -> object:
-    """Describe a change without the names of its object and containers."""
+def _nameless_key(change: Change) -> object:
+    """Return a key that identifies a change, ignoring the names of its object and containers."""
     kind = change.subject.partition("/")[0]
     keys = tuple(field.path[-1:] for field in change.fields)
     return change.rule, change.level, kind, change.message, keys
@@ -232,7 +239,11 @@ def _may_render_differently(old: Chart, new: Chart) -> bool:
 def _compare_extra_case(
     old: Chart, new: Chart, extra: ExtraCase
 ) -> tuple[Upgrade | None, list[Change]]:
-    """Compare a case like a written one. If its values may be ours alone, it only needs a patch."""
+    """Compare an extra case, leaving out routine changes.
+
+    If no real release is likely to have the case's values, also leave out failures, and rate the
+    other changes as at most a patch.
+    """
     outcome = _compare_case(old, new, extra.case)
     if isinstance(outcome, Skipped):
         return None, []

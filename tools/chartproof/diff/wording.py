@@ -31,7 +31,7 @@ def format_charts(verdict: Verdict) -> str:
     return f"{old.name} {old.version} -> {name}{new.version}"
 
 
-def _format_some(items: Sequence[object]) -> str:
+def _format_abridged(items: Sequence[object]) -> str:
     listed = ", ".join(map(str, items[:_MAX_LISTED]))
     hidden = len(items) - _MAX_LISTED
     return f"{listed} and {hidden} more, which --output json lists" if hidden > 0 else listed
@@ -53,9 +53,9 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     yield f"verdict: {verdict.level}" + (f" ({summary})" if summary else "")
 
     if verdict.unreached:
-        yield f"not compared, because no case reached them: {_format_some(verdict.unreached)}"
+        yield f"not compared, because no case reached them: {_format_abridged(verdict.unreached)}"
     if verdict.without_effect:
-        yield f"other values may show a difference in: {_format_some(verdict.without_effect)}"
+        yield f"other values may show a difference in: {_format_abridged(verdict.without_effect)}"
 
     if not verdict.cases:
         yield "no release was compared: the old chart rejects every case; pass --values"
@@ -77,7 +77,7 @@ def _judge_version(verdict: Verdict) -> str:
     if needed is None or suggested is None:
         return f"{old}: not SemVer, so the bump cannot be checked"
 
-    is_announced = needed.numbers == _numbers(old)  # by a pre-release
+    is_announced = needed.numbers == _numbers(old)  # `old` is a pre-release of `needed`
     need = f"a version above {old}" if is_announced else f"{needed} or newer"
     size = "high enough" if verdict.is_bump_enough else "too low"
     is_advised = suggested != needed and _numbers(new) < suggested.numbers
@@ -91,22 +91,22 @@ def _numbers(text: str) -> tuple[int, ...]:
 
 
 def entries(verdict: Verdict) -> list[Change]:
-    """Return the changes for a reader: one entry for all objects that change in the same way."""
+    """Return the changes to print, with one entry for all objects that change in the same way."""
     groups: dict[tuple[object, ...], list[Change]] = {}
     for change in verdict.changes:
         key = change.rule, change.level, change.field, change.message, *differences_of(change)
         groups.setdefault(key, []).append(change)
-    return [*map(_as_one, groups.values())]
+    return [*map(_merge_group, groups.values())]
 
 
-def _as_one(changes: Sequence[Change]) -> Change:
+def _merge_group(changes: Sequence[Change]) -> Change:
     first = changes[0]
     notes = first.notes
     if any(change.notes != notes for change in changes):
         notes = tuple(f"{change.subject}: {note}" for change in changes for note in change.notes)
 
     subjects = list(dict.fromkeys(change.subject for change in changes))
-    subject = ", ".join(subjects) if first.level is Level.MAJOR else _format_some(subjects)
+    subject = ", ".join(subjects) if first.level is Level.MAJOR else _format_abridged(subjects)
     cases = dict.fromkeys(case for change in changes for case in change.cases)
     return replace(first, subject=subject, notes=notes, cases=tuple(cases))
 
@@ -118,11 +118,11 @@ def format_place(change: Change) -> str:
 
 def format_cases(change: Change, verdict: Verdict) -> str:
     """List a change's cases, or return "" if it affects all."""
-    return _format_some(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
+    return _format_abridged(change.cases) if 0 < len(change.cases) < len(verdict.cases) else ""
 
 
 def format_difference(field: FieldChange) -> str:
-    """Write a difference in one line."""
+    """Format a field's old and new value on one line."""
     name = f"{field.name}: " if field.path else ""
     if lines := _line_diff(field):
         if isinstance(field.old, list):
@@ -141,7 +141,7 @@ def _abbreviate(value: Any) -> str:
 
 
 def diff_lines(field: FieldChange) -> Iterator[str]:
-    """Write a difference as lines of a diff, under its path."""
+    """Format a field's old and new value as the lines of a diff, below the field's path."""
     if field.path:
         yield f"@ {field.name}"
     if lines := _line_diff(field):
