@@ -85,7 +85,11 @@ def _measure(names: Sequence[str], libraries: Sequence[Path], path: Path) -> dic
 
 
 def _print_totals(coverages: Mapping[Path, Coverage]) -> None:
-    """Print no branch: most are older than a pull request, and `diff` names its untested lines."""
+    """Print only each chart's totals, for --changed-since.
+
+    Most missed branches are older than the pull request, and `diff` already names the changed lines
+    that no case reaches.
+    """
     from chartproof.testing.coverage.report import totals_by_chart
 
     echo(totals_by_chart({str(chart): result for chart, result in coverages.items()}), nl=False)

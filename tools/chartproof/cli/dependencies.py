@@ -14,7 +14,7 @@ def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> N
 
     selection = select(charts, changed_since, jobs=1)
 
-    # One after the other: charts can share a dependency, and Helm has one cache.
+    # Download sequentially: charts can share a dependency, and Helm has only one cache.
     for chart in filter(Path.is_dir, selection.charts):
         try:
             for archive in download_missing(chart):

@@ -26,7 +26,7 @@ from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
 _MIN_MARKDOWN_LENGTH = 5000
-"""The characters that each chart may use, however many share a comment."""
+"""The least room that a chart's report gets, in characters, however many charts share a comment."""
 
 
 @dataclass(frozen=True)
@@ -43,8 +43,8 @@ def is_one_pair(references: Sequence[str]) -> bool:
     if len(references) != 2:
         return False
     old, new = references[0], Path(references[1])
-    is_search = new.is_dir() and (not is_chart(new) or is_library(new))
-    return not (old.startswith(GIT) and is_search)
+    is_folder_of_charts = new.is_dir() and (not is_chart(new) or is_library(new))
+    return not (old.startswith(GIT) and is_folder_of_charts)
 
 
 def print_one(verdict: Verdict, output: str) -> None:
@@ -104,13 +104,13 @@ def diff_repository(
 def _pair_with_earlier(
     charts: Sequence[Path], paths: Sequence[Path], clone: Path, tree: Path
 ) -> tuple[dict[Path, str], list[str]]:
-    """Return each chart's path in the old `tree`, and the paths of the charts that are gone.
+    """Return each chart's path in the old `tree`, and the paths of the removed charts.
 
-    A chart that has moved is known by its name.
+    A chart that has moved to another folder is matched by its name.
     """
     removed = {}
     for path in paths:
-        with suppress(InputError):  # the path had no charts then
+        with suppress(InputError):  # The old revision has no charts in this path.
             folder = Workspace(tree).resolve(tree / path_in(clone, path))
             for chart in find_charts([folder]):
                 old_path = path_in(tree.resolve(), chart)
@@ -132,7 +132,7 @@ def _chart_name(chart: Path) -> object:
     try:
         return read_metadata(chart).get("name")
     except InputError:
-        return chart  # equal to no other
+        return chart  # The path stands in for the name, so that this chart matches no other.
 
 
 def _compare(
@@ -173,7 +173,8 @@ def _print_all(upgrades: Mapping[Path, _Upgrade], summary: Sequence[str], output
         echo("\n".join([*texts, *summary]))
         return
 
-    # First, since a comment may be cut. As code, since a folder's name must not become markup.
+    # The summary comes first, because a long comment may be cut off. It is a code block, so that a
+    # folder's name can't become markup.
     code = "".join(f"    {one_line(line)}\n" for line in summary)
     echo("\n".join([code, *texts]), nl=False)
 

@@ -23,12 +23,12 @@ from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace
 
 _ANNOTATING_FORMATS = ("github", "sarif")
-"""Their findings appear on the lines of a pull request."""
+"""The formats whose findings appear as annotations on the lines of a pull request."""
 
 
 @dataclass
 class LintRun:
-    """One `chartproof lint`. `findings` and `waived` fill up as it prints."""
+    """One run of `chartproof lint`. Printing runs the checks, and fills `findings` and `waived`."""
 
     selection: Selection
     request: Request
@@ -63,7 +63,8 @@ class LintRun:
 
         document = FORMATS[output]([*broken, *shown], self.waived)
         if output == "github":
-            typer.echo(document)  # Our own workflow commands, whose texts are escaped.
+            # `echo` would escape these workflow commands. Their texts are already escaped.
+            typer.echo(document)
         else:
             echo(document)
 
@@ -106,7 +107,7 @@ class LintRun:
 def _lint(
     request: Request, options: LintOptions, path: Path
 ) -> tuple[list[str], Report, list[Finding]]:
-    """Return the names of a chart's cases, its report, and the errors that nothing may hide."""
+    """Return a chart's case names, its report, and the errors that no waiver or baseline hides."""
     cases = request.cases(path)
     report = lint_with_waivers(
         Chart.load(path), cases, options, has_all_cases=not request.has_values

@@ -63,7 +63,7 @@ class Request:
 
     @property
     def has_values(self) -> bool:
-        """Whether it describes one case, instead of a chart's own."""
+        """Whether the command line gives a case or values, which replace the chart's own cases."""
         return bool(self.case_name or self.files or self.sets)
 
     def case(self, chart: Path) -> Case:
@@ -80,7 +80,7 @@ class Request:
         return with_options(base.with_values(self.files, self.sets), self.render_options)
 
     def cases(self, chart: Path) -> list[Case]:
-        """Return that case, or the chart's cases if no values were given. Raises InputError."""
+        """Return the command line's case, or else all of the chart's cases. Raises InputError."""
         from chartproof.chart.config.file import all_cases
         from chartproof.chart.config.unittest_suites import suite_cases
 

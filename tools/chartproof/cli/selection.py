@@ -18,13 +18,16 @@ Result = TypeVar("Result")
 
 @dataclass
 class Selection:
-    """Charts by their paths. `is_single` means that the user named exactly one, and no search."""
+    """The charts that a command works on.
+
+    `is_single` means that the user named exactly one chart, rather than a folder to search.
+    """
 
     charts: list[Path]
     is_single: bool
     jobs: int | None = None
     libraries: list[Path] = field(default_factory=list)
-    """The library charts, which `charts` use."""
+    """The selected library charts. They are checked through the `charts` that use them."""
     errors: dict[Path, ChartproofError] = field(default_factory=dict)
 
     def run(self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
@@ -55,7 +58,7 @@ class Selection:
 
 
 def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | None) -> Selection:
-    """Find the charts for a command. A library's users take the library's place.
+    """Find the charts for a command, replacing each library chart with the charts that use it.
 
     Raises InputError.
     """
@@ -75,7 +78,8 @@ def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | 
             )
 
     if changed_since:
-        # A library that has changed selects all its users. The others would look badly covered.
+        # A changed library selects all the charts that use it. Drop an unchanged library: only some
+        # of those charts may be selected, so its coverage would look too low.
         changed = repository.changed_since(changed_since, [*charts, *libraries], _expected_results)
         charts = [chart for chart in charts if chart in changed]
         libraries = [library for library in libraries if library in changed]
@@ -95,7 +99,7 @@ def require_rereadable(files: Iterable[Path]) -> None:
 
 
 def _expected_results(chart: Path) -> Iterator[Path]:
-    """Yield the paths that say what a chart's checks should find."""
+    """Yield a chart's snapshot folder and lint baseline. A change to either selects the chart."""
     from chartproof.lint.baseline import BASELINE_FILE
     from chartproof.testing.snapshots.location import snapshot_folder
 

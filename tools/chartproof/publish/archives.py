@@ -17,7 +17,7 @@ from chartproof.errors import ChartproofError, InputError
 
 _SIGNATURE = re.compile(rb"\n-----BEGIN PGP SIGNATURE-----\n(?:.+\n)*\n(?P<base64>[^=-]+)")
 _ISSUER = re.compile(rb"\x05[\x02\x82].{4}.*?\x09[\x10\x90](?P<key_id>.{8})", re.DOTALL)
-"""An OpenPGP signature's creation time, and then its key's id. See RFC 4880, 5.2.3.1."""
+"""Matches an OpenPGP signature's creation time and issuer key ID. See RFC 4880, 5.2.3.1."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +56,8 @@ class Archive:
             return False
 
         try:
-            # Helm refuses archives that unpack to an excessive size, and tarfile doesn't.
+            # Let Helm read the archive first: unlike tarfile, it refuses one that unpacks to an
+            # excessive size.
             helm_sdk.metadata(other)
             return unpack_files(other) == unpack_files(self.content)
         except (helm_sdk.SdkError, tarfile.TarError, OSError, EOFError, zlib.error):
@@ -72,9 +73,10 @@ class Archive:
         )
 
     def check_signature(self, where: Path | str, published: bytes | None) -> None:
-        """Raise ChartproofError if leaving a published version alone would drop our signature.
+        """Raise ChartproofError if this archive is signed, but the published one not by its key.
 
-        A rerun signs again and gets other bytes, so any signature by the same key is enough.
+        A published version never changes, so the new signature would be lost. Signing again gives
+        different bytes, so any signature by the same key is accepted.
         """
         if self.provenance is None:
             return
@@ -98,7 +100,7 @@ class Outcome:
     archive: Archive
     is_new: bool
     reference: str | None = None
-    """oci://HOST/PATH/NAME@DIGEST, once a registry has it."""
+    """The chart's address, oci://HOST/PATH/NAME@DIGEST, if it is in a registry."""
 
 
 def sha256(content: bytes) -> str:

@@ -57,7 +57,7 @@ def _locked(folder: Path) -> Iterator[None]:
 
 
 def _read_index(file: Path) -> Index:
-    """Return the index, or an empty one if there is no file. Raises InputError with the line."""
+    """Return the index, or an empty one if there is no file. Raises InputError if it is invalid."""
     if not file.exists():
         return {"apiVersion": "v1", "entries": {}}
 
@@ -84,7 +84,7 @@ def _look_up(archive: Archive, folder: Path, index: Index) -> Outcome:
     entries = {str(entry["version"]): entry for entry in index["entries"].get(archive.name, [])}
 
     if archive.version not in entries:
-        # Somebody may have downloaded a file that the index doesn't list.
+        # Don't overwrite a file that the index doesn't list: somebody may have downloaded it.
         if existing is not None and existing != archive.content:
             raise archive.conflict_error(file, sha256(existing))
         return Outcome(archive, is_new=True)

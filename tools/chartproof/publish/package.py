@@ -1,7 +1,7 @@
 """Reproducible chart archives.
 
-`helm package` depends on file times and untracked files. This module packages a copy of what the
-loader read, with the same time on every file.
+The result of `helm package` depends on file times and untracked files. This module packages a copy
+of the files that `Chart.load` read, with the same modification time on every file.
 """
 
 import hashlib
@@ -129,7 +129,8 @@ def _file_time() -> int:
 def _check_committed(chart: Path) -> None:
     """Raise InputError if a chart, or anything that it reads, has uncommitted changes.
 
-    Submodules are skipped, because git would run programs from their settings.
+    Changes inside submodules are ignored: to find them, git would run any programs that a
+    submodule's git configuration names.
     """
     top = Git(chart).top if shutil.which("git") else None
     if top is None:

@@ -1,4 +1,4 @@
-"""Publishes to an OCI registry. Helm's push would overwrite a version, so this looks first."""
+"""Publishes to an OCI registry, checking first because Helm's push would overwrite a version."""
 
 import re
 from collections.abc import Sequence
@@ -64,7 +64,10 @@ class _Registry:
         return Outcome(archive, is_new=False, reference=reference)
 
     def push(self, archive: Archive) -> Outcome:
-        """Push an archive and read it back, so that nobody signs another publisher's digest."""
+        """Push an archive, and read it back to verify it.
+
+        Another publisher may overwrite the tag meanwhile, and the caller must not sign that digest.
+        """
         helm_sdk.push(archive.path, self.address, registry_config(), plain_http=self.plain_http)
 
         reference = self.look_up(archive).reference

@@ -11,10 +11,11 @@ from chartproof.chart.templates.branches import Branch
 
 @dataclass(frozen=True)
 class Coverage:
-    """A chart's branches, and the name of a case that takes each covered one.
+    """A chart's template branches, and which of them its cases take.
 
-    Files are named by their paths. `sources` has the text of each. `cases` and `unittest_cases`
-    identify what was rendered, each by its chart's path and its name.
+    `taken` maps each covered branch to the name of a case that takes it. `sources` maps each
+    template's path to its text. `cases` and `unittest_cases` list what was rendered, as pairs of
+    the chart's path and the case's name.
     """
 
     chart: str

@@ -48,7 +48,7 @@ def measure(
 
 
 def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
-    """Return whether a case is only the defaults, and the chart needs more values."""
+    """Return whether a case sets no values, and fails because the chart needs some."""
     if case.values or case.expected_failure or case.is_partial:
         return False
 
@@ -56,7 +56,8 @@ def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
         render_files(chart.without_schema, case.values, case.options)
     except ValuesError:
         return True
-    except TemplateError:  # If no values help, the other case reports it.
+    # If the error isn't due to missing values, a case with values reports it too.
+    except TemplateError:
         return not case.home and any(other.values and not other.is_partial for other in cases)
     return False
 

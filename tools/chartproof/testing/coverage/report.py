@@ -80,7 +80,7 @@ def _totals(coverages: Sequence[Coverage], rows: Mapping[str, Coverage]) -> str:
 
 
 def _outermost_missing(coverage: Coverage) -> Iterator[str]:
-    """Describe the missed branches. Only count those inside another, which no case could reach."""
+    """Describe each outermost missed branch, with the number of missed branches inside it."""
     for file in coverage.files:
         missing = coverage.for_file(file).missing
         for branch in missing:

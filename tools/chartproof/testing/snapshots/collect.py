@@ -36,7 +36,7 @@ class CaseFile(pytest.File):
         self.folder = folder
 
     def collect(self) -> Iterable[pytest.Item]:
-        """Collect a test per case. Chart.yaml also gets the deleted cases."""
+        """Collect a test per case. Under Chart.yaml, add one per deleted case with snapshots."""
         suite = _load_suite(self, self.folder)
         for case in suite.cases.values():
             if _file_of(case, suite) == self.path:
@@ -55,11 +55,14 @@ def is_snapshot_folder(path: Path, config: pytest.Config) -> bool:
             path == _cached_suite(config, chart).snapshots for chart in settings.charts(config)
         )
     except ChartproofError:
-        return False  # the chart's collectors report that
+        return False  # The chart's collectors report the error.
 
 
 def _file_of(case: Case, suite: Suite) -> Path:
-    """Return the file that collects a case. An environment's own may be outside the chart."""
+    """Return the file under which pytest lists a case's test.
+
+    Environments are listed under Chart.yaml, because their values files may be outside the chart.
+    """
     return case.home if case.home and not case.is_environment else suite.folder / "Chart.yaml"
 
 

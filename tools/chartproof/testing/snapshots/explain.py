@@ -19,7 +19,10 @@ from chartproof.text_diff import NEW, OLD, Line, edits
 
 _MAX_CAUSES = 5
 _MAX_TRACED_LINES = 1000
-"""Tracing parses the object again and again, which takes minutes for large CRDs."""
+"""The longest snapshot whose changed fields are traced to their template lines.
+
+Tracing parses the object many times, which takes minutes for a large CRD.
+"""
 _CRD_ADVICE = ("To see how, run git diff. For a packaged subchart, compare `helm show crds`.",)
 _CHECKSUM = re.compile(r"(?<=: )'?[0-9a-f]{16,}'?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
@@ -28,7 +31,10 @@ _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 def explain(
     chart: Chart, case: Case, approved: Mapping[str, bytes], rendered: Texts, start: Path
 ) -> Iterator[Change]:
-    """Yield each edit of the `rendered` files, the first few with their template lines."""
+    """Yield each difference between the `approved` and the `rendered` snapshots.
+
+    For the first few differences in a file, also name the template line that renders the field.
+    """
     release = render(chart, case.values, case.options)
     manifests = by_file_name(release.manifests, case.masks)
 
@@ -44,7 +50,8 @@ def explain(
             continue
 
         objects = manifests.get(file.removesuffix(".yaml"), ())
-        # The approved snapshot may be from before the masks, and hold a real password.
+        # Hide the diff of an environment's Secret: the approved snapshot may have been written
+        # without masks, and hold a real password.
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
         is_traceable = len(objects) == 1 and new.text.count("\n") <= _MAX_TRACED_LINES
         for number, (path, diff) in enumerate(edits(old, new.text)):
@@ -57,7 +64,7 @@ def explain(
 
 
 def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
-    """Name the static CRDs whose digests differ. `describe` joins the names on one line."""
+    """Yield a change for each CRD in crds/ that is added, removed or has another digest."""
     old_lines, new_lines = set(old.splitlines()), set(new.splitlines())
     before = {line.rpartition(" ")[0] for line in old_lines - new_lines}
     after = {line.rpartition(" ")[0] for line in new_lines - old_lines}
@@ -72,12 +79,14 @@ def _crd_changes(old: str, new: str, release: Release) -> Iterator[Change]:
 
 
 def _identify(path: FieldPath, diff: Sequence[Line]) -> tuple[str, ...]:
-    """Return what makes an edit the same in two objects: its field, and its old and new lines."""
+    """Return a key that is equal for the same edit in two objects: its field and changed lines."""
     lines = [str(line) for line in diff if line.mark in (OLD, NEW)]
-    if "annotations" in path:  # One edit of a ConfigMap gives each case another checksum.
+    # Ignore checksums: one edit of a ConfigMap gives each case a different checksum.
+    if "annotations" in path:
         lines = [_CHECKSUM.sub("", line) for line in lines]
 
-    # A container is often named after its object, whereas a variable's name is the point.
+    # Ignore a container's name, which often differs between objects. Keep the names of other list
+    # items, such as environment variables.
     steps = [step for parent, step in pairwise(("", *path)) if parent != "containers"]
     return (format_path(tuple(steps)), *lines)
 

@@ -1,4 +1,4 @@
-"""Snapshot files."""
+"""Reads, writes and deletes the files in a case's snapshot folder."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -10,9 +10,9 @@ from chartproof.files import write
 
 NOTES = "notes.txt"
 CRDS = "crds.txt"
-"""Lists the objects in crds/ folders, a name and a digest on each line."""
+"""The file that lists the objects in crds/ folders, with a name and a digest on each line."""
 SHARED = "same-as-default.txt"
-"""Lists the snapshots that a case takes from the default case, one name on each line."""
+"""The file that lists the snapshots that a case shares with the default case, one per line."""
 
 
 @dataclass(frozen=True)
@@ -54,7 +54,7 @@ def store(folder: Path, contents: Mapping[str, bytes]) -> int:
 
 
 def prune(folder: Path, keep: Iterable[str]) -> None:
-    """Delete a folder's other snapshots, and the folder once it is empty."""
+    """Delete the snapshots that aren't in `keep`, and the folder if it is then empty."""
     for name in read(folder).keys() - keep:
         (folder / name).unlink()
     if folder.is_dir() and not any(folder.iterdir()):

@@ -17,13 +17,13 @@ from chartproof.testing.snapshots.report import Change, Result, color_of, descri
 from chartproof.testing.snapshots.suite import Suite
 
 TEST = "snapshot"
-"""The name of a test whose file already names the case."""
+"""The test's name for a case in ci/NAME-values.yaml, where the file already names the case."""
 _RESULT = "chartproof"
 _SHOWN = pytest.StashKey[dict[tuple[Suite, Change], str]]()
 
 
 class SnapshotTest(pytest.Item):
-    """The snapshot test of a case, which may have been deleted."""
+    """The snapshot test of a case, or of the snapshots that a deleted case left behind."""
 
     def __init__(self, *, suite: Suite, case: str, **node: Any) -> None:
         super().__init__(**node)
@@ -33,7 +33,8 @@ class SnapshotTest(pytest.Item):
     def runtest(self) -> None:
         """Compare the output with the snapshots, or update them with --snapshot-update."""
         result = self.suite.check(self.case, update=self.config.getoption("--snapshot-update"))
-        # As text, which xdist can send. The summary needs no changes.
+        # Record the result for the terminal summary, as JSON so that xdist can send it between
+        # processes. The summary doesn't use the changes.
         brief = replace(result, changes=())
         self.user_properties.append((_RESULT, json.dumps(asdict(brief))))
         if result.skip_reason:
@@ -41,7 +42,10 @@ class SnapshotTest(pytest.Item):
         if not result.failure:
             return
 
-        lines = [*result.failure.splitlines(), *describe(map(self._once, result.changes))]
+        lines = [
+            *result.failure.splitlines(),
+            *describe(map(self._abbreviate_if_shown, result.changes)),
+        ]
         if result.changes:
             selector = shlex.quote(self._selector(self.config.invocation_params.dir))
             lines.append(f"If the chart is right, run: pytest {selector} --snapshot-update")
@@ -56,7 +60,7 @@ class SnapshotTest(pytest.Item):
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
 
-    def _once(self, change: Change) -> Change:
+    def _abbreviate_if_shown(self, change: Change) -> Change:
         """Replace a diff that an earlier test has shown with a reference to that test."""
         first = self.config.stash.setdefault(_SHOWN, {}).setdefault((self.suite, change), self.case)
         if first == self.case or not change.lines:

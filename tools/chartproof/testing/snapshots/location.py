@@ -9,7 +9,7 @@ from chartproof.errors import InputError
 from chartproof.workspace import Workspace, is_chart
 
 CHART = "{chart}"
-"""Stands for a chart's path in the repository, so no two charts share a folder."""
+"""The placeholder for a chart's path in the repository. It gives each chart its own folder."""
 _DEFAULT = f"tests/{CHART}/snapshots"
 _PINS = {"pinVersion": "version", "pinRandom": "random"}
 
@@ -23,23 +23,23 @@ class Pins:
 
 
 def snapshot_folder(chart: Path, start: Path, pattern: str | None = None) -> Path:
-    """Return the absolute folder that has a subfolder for each of a chart's cases.
+    """Return the absolute path of a chart's snapshots, which has a subfolder for each case.
 
-    `start` is the root if nothing else marks one. A `pattern` from the command line replaces the
-    configured one, and is relative to `start`. Raises InputError.
+    If the chart isn't in a repository, `start` serves as the repository's root. A `pattern` from
+    the command line replaces the configured one, and is relative to `start`. Raises InputError.
     """
     workspace = Workspace(chart)
     root = workspace.repository_root(start)
     chart_path = workspace.folder.relative_to(root).as_posix()
     if workspace.folder == root:
-        chart_path = "chart"  # tests/snapshots may well be another tool's
+        chart_path = "chart"  # Avoid tests/snapshots, which may belong to another tool.
 
     if pattern:
         folder = (start / pattern.replace(CHART, chart_path)).resolve()
     else:
         folder = root / _configured_pattern(chart).replace(CHART, chart_path)
 
-    # An update deletes files there.
+    # An update deletes files in this folder, so refuse symbolic links and a chart's own folder.
     for parent in (folder, *folder.parents):
         if parent.is_symlink():
             raise InputError(f"{parent}: expected a folder, found a link")

@@ -17,7 +17,7 @@ _SECRET_VALUES = Mask("Secret/*", ("/data/*", "/stringData/*"))
 
 
 def with_secrets_masked(case: Case) -> Case:
-    """Mask the Secrets of an environment: nobody declared it, and its passwords may be real."""
+    """Mask the values of Secrets if the case is an environment, whose passwords may be real."""
     return replace(case, masks=(*case.masks, _SECRET_VALUES)) if case.is_environment else case
 
 

@@ -19,10 +19,12 @@ from chartproof.testing.snapshots.masks import NAME, masked
 def random_fields(chart: Chart, case: Case, draw: Draw | None = None) -> list[Mask]:
     """Return masks for the random fields of a case that its own masks don't cover.
 
-    It renders twice, with opposite results for every random function, the clock and the order of
-    maps, so the answer doesn't depend on luck. If a random name has no stable prefix that ends in
-    a dash, its mask has no paths. With a `draw`, return only what that fails to pin. Raises the
-    same errors as `render`.
+    This renders twice, forcing different results from every random function, the clock and the
+    order of maps, so the answer doesn't depend on luck. With a `draw`, both renders use its fixed
+    results, so only randomness that it can't pin is found.
+
+    An object with a random name can be masked only by a stable prefix that ends in a dash. If it
+    has none, its mask has no paths. Raises the same errors as `render`.
     """
     early = render_pinned(chart, case.values, case.options, draw or EARLY)
     late = render_pinned(chart, case.values, case.options, draw or LATE)

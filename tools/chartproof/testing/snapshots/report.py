@@ -14,7 +14,7 @@ _MAX_LINES_PER_FILE, _MAX_LINES = 40, 100
 
 @dataclass(frozen=True)
 class Change:
-    """A difference from a snapshot. It equals the same `edit` in any file and case."""
+    """A difference from a snapshot. Changes with the same `label` and `edit` compare equal."""
 
     label: str
     edit: tuple[str, ...]
@@ -57,7 +57,10 @@ def failures(results: Sequence[Result]) -> Iterator[tuple[Sequence[str], Iterabl
 
 
 def describe(changes: Iterable[Change]) -> Iterator[str]:
-    """Yield each distinct change below the names of its files. Cut long diffs, but no heading."""
+    """Yield each distinct change below a heading that names its files.
+
+    Long diffs are truncated, but every heading is shown.
+    """
     room, is_cut = _MAX_LINES, False
     for heading, lines in _lines_by_heading(changes).items():
         shown = lines[: min(room, _MAX_LINES_PER_FILE)]

@@ -24,10 +24,11 @@ def run(
 
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
-    chosen = [name if name in suite.cases else DEFAULT for name in chosen]  # lint's `defaults`
+    # The case that lint calls `defaults` is called `default` in snapshots.
+    chosen = [name if name in suite.cases else DEFAULT for name in chosen]
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.prerender(names)
 
-    # The other cases refer to the default one.
+    # Check the default case first, because the other cases share its snapshots.
     names.sort(key=lambda name: name != DEFAULT)
     return [suite.check(name, update=update) for name in names]

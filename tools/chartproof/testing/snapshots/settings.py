@@ -9,7 +9,7 @@ from chartproof.workspace import SETTINGS_FILE, is_chart
 CHARTS = "chartproof_charts"
 CASES = "ci"
 CASE_FILES = (SETTINGS_FILE, "Chart.yaml")
-"""The files that define cases outside ci/. Chart.yaml stands for defaults and environments."""
+"""The files outside ci/ that define cases. Chart.yaml represents defaults and environments."""
 
 
 def add_options(parser: pytest.Parser) -> None:

@@ -30,7 +30,10 @@ from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
 
 DEFAULT = "default"
-"""The case whose snapshots the others share: the defaults, unless a written case has the name."""
+"""The name of the case whose snapshots the other cases share.
+
+It renders the chart's defaults, unless the chart defines a case of this name.
+"""
 _VALUES_LINE = re.compile(rb"^ *(?!#|---\s*$|\{\})\S", re.MULTILINE)
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
@@ -64,11 +67,11 @@ class Suite:
     def prerender(self, names: Sequence[str]) -> None:
         """Render cases in parallel. `check` reports any error."""
         with suppress(ChartproofError):
-            _ = self._chart  # once, not in each thread
+            _ = self._chart  # Load the chart now, so that the threads don't each load it.
             parallel_map(self._try_render, names)
 
     def check(self, name: str, *, update: bool) -> Result:
-        """Compare a case, or a deleted one, with its snapshots, or update those."""
+        """Compare a case with its snapshots, or update them. `name` may be a deleted case."""
         try:
             return self._compare(name, update=update)
         except ChartproofError as error:
@@ -109,12 +112,16 @@ class Suite:
         return replace(result, failure=failure, changes=changes)
 
     def _needs_values(self, name: str) -> bool:
-        """Return whether a case is the implicit defaults, and only other cases render."""
+        """Return whether a case is the chart's bare defaults, and fails while another renders."""
         is_implicit = name in self.cases and not self.cases[name].home
         return is_implicit and not self._try_render(name) and any(map(self._try_render, self.cases))
 
-    def _draw(self, name: str) -> Draw | None:
-        """Return the results of random functions. The defaults have no file to set them in."""
+    def _fixed_draw(self, name: str) -> Draw | None:
+        """Return fixed results for a case's random functions, or None to leave them random.
+
+        The bare defaults always get fixed results: no file defines that case, so it has no place
+        for fixed values or masks.
+        """
         return FIXED if self._pins.random or not self.cases[name].home else None
 
     @cached_property
@@ -136,8 +143,8 @@ class Suite:
             )
 
     def _check_not_random(self, name: str) -> None:
-        """Raise ChartproofError, with masks to copy, if two renders of a case differ."""
-        draw = self._draw(name)
+        """Raise ChartproofError if two renders of a case differ. The message suggests masks."""
+        draw = self._fixed_draw(name)
         if masks := random_fields(self._chart, self.cases[name], draw):
             lines = [*suggest_masks(masks, self._relative(self.folder / SETTINGS_FILE))]
             raise ChartproofError("\n".join(lines if draw else [*lines, _PIN_RANDOM]))
@@ -147,7 +154,9 @@ class Suite:
         if name in self.cases and name not in self._renders:
             app_version = self._chart.metadata.get("appVersion", "") if self._pins.version else ""
             case = self.cases[name]
-            self._renders[name] = render_case(self._chart, case, app_version, self._draw(name))
+            self._renders[name] = render_case(
+                self._chart, case, app_version, self._fixed_draw(name)
+            )
         return self._renders.get(name, {})
 
     def _try_render(self, name: str) -> Texts:
@@ -184,7 +193,10 @@ class Suite:
 
 
 def _overrides(case: Case, defaults: Case) -> bool:
-    """Return whether a case sets anything. `case.values` would load Helm while pytest collects."""
+    """Return whether a case sets any value or option.
+
+    This scans the files' text, because `case.values` would load Helm while pytest collects tests.
+    """
     if case.sets or case.inline or case.options != defaults.options:
         return True
     return any(_VALUES_LINE.search(file.read_bytes()) for file in case.files)

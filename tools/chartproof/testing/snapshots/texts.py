@@ -23,7 +23,8 @@ from chartproof.testing.snapshots.writer import to_yaml
 def render_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
     """Render a case's snapshots. A case that fails as expected has none.
 
-    Raises the same errors as `texts`, or ChartproofError if an expected failure doesn't occur.
+    Raises the same errors as `render_snapshots`, or ChartproofError if an expected failure doesn't
+    occur.
     """
     if case.expected_failure is None:
         return render_snapshots(chart, case.values, case.options, case.masks, app_version, draw)
@@ -87,7 +88,7 @@ class _Serialized(NamedTuple):
 
 
 def _digests(crds: Sequence[_Serialized]) -> Text:
-    """List static CRDs by digest. They aren't templates, so their text would only be a copy."""
+    """List the CRDs in crds/ by digest. They aren't templates, so their text would be a copy."""
     lines = {f"{crd.identity.name} {sha256(crd.text.encode()).hexdigest()}\n" for crd in crds}
     return Text("".join(sorted(lines)), [crd.template for crd in crds])
 

@@ -15,7 +15,7 @@ _APP_VERSION_LABEL = "app.kubernetes.io/version"
 
 
 def with_pinned_version(chart: Chart) -> Chart:
-    """Return the chart with `PINNED_VERSION` as its version, and that of its `file://` charts."""
+    """Set the version of a chart, and of its `file://` dependencies, to `PINNED_VERSION`."""
 
     def pin(name: str, content: bytes) -> bytes:
         folder, _, file = name.rpartition("/")
@@ -35,7 +35,7 @@ def with_pinned_version(chart: Chart) -> Chart:
 
 
 def without_app_version_label(body: Mapping[str, Any], app_version: str) -> Mapping[str, Any]:
-    """Replace an object's own version label, if it only repeats `appVersion`.
+    """Replace an object's version label with a placeholder, if the label equals `appVersion`.
 
     The label of a pod template stays, because changing it replaces the pods.
     """

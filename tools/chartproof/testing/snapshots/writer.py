@@ -88,7 +88,7 @@ def scalar(value: Any) -> str:
         return "null"
     if isinstance(value, bool):
         return str(value).lower()
-    # YAML spells these two with a leading dot.
+    # YAML writes infinity and NaN as `.inf` and `.nan`.
     return str(value).replace("inf", ".inf").replace("nan", ".nan")
 
 
