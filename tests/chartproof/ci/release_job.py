@@ -36,14 +36,14 @@ def run_step(name: str, folder: Path, **variables: str) -> subprocess.CompletedP
 
 
 def write_script(file: Path, command: str) -> None:
-    """Write a program of one shell command."""
+    """Write an executable script that runs one shell command."""
     file.parent.mkdir(exist_ok=True)
     file.write_text(f"#!/bin/sh\n{command}\n")
     file.chmod(0o755)
 
 
 class Repository:
-    """A repository in a registry without TLS, for direct writes."""
+    """A repository in a plain-HTTP OCI registry, which tests read and write through its API."""
 
     def __init__(self, host: str, name: str) -> None:
         self.url = f"http://{host}/v2/{name}"
@@ -61,7 +61,7 @@ class Repository:
     def put_blob(self, media_type: str, body: object) -> dict[str, Any]:
         """Upload JSON, and return its descriptor."""
         content = json.dumps(body).encode()
-        descriptor = _describe(media_type, content)
+        descriptor = _descriptor(media_type, content)
         upload = httpx.post(f"{self.url}/blobs/uploads/").headers["Location"]
         httpx.put(f"{upload}&digest={descriptor['digest']}", content=content).raise_for_status()
         return descriptor
@@ -71,7 +71,7 @@ class Repository:
     ) -> dict[str, Any]:
         """Upload a manifest or an index, and return its descriptor."""
         content = json.dumps({"schemaVersion": 2, "mediaType": media_type, **body}).encode()
-        descriptor = _describe(media_type, content)
+        descriptor = _descriptor(media_type, content)
         url = f"{self.url}/manifests/{tag or descriptor['digest']}"
         httpx.put(url, content=content, headers={"Content-Type": media_type}).raise_for_status()
         return descriptor
@@ -111,15 +111,16 @@ class Repository:
         }
 
 
-def _describe(media_type: str, content: bytes) -> dict[str, Any]:
+def _descriptor(media_type: str, content: bytes) -> dict[str, Any]:
     digest = f"sha256:{hashlib.sha256(content).hexdigest()}"
     return {"mediaType": media_type, "digest": digest, "size": len(content)}
 
 
 class ReleaseJob:
-    """The job `publish`, from the build to the notes, with real cosign and buildx.
+    """Runs the release workflow's `publish` job with real cosign and buildx.
 
-    A key replaces keyless signing, and `Repository.put_image` replaces the build.
+    It runs the steps between the image build and the GitHub release. A key replaces keyless
+    signing, and `Repository.put_image` replaces the build.
     """
 
     def __init__(self, folder: Path, host: str) -> None:
@@ -150,7 +151,7 @@ class ReleaseJob:
         self._commit_sources()
 
     def run(self, stop_before: str = "Create the GitHub release", **variables: str) -> str | None:
-        """Run one attempt on a clean checkout. Return the first failure's step and output."""
+        """Run the job on a clean checkout. Return the failed step's name and output, or None."""
         git(self.checkout, "reset", "--quiet", "--hard")
         git(self.checkout, "clean", "--quiet", "-dfx")
         exported = self.folder / "env"

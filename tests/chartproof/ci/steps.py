@@ -18,7 +18,7 @@ _CONDITION = re.compile(r"(?:always\(\) && )?inputs\.([\w-]+) == '(\w+)'")
 
 @dataclass(frozen=True)
 class Step:
-    """A script, its own variables, and the shell that the service gives it to."""
+    """A CI step: its script, its environment variables, and the shell that runs it."""
 
     name: str
     script: str
@@ -41,11 +41,11 @@ def action_steps(file: Path, inputs: Mapping[str, str]) -> list[Step]:
             {name: with_inputs(text) for name, text in step.get("env", {}).items()},
         )
         for step in action["runs"]["steps"]
-        if "run" in step and _holds(step.get("if"), given)
+        if "run" in step and _is_condition_true(step.get("if"), given)
     ]
 
 
-def _holds(condition: str | None, given: Mapping[str, str]) -> bool:
+def _is_condition_true(condition: str | None, given: Mapping[str, str]) -> bool:
     if condition is None:
         return True
     found = _CONDITION.fullmatch(condition)
@@ -67,15 +67,18 @@ def gitlab_jobs(file: Path, variables: Mapping[str, str]) -> tuple[Step, dict[st
 
 
 @dataclass(frozen=True)
-class Machine:
-    """A CI runner with its own Python and a clone. Dependencies come from this environment."""
+class CiRunner:
+    """A simulated CI runner, with an empty virtual environment and a clone of this project.
+
+    Dependencies are imported from the Python environment that runs the tests.
+    """
 
     folder: Path
     clone: Path
 
     @cached_property
     def environment(self) -> Mapping[str, str]:
-        """Its variables."""
+        """The runner's environment variables. The first access creates the virtual environment."""
         venv.create(self.folder / "python")
         programs = self.folder / "python/bin"
         packages = [path for path in sys.path if path.endswith("-packages")]
@@ -98,7 +101,7 @@ class Machine:
         }
 
     def run(self, step: Step, work: Path) -> subprocess.CompletedProcess[str]:
-        """Run a step in the folder that the service has checked out."""
+        """Run a step in `work`, the checkout of the user's repository."""
         return subprocess.run(
             [*step.shell, "-c", step.script],
             cwd=work,

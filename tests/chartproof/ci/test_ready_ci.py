@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.chartproof.ci.steps import Machine, Step, action_steps, gitlab_jobs
+from tests.chartproof.ci.steps import CiRunner, Step, action_steps, gitlab_jobs
 from tests.support.charts import CHARTS, helm_create
 from tests.support.clones import clone_project, commit, git
 
@@ -31,14 +31,14 @@ print(chartproof.__file__)
 
 
 @pytest.fixture
-def machine(tmp_path: Path) -> Machine:
-    """Give a machine that has no chartproof yet."""
-    return Machine(tmp_path, clone_project(tmp_path / "clone"))
+def runner(tmp_path: Path) -> CiRunner:
+    """Provide a CI runner on which chartproof isn't installed yet."""
+    return CiRunner(tmp_path, clone_project(tmp_path / "clone"))
 
 
 @pytest.fixture
 def shop(tmp_path: Path) -> Path:
-    """Give a repository with a chart and its snapshots."""
+    """Provide a repository with a chart and its snapshots."""
     folder = tmp_path / "shop"
     helm_create(folder / "my charts/chart")
     subprocess.run(
@@ -48,43 +48,43 @@ def shop(tmp_path: Path) -> Path:
     return folder
 
 
-def plant_fault(chart: Path) -> None:
+def break_chart(chart: Path) -> None:
     """Change a chart so that each check finds something."""
     service = chart / "templates/service.yaml"
     service.write_text(service.read_text().replace("targetPort: http", "targetPort: web"))
 
 
 @pytest.mark.slow
-def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(machine: Machine, shop: Path) -> None:
+def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(runner: CiRunner, shop: Path) -> None:
     install, check = action_steps(ACTION, {"changed-since": "HEAD"})
     (shop / "pip.py").write_text("open('harmed', 'w').close()")
-    installed = machine.run(install, shop)
+    installed = runner.run(install, shop)
     assert installed.returncode == 0, installed.stderr
 
-    assert machine.run(check, shop).returncode == 0
-    plant_fault(shop / "my charts/chart")
-    found = machine.run(check, shop)
+    assert runner.run(check, shop).returncode == 0
+    break_chart(shop / "my charts/chart")
+    found = runner.run(check, shop)
     assert found.returncode == 1
     assert found.stdout.endswith("chartproof failed in: lint test\n")
     assert "::error file=my charts/chart/templates/service.yaml,line=" in found.stdout
-    assert '+ "web"' in (machine.folder / "summary.md").read_text()
+    assert '+ "web"' in (runner.folder / "summary.md").read_text()
     inputs = {"charts": "my charts/chart\n", "changed-since": "", "lint": "false"}
     _, fewer = action_steps(ACTION, inputs)
-    assert machine.run(fewer, shop).stdout.endswith("chartproof failed in: test\n")
+    assert runner.run(fewer, shop).stdout.endswith("chartproof failed in: test\n")
 
     install, jobs = gitlab_jobs(TEMPLATE, {"CHART": "my charts/chart", "CHARTPROOF": "chartproof"})
-    assert machine.run(install, shop).returncode == 0
-    assert {name: machine.run(job, shop).returncode for name, job in jobs.items()} == {
+    assert runner.run(install, shop).returncode == 0
+    assert {name: runner.run(job, shop).returncode for name, job in jobs.items()} == {
         "chartproof lint": 1,
         "chartproof test": 1,
     }
     assert not (shop / "harmed").exists()
     assert "<testsuite" in (shop / "chartproof-lint.xml").read_text()
 
-    shutil.copytree(CHARTS / "cases", machine.folder / "cases")
-    ran = machine.run(Step("all", f"python -c {shlex.quote(COMMANDS)}"), machine.folder)
+    shutil.copytree(CHARTS / "cases", runner.folder / "cases")
+    ran = runner.run(Step("all", f"python -c {shlex.quote(COMMANDS)}"), runner.folder)
     assert ran.returncode == 0, ran.stderr
-    assert ran.stdout.splitlines()[-1].startswith(str(machine.folder / "python"))
+    assert ran.stdout.splitlines()[-1].startswith(str(runner.folder / "python"))
 
 
 @pytest.mark.parametrize(
@@ -108,17 +108,17 @@ def test_comment_is_posted_once_and_then_updated(
 
 
 @pytest.mark.slow
-def test_pre_commit_runs_the_hooks_from_a_clone(machine: Machine, shop: Path) -> None:
+def test_pre_commit_runs_the_hooks_from_a_clone(runner: CiRunner, shop: Path) -> None:
     hooks = [{"id": f"chartproof-{check}"} for check in ("lint", "test")]
-    revision = git(machine.clone, "rev-parse", "HEAD").strip()
-    repository = {"repo": str(machine.clone), "rev": revision, "hooks": hooks}
+    revision = git(runner.clone, "rev-parse", "HEAD").strip()
+    repository = {"repo": str(runner.clone), "rev": revision, "hooks": hooks}
     (shop / ".pre-commit-config.yaml").write_text(json.dumps({"repos": [repository]}))
-    plant_fault(shop / "my charts/chart")
+    break_chart(shop / "my charts/chart")
     commit(shop)
 
     words = [sys.executable, "-m", "pre_commit", "run", "--all-files"]
-    home = {"PRE_COMMIT_HOME": str(machine.folder / "pre-commit")}
-    output = machine.run(Step("pre-commit", shlex.join(words), home), shop).stdout
+    home = {"PRE_COMMIT_HOME": str(runner.folder / "pre-commit")}
+    output = runner.run(Step("pre-commit", shlex.join(words), home), shop).stdout
 
     assert output.count("Failed\n") == 2, output
     assert output.count("- exit code: 1\n") == 2

@@ -19,7 +19,7 @@ IMAGE = f"{REGISTRY}/rabbitmq-workers:{VERSION}@{DIGEST}"
 
 
 def copy_chart(folder: Path) -> Path:
-    """Copy what the step that pins the image needs, and return the chart."""
+    """Copy the files that the image-pinning step needs, and return the chart's folder."""
     shutil.copytree(ROOT / "tools/scripts", folder / "tools/scripts")
     ignored = shutil.ignore_patterns("ci")
     return shutil.copytree(ROOT / "chart", folder / "chart", ignore=ignored)
@@ -137,7 +137,7 @@ def test_published_digest_does_not_override_the_tag_of_another_image(
         ("README.md", "oci://REGISTRY", "oci://HOST", "no command has oci://REGISTRY/"),
     ],
 )
-def test_pinning_fails_if_the_chart_has_changed_under_it(
+def test_pinning_fails_if_the_chart_no_longer_has_the_expected_lines(
     tmp_path: Path, file: str, old: str, new: str, error: str
 ) -> None:
     chart = copy_chart(tmp_path)

@@ -27,14 +27,14 @@ def job(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[ReleaseJob]
 
 
 def follow_page(job: ReleaseJob, text: str) -> list[Outcome]:
-    """Run the commands in a part of the page, for the job's release."""
+    """Run the commands in an excerpt of the documentation against the release that the job made."""
     text = text.replace("ghcr.io/owner/repo", job.registry).replace("VERSION", VERSION)
     text = text.replace("DIGEST", str(job.images.digest(VERSION)))
     return list(follow(text, job.folder, str(job.folder / "bin")))
 
 
 def render_install_command(helm: Path, text: str) -> str:
-    """Render the first `helm install` of a text, which has no cluster to install into."""
+    """Render the chart of the first `helm install` in a text, since there is no cluster here."""
     command = text.partition("helm install ")[2].splitlines()[0].removesuffix("`")
     return subprocess.check_output([helm, "template", *command.split(), "--plain-http"], text=True)
 

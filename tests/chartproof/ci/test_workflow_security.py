@@ -50,7 +50,7 @@ def test_actionlint_and_shellcheck_accept_the_workflows() -> None:
 
 @pytest.mark.needs("actionlint")
 def test_actionlint_accepts_a_workflow_that_uses_the_action(tmp_path: Path) -> None:
-    """actionlint reads an action only through a workflow of the same repository."""
+    """actionlint checks an action only when a workflow of the same repository uses it."""
     (tmp_path / ".git").mkdir()
     (tmp_path / "action.yml").write_text(ACTION.read_text("utf-8"))
     steps = [{"uses": "./", "with": {"comment": "true"}}]

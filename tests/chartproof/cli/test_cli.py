@@ -21,7 +21,7 @@ NOTES = CHARTS / "notes"
 
 @pytest.fixture
 def run(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Give a function that runs `chartproof`."""
+    """Provide a function that runs `chartproof`."""
     return runner(monkeypatch, capsys)
 
 

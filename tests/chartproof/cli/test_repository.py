@@ -1,4 +1,4 @@
-"""Commands work on a whole repository: two charts on a library, and a third alone."""
+"""Commands work on a whole repository: here, two charts that share a library and a third chart."""
 
 import json
 import os

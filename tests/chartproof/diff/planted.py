@@ -1,4 +1,8 @@
-"""Reads the files in upgrades/. Each has two charts, the expected level and the expected report."""
+"""Reads the example upgrades in upgrades/.
+
+Each file has an old and a new chart with a deliberate ("planted") difference, the expected `level`,
+and the expected report under `says`.
+"""
 
 import io
 from collections.abc import Mapping
@@ -21,11 +25,7 @@ CHART_YAML = "apiVersion: v2\nname: shop\nversion: {version}\n"
 
 @dataclass(frozen=True)
 class Planted:
-    """An upgrade of the chart `shop` 1.0.0. The new chart inherits the old one's files.
-
-    A file is given as text, as a name in `objects/`, or in the new chart as replacements. `without`
-    lists deleted files.
-    """
+    """An example upgrade of the chart `shop` 1.0.0, and the level and report that it should get."""
 
     name: str
     old: Mapping[str, str]
@@ -40,32 +40,37 @@ class Planted:
 
 
 def planted(name: str) -> Planted:
-    """Read an upgrade."""
-    read = yaml.safe_load((UPGRADES / f"{name}.yaml").read_text("utf-8"))
+    """Read upgrades/NAME.yaml.
+
+    `old` and `new` map each file of a chart to its text, or to the name of a file in objects/. The
+    new chart inherits the old one's files, except those listed in `without`. In `new`, a file may
+    also be a map of text replacements to apply to the old file.
+    """
+    spec = yaml.safe_load((UPGRADES / f"{name}.yaml").read_text("utf-8"))
     old = {"Chart.yaml": CHART_YAML.format(version="1.0.0")}
-    old |= {file: OBJECTS.get(text, text) for file, text in read["old"].items()}
-    new = {**old, "Chart.yaml": CHART_YAML.format(version=read.get("version", "1.0.1"))}
-    for file, text in read["new"].items():
+    old |= {file: OBJECTS.get(text, text) for file, text in spec["old"].items()}
+    new = {**old, "Chart.yaml": CHART_YAML.format(version=spec.get("version", "1.0.1"))}
+    for file, text in spec["new"].items():
         is_text = isinstance(text, str)
         new[file] = OBJECTS.get(text, text) if is_text else _replaced(old[file], text)
-    kept = {file: text for file, text in new.items() if file not in read.get("without", ())}
-    return Planted(name, old, kept, read.get("level", ""), read.get("says", ""))
+    kept = {file: text for file, text in new.items() if file not in spec.get("without", ())}
+    return Planted(name, old, kept, spec.get("level", ""), spec.get("says", ""))
 
 
 def _replaced(text: str, parts: Mapping[str, str]) -> str:
-    for was, is_ in parts.items():
-        assert was in text, f"nothing to replace: {was}"
-        text = text.replace(was, is_)
+    for before, after in parts.items():
+        assert before in text, f"nothing to replace: {before}"
+        text = text.replace(before, after)
     return text
 
 
 def names() -> list[str]:
-    """Name all upgrades."""
+    """Return the names of all example upgrades."""
     return sorted(file.stem for file in UPGRADES.glob("*.yaml"))
 
 
 def text_of(verdict: Verdict) -> str:
-    """Write a verdict as it is printed where there is no terminal."""
+    """Return a verdict's text report, without colors."""
     output = io.StringIO()
     print_verdict(verdict, Console(file=output, soft_wrap=True))
     return output.getvalue()

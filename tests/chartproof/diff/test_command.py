@@ -13,7 +13,7 @@ from tests.support.inline import write_chart
 
 @pytest.fixture
 def run(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Give a function that runs `chartproof diff`."""
+    """Provide a function that runs `chartproof diff`."""
     return runner(monkeypatch, capsys, "diff")
 
 

@@ -1,4 +1,4 @@
-"""`diff` sees changes behind other values, and names the changed lines that nothing reaches."""
+"""`diff` finds changes that only non-default values show, and names lines that no case reaches."""
 
 import json
 from pathlib import Path
@@ -33,19 +33,22 @@ def compare(
     return compare_charts(before, after, selection)
 
 
-def behind(condition: str, old: str, new: str) -> tuple[str, str]:
+def templates_under_condition(condition: str, old: str, new: str) -> tuple[str, str]:
     return TEMPLATE % (condition, old), TEMPLATE % (condition, new)
 
 
 def test_new_crash_behind_a_switch_fails_the_upgrade(tmp_path: Path) -> None:
-    verdict = compare(tmp_path, *behind(".Values.tls.enabled", "c: d", "c: {{ .Values.no.such }}"))
+    verdict = compare(
+        tmp_path,
+        *templates_under_condition(".Values.tls.enabled", "c: d", "c: {{ .Values.no.such }}"),
+    )
     (change,) = verdict.changes
     assert (change.rule, change.cases) == ("render-fails", ("--set tls.enabled=true",))
     assert verdict.level is Level.MAJOR
 
 
 def test_change_behind_a_switch_is_shown_with_the_fewest_options(tmp_path: Path) -> None:
-    verdict = compare(tmp_path, *behind(".Values.tls.enabled", "c: d", "c: e"))
+    verdict = compare(tmp_path, *templates_under_condition(".Values.tls.enabled", "c: d", "c: e"))
     assert verdict.cases == ["defaults", "--set tls.enabled=true"]
     assert 'data.c: "d" -> "e"' in text_of(verdict)
     assert verdict.unreached == []
@@ -62,7 +65,9 @@ def test_deleted_object_adds_no_case_for_the_fields_that_it_had(tmp_path: Path) 
 
 def test_change_that_only_a_suite_reaches_is_shown(tmp_path: Path) -> None:
     suite = "suite: a\ntests: [{it: is large, set: {size: 7}, asserts: []}]"
-    verdict = compare(tmp_path, *behind(HARD_TO_REACH, "c: d", "c: e"), suite=suite)
+    verdict = compare(
+        tmp_path, *templates_under_condition(HARD_TO_REACH, "c: d", "c: e"), suite=suite
+    )
     assert [change.cases for change in verdict.changes] == [("test/large",)]
     assert verdict.unreached == []
 
@@ -71,7 +76,7 @@ def test_change_that_only_a_suite_reaches_is_shown(tmp_path: Path) -> None:
     ("new", "place"), [("c: e", "templates/a.yaml:7"), ("", "templates/a.yaml:7 (removed)")]
 )
 def test_changed_line_that_no_case_reaches_is_named(tmp_path: Path, new: str, place: str) -> None:
-    old, changed = behind(HARD_TO_REACH, "c: d", new)
+    old, changed = templates_under_condition(HARD_TO_REACH, "c: d", new)
     verdict = compare(tmp_path, old, changed)
     assert f"because no case reached them: {place}\n" in text_of(verdict)
     assert "release does not" not in text_of(verdict)
@@ -79,7 +84,9 @@ def test_changed_line_that_no_case_reaches_is_named(tmp_path: Path, new: str, pl
 
 
 def test_reached_line_that_differs_only_for_an_untried_value_is_named(tmp_path: Path) -> None:
-    old, new = behind("true", "c: {{ min .Values.size 900 }}", "c: {{ min .Values.size 901 }}")
+    old, new = templates_under_condition(
+        "true", "c: {{ min .Values.size 900 }}", "c: {{ min .Values.size 901 }}"
+    )
     verdict = compare(tmp_path, old, new)
     assert "other values may show a difference in: templates/a.yaml:7\n" in text_of(verdict)
     assert "release does not" not in text_of(verdict)
@@ -94,13 +101,21 @@ def test_changed_condition_that_is_never_true_is_named(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("comment", ["# %s", "{{/* %s */}}"])
 def test_changed_comment_is_not_named(tmp_path: Path, comment: str) -> None:
-    assert compare(tmp_path, *behind(HARD_TO_REACH, comment % "a", comment % "b")).unreached == []
+    assert (
+        compare(
+            tmp_path, *templates_under_condition(HARD_TO_REACH, comment % "a", comment % "b")
+        ).unreached
+        == []
+    )
 
 
 @pytest.mark.parametrize("header", ["run: |", "run: >-", "run: |2 # a script"])
 def test_changed_hash_line_in_a_block_scalar_is_named(tmp_path: Path, header: str) -> None:
     text = header + "\n\n{{- if true }}\n    #!/bin/%s\n{{- end }}\n  # about %s"
-    verdict = compare(tmp_path, *behind(HARD_TO_REACH, text % ("sh", "a"), text % ("bash", "b")))
+    verdict = compare(
+        tmp_path,
+        *templates_under_condition(HARD_TO_REACH, text % ("sh", "a"), text % ("bash", "b")),
+    )
     assert [*map(str, verdict.unreached)] == ["templates/a.yaml:10"]
 
 
@@ -122,7 +137,7 @@ def test_unreached_line_that_reads_a_changed_file_is_named(tmp_path: Path) -> No
 
 def test_guess_that_the_new_chart_refuses_is_no_major_change(tmp_path: Path) -> None:
     check = '{{ if not (hasPrefix "/" .Values.text) }}{{ fail "expected a path" }}{{ end }}'
-    verdict = compare(tmp_path, *behind(".Values.text", "c: d", f"c: d{check}"))
+    verdict = compare(tmp_path, *templates_under_condition(".Values.text", "c: d", f"c: d{check}"))
     assert verdict.level is Level.PATCH
     assert [*map(str, verdict.unreached)] == ["templates/a.yaml:7"]
 
@@ -150,5 +165,5 @@ def test_known_change_is_not_repeated_under_a_made_up_name(tmp_path: Path) -> No
 
 
 def test_named_case_is_compared_alone(tmp_path: Path) -> None:
-    templates = behind(".Values.tls.enabled", "c: d", "c: e")
+    templates = templates_under_condition(".Values.tls.enabled", "c: d", "c: e")
     assert compare(tmp_path, *templates, selection=CaseSelection(["defaults"])).changes == []

@@ -16,7 +16,7 @@ AT_BOTH = "helm.sh/hook: 'pre-install,pre-upgrade'"
 
 
 def kept(key: str = "cookie", name: str = "login", generate: str = RANDOM) -> str:
-    """Return an expression for a value that `lookup` keeps."""
+    """Return a template expression that reuses a Secret's value by `lookup`, or generates one."""
     return f'lookup "v1" "Secret" .Release.Namespace "{name}" | dig "data" "{key}" ({generate})'
 
 

@@ -12,7 +12,7 @@ from tests.support.charts import chart
 
 
 def refused(kind: str, old: dict[str, Any], new: dict[str, Any]) -> list[str]:
-    """Return the fields of an object, given as `group/version Kind`, that are refused."""
+    """Return the changed fields that Kubernetes refuses. `kind` is `group/version Kind`."""
     api, _, name = kind.rpartition(" ")
     resources = []
     for body in (old, new):

@@ -43,7 +43,7 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def colors(old: str, new: str, source: Source | None = None) -> tuple[str, str]:
-    """Return the default colours of the charts that two references lead to."""
+    """Load two chart references, and return each chart's default color."""
     with load_charts(old, new, source or Source()) as (before, after):
         return before.values["color"], after.values["color"]
 
@@ -131,7 +131,7 @@ def test_archive_is_unpacked_for_its_cases_and_cleaned_up(
 
 @pytest.fixture(scope="module")
 def published(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """Give the address of a classic repository with two versions of `shop`."""
+    """Serve a classic Helm repository with two versions of `shop`, and provide its URL."""
     folder = tmp_path_factory.mktemp("web") / "charts"
     folder.mkdir()
     for version, key in (("1.0.0", "a"), ("1.1.0", "b")):
@@ -142,7 +142,7 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 
 def keys(old: str, new: str, source: Source) -> tuple[str, str]:
-    """Return the default keys of the charts that two references lead to."""
+    """Load two chart references, and return each chart's default for `key`."""
     with load_charts(old, new, source) as (before, after):
         return before.values["key"], after.values["key"]
 
@@ -327,7 +327,7 @@ def test_private_certificate_authority_is_trusted_through_ssl_cert_file(
         name = f"oci://{host}/charts/shop:1.0.0"
         with pytest.raises(InputError, match="failed to verify certificate"):
             keys(name, str(archive), Source())
-        # It is read once in a process.
+        # SSL_CERT_FILE is read only once per process, so start a new one.
         known = {**os.environ, "SSL_CERT_FILE": str(authority.ca)}
         command: Words = [CHARTPROOF, "diff", name, archive]
         done = subprocess.run(command, capture_output=True, text=True, check=False, env=known)

@@ -1,4 +1,4 @@
-"""A verdict as text, JSON and Markdown: one content, stable, and nothing secret in any of them."""
+"""The text, JSON and Markdown reports agree, are reproducible, and show no secrets."""
 
 import json
 import re

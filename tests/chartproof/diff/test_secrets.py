@@ -20,7 +20,7 @@ spec: {containers: [{name: a, image: 'a:1', args: [%s, fish1]}]}
 
 
 def report(folder: Path, old: dict[str, str], new: dict[str, str] | None = None) -> str:
-    """Return all that a report can print. By default, the new chart has another secret."""
+    """Return everything that a report could print. By default, the new chart changes the secret."""
     new = new or {name: text.replace("fish1", "fish2") for name, text in old.items()}
     verdict = compare_charts(write_chart(folder / "old", old), write_chart(folder / "new", new))
     assert verdict.changes

@@ -14,7 +14,7 @@ Schema = dict[str, Any]
 
 
 def describe(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list[str]:
-    """Write each narrowing as path, keyword, and what shows it."""
+    """Format each narrowing as its path, its keyword, and a rejected example or both values."""
     return [
         f"{'.'.join(map(str, it.path))} {it.keyword} {it.witness or f'{it.wide} -> {it.narrow}'}"
         + ("" if it.is_certain else "?")
@@ -129,7 +129,8 @@ def test_every_newly_refused_value_has_a_narrowing(
 ) -> None:
     before, after = Draft202012Validator(wide), Draft202012Validator(narrow)
     for value in values:
-        # A key that only the narrow side describes is a new one, which nobody gave: see above.
+        # Pass the value as the old defaults. Otherwise a key that only `narrow` describes counts as
+        # new, and so as set by nobody.
         if before.is_valid(value) and not after.is_valid(value):
             old = value if isinstance(value, dict) else None
             assert [*narrowings(wide, narrow, (old, None))], json.dumps([wide, narrow, value])

@@ -1,4 +1,4 @@
-"""What both versions of a chart do alike is no change."""
+"""Behavior that both versions of a chart share isn't reported as a change."""
 
 import json
 from pathlib import Path

@@ -19,7 +19,7 @@ def key() -> Iterator[Key]:
 
 @pytest.fixture(params=HELMS)
 def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
-    """Provide each of the two Helm CLIs in turn."""
+    """Provide Helm 3 and Helm 4 in turn."""
     return Helm(HELMS[request.param], tmp_path / "helm")
 
 

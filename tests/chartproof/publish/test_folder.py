@@ -46,11 +46,11 @@ AMBIGUOUS_TEXTS = (
 
 @pytest.fixture
 def site(tmp_path: Path) -> Path:
-    """Give the folder of a repository that is not there yet."""
+    """Provide the path of a repository folder that doesn't exist yet."""
     return tmp_path / "site"
 
 
-def put(site: Path, *archives: Path) -> None:
+def publish_to(site: Path, *archives: Path) -> None:
     publish(read_archives(archives), site, url=None, apply=True)
 
 
@@ -85,7 +85,7 @@ def test_same_files_again_change_nothing_even_if_repacked(
     site: Path, tmp_path: Path, chartproof: Run
 ) -> None:
     archive = packed(tmp_path)
-    put(site, archive)
+    publish_to(site, archive)
     before = content(site)
 
     original = archive.read_bytes()
@@ -104,7 +104,7 @@ def test_other_content_under_a_published_version_is_refused_and_changes_nothing(
     site: Path, tmp_path: Path, chartproof: Run, missing: str | None
 ) -> None:
     first, other = packed(tmp_path / "first"), packed(tmp_path / "other", key="b")
-    put(site, first)
+    publish_to(site, first)
     if missing:
         (site / missing).unlink()
     before = content(site)
@@ -123,7 +123,7 @@ def test_existing_entries_and_other_files_survive(site: Path, tmp_path: Path) ->
     (site / "index.yaml").write_text(FOREIGN_INDEX)
     (site / "index.html").write_text("mine")
 
-    put(site, packed(tmp_path, version="1.0.0+2"))
+    publish_to(site, packed(tmp_path, version="1.0.0+2"))
 
     index = index_of(site)
     added = index["entries"]["shop"].pop(0)
@@ -135,7 +135,7 @@ def test_existing_entries_and_other_files_survive(site: Path, tmp_path: Path) ->
 
 def test_index_lists_the_highest_version_first(site: Path, tmp_path: Path) -> None:
     for version in ("1.10.0", "2.0.0", "1.9.0", "2.0.0-rc"):
-        put(site, packed(tmp_path, version=version))
+        publish_to(site, packed(tmp_path, version=version))
 
     assert versions(site) == ["2.0.0", "2.0.0-rc", "1.10.0", "1.9.0"]
 
@@ -157,7 +157,7 @@ def test_helm_reads_ambiguous_texts_unchanged_from_a_rewritten_index(
     site.mkdir()
     (site / "index.yaml").write_text(json.dumps({"apiVersion": "v1", "entries": {"till": entries}}))
 
-    put(site, packed(tmp_path))
+    publish_to(site, packed(tmp_path))
 
     with web_server(site) as url:
         helm("repo", "add", "charts", url)
@@ -172,7 +172,7 @@ def test_concurrent_publishers_lose_nothing_and_one_wins_a_conflict(
     others = [packed(tmp_path, version=f"1.0.{number}") for number in range(3)]
 
     with ThreadPoolExecutor() as pool:
-        runs = {archive: pool.submit(put, site, archive) for archive in rivals + others}
+        runs = {archive: pool.submit(publish_to, site, archive) for archive in rivals + others}
         (winner,) = [rival for rival in rivals if not runs[rival].exception(timeout=60)]
 
     assert versions(site) == ["2.0.0", "1.0.2", "1.0.1", "1.0.0"]
@@ -183,16 +183,16 @@ def test_concurrent_publishers_lose_nothing_and_one_wins_a_conflict(
 def test_killed_publisher_leaves_the_folder_valid_and_a_rerun_completes(
     site: Path, tmp_path: Path, key: Key
 ) -> None:
-    put(site, packed(tmp_path))
+    publish_to(site, packed(tmp_path))
     new = packed(tmp_path, version="1.1.0", signer=key)
 
     for step in count():
         copy = shutil.copytree(site, tmp_path / f"copy-{step}")
-        if not is_killed(step, copy, partial(put, copy, new)):
+        if not is_killed(step, copy, partial(publish_to, copy, new)):
             break
         assert versions(copy) == ["1.0.0"]
 
-        put(copy, new)
+        publish_to(copy, new)
         assert versions(copy) == ["1.1.0", "1.0.0"]
         assert set(content(copy)) == {*content(site), new.name, f"{new.name}.prov"}
 
@@ -205,7 +205,7 @@ def test_killed_publisher_leaves_the_folder_valid_and_a_rerun_completes(
 def test_new_signature_for_a_published_version_is_refused_and_changes_nothing(
     site: Path, tmp_path: Path, chartproof: Run, key: Key, other_key: Key, found: str
 ) -> None:
-    put(site, packed(tmp_path, signer=other_key if "another" in found else None))
+    publish_to(site, packed(tmp_path, signer=other_key if "another" in found else None))
     before = content(site)
 
     done = chartproof("publish", packed(tmp_path, signer=key), "--to", site, "--apply")
@@ -219,14 +219,14 @@ def test_new_signature_for_a_published_version_is_refused_and_changes_nothing(
 def test_signed_version_stays_on_a_rerun_with_the_same_key_or_with_none(
     site: Path, tmp_path: Path, key: Key
 ) -> None:
-    put(site, packed(tmp_path, signer=key))
+    publish_to(site, packed(tmp_path, signer=key))
     before = content(site)
-    time.sleep(1)  # A signature has its time in seconds.
+    time.sleep(1)  # A signature's timestamp is in seconds, so wait to get a different one.
     again = packed(tmp_path / "again", signer=key)
     assert Path(f"{again}.prov").read_bytes() != before["shop-1.0.0.tgz.prov"]
 
-    put(site, again)
-    put(site, packed(tmp_path / "unsigned"))
+    publish_to(site, again)
+    publish_to(site, packed(tmp_path / "unsigned"))
 
     assert content(site) == before
 
@@ -236,7 +236,7 @@ def test_signature_of_an_earlier_archive_is_refused(site: Path, tmp_path: Path, 
     packed(tmp_path, signer=key)
 
     with pytest.raises(ChartproofError, match=r"\.prov: signs other content"):
-        put(site, packed(tmp_path, key="b"))
+        publish_to(site, packed(tmp_path, key="b"))
     assert not site.exists()
 
 
@@ -256,25 +256,25 @@ def test_index_that_cannot_be_read_is_reported_and_left_alone(
     site.mkdir()
     (site / "index.yaml").write_text(text)
     with pytest.raises(InputError, match=message):
-        put(site, packed(tmp_path))
+        publish_to(site, packed(tmp_path))
     assert content(site) == {"index.yaml": text.encode()}
 
 
 def test_invalid_or_misnamed_archive_is_reported(site: Path, tmp_path: Path) -> None:
     archive = packed(tmp_path)
     with pytest.raises(InputError, match="no such archive"):
-        put(site, tmp_path / "none.tgz")
+        publish_to(site, tmp_path / "none.tgz")
     with pytest.raises(InputError, match="run: chartproof package"):
-        put(site, tmp_path)
+        publish_to(site, tmp_path)
     with pytest.raises(InputError, match="expected a folder, this is a file"):
-        put(archive, archive)
+        publish_to(archive, archive)
     with pytest.raises(InputError, match="expects it to be named shop-1"):
-        put(site, archive.rename(tmp_path / "mine.tgz"))
+        publish_to(site, archive.rename(tmp_path / "mine.tgz"))
     (tmp_path / "text-1.0.0.tgz").write_text("no archive")
     with pytest.raises(InputError, match="not a chart archive"):
-        put(site, tmp_path / "text-1.0.0.tgz")
+        publish_to(site, tmp_path / "text-1.0.0.tgz")
     with pytest.raises(InputError, match="already given"):
-        put(site, packed(tmp_path / "one"), packed(tmp_path / "two", key="b"))
+        publish_to(site, packed(tmp_path / "one"), packed(tmp_path / "two", key="b"))
     assert not site.exists()
 
 

@@ -1,4 +1,4 @@
-"""`chartproof package` makes one archive of one commit, wherever and whenever it runs."""
+"""`chartproof package` makes the same archive from a commit, wherever and whenever it runs."""
 
 import hashlib
 import os
@@ -24,7 +24,7 @@ def write(file: Path, text: str) -> None:
 
 @pytest.fixture
 def chart(tmp_path: Path) -> Path:
-    """Give a committed chart with everything that may differ between two archives of it."""
+    """Provide a committed chart with links, file modes, and ignored, empty and binary files."""
     folder = tmp_path / "repository/chart"
     write(folder / "Chart.yaml", "apiVersion: v2 # of Helm 3\nname: odd\nversion: 1.0.0\n")
     write(folder / "values.yaml", "key: 1 # kept\n")
@@ -197,7 +197,7 @@ def test_source_date_epoch_sets_the_file_times(
         package(chart, tmp_path)
 
 
-def depending(chart: Path, repository: str) -> None:
+def add_dependency(chart: Path, repository: str) -> None:
     text = (chart / "Chart.yaml").read_text()
     below = f'dependencies: [{{name: below, version: 0.1.0, repository: "{repository}"}}]\n'
     write(chart / "Chart.yaml", text + below)
@@ -205,7 +205,7 @@ def depending(chart: Path, repository: str) -> None:
 
 def test_local_dependency_is_packaged(chart: Path, tmp_path: Path) -> None:
     write(chart.parent / "below/Chart.yaml", "apiVersion: v2\nname: below\nversion: 0.1.0\n")
-    depending(chart, "file://../below")
+    add_dependency(chart, "file://../below")
     commit(chart.parent)
     packed = package(chart, tmp_path / "once")
     assert "odd/charts/below/Chart.yaml" in unpacked(packed.path)
@@ -214,7 +214,7 @@ def test_local_dependency_is_packaged(chart: Path, tmp_path: Path) -> None:
 
 
 def test_circular_dependency_is_refused(chart: Path, tmp_path: Path) -> None:
-    depending(chart, "file://../chart")
+    add_dependency(chart, "file://../chart")
     with pytest.raises(InputError, match=r"below: .*/chart is a circular dependency"):
         package(chart, tmp_path, allow_dirty=True)
 
@@ -223,7 +223,7 @@ def test_downloaded_dependency_is_packaged_even_if_git_ignores_it(
     chart: Path, tmp_path: Path
 ) -> None:
     write(tmp_path / "below/Chart.yaml", "apiVersion: v2\nname: below\nversion: 0.1.0\n")
-    depending(chart, "https://charts.example.com")
+    add_dependency(chart, "https://charts.example.com")
     write(chart.parent / ".gitignore", "charts/\n")
     commit(chart.parent)
     with pytest.raises(InputError, match=r"lacks below 0\.1\.0.*helm dependency build"):

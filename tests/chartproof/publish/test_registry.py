@@ -39,7 +39,7 @@ def storage(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def host(storage: Path) -> Iterator[str]:
-    """Give a registry without a login."""
+    """Provide a registry that needs no login."""
     with registry(storage) as host:
         yield host
 

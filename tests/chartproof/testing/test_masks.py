@@ -22,41 +22,41 @@ BODY = {
 MANIFEST = Manifest("a/templates/b.yaml", yamlio.dump(BODY), chart("notes"), prefixes=("demo",))
 
 
-def left(*paths: str, object: str = "Secret/broker") -> Mapping[str, Any]:  # noqa: A002
-    """Return the body under one mask."""
+def mask_body(*paths: str, object: str = "Secret/broker") -> Mapping[str, Any]:  # noqa: A002
+    """Return the example manifest's body after applying one mask."""
     return masked(MANIFEST, [Mask(object, paths)])
 
 
 def test_mask_replaces_only_the_value_at_its_path() -> None:
-    assert left("/data/password") == {**BODY, "data": {"password": MASKED, "user": "y"}}
+    assert mask_body("/data/password") == {**BODY, "data": {"password": MASKED, "user": "y"}}
     assert MANIFEST.body == BODY
 
 
 def test_star_matches_any_key_or_index() -> None:
-    assert left("/data/*")["data"] == {"password": MASKED, "user": MASKED}
-    assert left("/list/*/one")["list"] == [{"one": MASKED, "two": 2}, {"one": MASKED}]
-    assert left("/list/1")["list"] == [{"one": 1, "two": 2}, MASKED]
+    assert mask_body("/data/*")["data"] == {"password": MASKED, "user": MASKED}
+    assert mask_body("/list/*/one")["list"] == [{"one": MASKED, "two": 2}, {"one": MASKED}]
+    assert mask_body("/list/1")["list"] == [{"one": 1, "two": 2}, MASKED]
 
 
 def test_slashes_and_tildes_in_keys_are_escaped() -> None:
-    annotations = left("/metadata/annotations/a~1b", "/metadata/annotations/c~0d")["metadata"]
+    annotations = mask_body("/metadata/annotations/a~1b", "/metadata/annotations/c~0d")["metadata"]
     assert annotations["annotations"] == {"a/b": MASKED, "c~d": MASKED}
     assert parse_pointer(format_pointer(("a/b", 0, "c~d"))) == ("a/b", "0", "c~d")
 
 
 @pytest.mark.parametrize("pattern", ["Secret/demo-broker", "Secret/broker", "*/bro*", "Secret/*"])
 def test_mask_matches_full_or_short_object_name(pattern: str) -> None:
-    assert left("/data/user", object=pattern)["data"]["user"] == MASKED
+    assert mask_body("/data/user", object=pattern)["data"]["user"] == MASKED
 
 
 @pytest.mark.parametrize("pattern", ["ConfigMap/*", "secret/broker", "Secret/demo", "broker"])
 def test_mask_leaves_other_objects_unchanged(pattern: str) -> None:
-    assert left("/data/user", object=pattern) == BODY
+    assert mask_body("/data/user", object=pattern) == BODY
 
 
 @pytest.mark.parametrize("path", ["/data/nothing", "/list/7", "/data/password/deeper", "/kind/a"])
 def test_mask_with_missing_path_changes_nothing(path: str) -> None:
-    assert left(path) == BODY
+    assert mask_body(path) == BODY
 
 
 @pytest.mark.parametrize("path", ["", "/", "data/password", "/data/~2", "/a" * 50 + "~"])

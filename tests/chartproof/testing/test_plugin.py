@@ -86,7 +86,7 @@ def pytest_terminal_summary(terminalreporter):
     result.stdout.fnmatch_lines(["chart/ci/ha-values.yaml::snapshot", "helm loaded: False"])
 
 
-# What fails, and what mends it
+# Failures and updates
 
 
 def test_case_without_snapshots_fails_until_an_update_writes_them(
@@ -193,9 +193,11 @@ def test_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
         consecutive=True,
     )
     unused = "unused snapshot: tests/chart/snapshots/ha/web-service.yaml"
-    mended = pytester.runpytest("-n2", "--snapshot-update")
-    mended.assert_outcomes(passed=3)
-    mended.stdout.fnmatch_lines([f"deleted {unused}", "chartproof: 2 cases, 4 snapshots unchanged"])
+    updated = pytester.runpytest("-n2", "--snapshot-update")
+    updated.assert_outcomes(passed=3)
+    updated.stdout.fnmatch_lines(
+        [f"deleted {unused}", "chartproof: 2 cases, 4 snapshots unchanged"]
+    )
     assert sorted(path.name for path in (SNAPSHOTS / "ha").iterdir()) == [
         "README.md",
         "same-as-default.txt",

@@ -22,7 +22,7 @@ stringData:
 
 @pytest.fixture(autouse=True)
 def project(pytester: pytest.Pytester) -> Path:
-    """Make a project whose chart has one case in ci/, `given`, and a random password otherwise."""
+    """Make a project whose chart generates a random password, except in its ci/ case `given`."""
     pytester.makeini(
         """
         [pytest]

@@ -21,7 +21,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def snapshots(folder: Path, *manifests: str) -> Texts:
-    """Render a chart with one template a manifest."""
+    """Write each manifest to its own template, and return the chart's snapshots."""
     for number, manifest in enumerate(manifests):
         (folder / "templates" / f"{number}.yaml").write_text(manifest)
     return render_snapshots(Chart.load(folder))
@@ -125,7 +125,7 @@ def test_refactored_template_changes_no_snapshot(folder: Path) -> None:
         folder,
         dedent(
             """
-            # Sorted, quoted and commented in another way.
+            # The same object, with different key order, quoting and comments.
             kind: ConfigMap
             apiVersion: v1
             data:
@@ -152,7 +152,7 @@ GIVEN = {"user": "anna", "password": "known"}
 
 @pytest.fixture
 def shop(tmp_path: Path) -> Chart:
-    """Give a chart whose password is random where the values have none."""
+    """Provide a chart that generates a random password unless the values set one."""
     return write_chart(tmp_path, {"templates/secret.yaml": SECRET})
 
 

@@ -290,7 +290,8 @@ def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unappro
             elif action == "update one" and case in cases:
                 snapshots.run(chart, [case], update=True)
                 assert not snapshots.run(chart, [case])[0].failure
-                approved = None  # the others may share what it wrote
+                # Unknown: the update may have changed snapshots that other cases share.
+                approved = None
             elif action == "update":
                 snapshots.run(chart, update=True)
                 assert not any(result.written for result in snapshots.run(chart, update=True))

@@ -1,4 +1,4 @@
-# Pods that are replaced for a ConfigMap, as a checksum says; and pods that are not, although they read it.
+# A changed ConfigMap replaces the pods that have its checksum, but not others that read it.
 version: 1.1.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# A checksum that changes with the labels of a ConfigMap replaces pods for nothing.
+# A checksum that covers a ConfigMap's labels replaces pods although no data changes.
 old:
   values.yaml: |
     tag: 1.27.0

@@ -1,4 +1,4 @@
-# Helm leaves crds/ alone, and a version or a field that is gone breaks objects.
+# Helm doesn't upgrade crds/. Removing a CRD's version or field breaks existing objects.
 version: 2.0.0
 old:
   crds/shop.yaml: |

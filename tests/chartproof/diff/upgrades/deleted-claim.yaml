@@ -1,4 +1,4 @@
-# Where Helm deletes a claim, its data goes; what is to be kept stays.
+# A deleted PersistentVolumeClaim loses its data, unless its resource policy is keep.
 version: 2.0.0
 old:
   values.yaml: |

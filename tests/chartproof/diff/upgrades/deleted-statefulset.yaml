@@ -1,4 +1,4 @@
-# A StatefulSet that takes its data with it.
+# Deleting this StatefulSet also deletes its data.
 version: 2.0.0
 old:
   templates/all.yaml: |

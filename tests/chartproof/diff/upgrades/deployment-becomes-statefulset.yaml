@@ -1,4 +1,4 @@
-# Another kind is another object, and the pods of the old one end.
+# Changing a workload's kind deletes the old object and stops its pods.
 version: 2.0.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# Hooks that move, change, go, and an object that becomes one; a test is no more than a patch.
+# Hooks change, change events or are removed, and an object becomes a hook. Tests are only a patch.
 version: 1.1.0
 old:
   templates/all.yaml: |

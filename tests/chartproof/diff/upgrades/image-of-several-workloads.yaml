@@ -1,4 +1,4 @@
-# One image bump is one entry, and names no object that only a generated value makes.
+# An image shared by several workloads is reported once, without objects from generated cases.
 old:
   Chart.yaml: |
     apiVersion: v2

@@ -1,4 +1,4 @@
-# Neither the parameters of a class nor a Secret's type ever change; what the API server fills in is the same.
+# A StorageClass's parameters and a Secret's type are immutable. Stating a default is no change.
 version: 2.0.0
 old:
   templates/all.yaml: |

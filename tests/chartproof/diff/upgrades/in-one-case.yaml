@@ -1,4 +1,4 @@
-# A change in only some cases names them. Cases that the old chart rejects are skipped.
+# A change that affects only some cases names them. Cases that the old chart rejects are skipped.
 version: 2.0.0
 old:
   values.yaml: |

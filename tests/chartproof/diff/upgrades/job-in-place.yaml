@@ -1,4 +1,4 @@
-# How often a Job tries, and how long it is kept, changes in place, whether it deletes itself or not.
+# A Job's retry limit and time to live can change in place, whether or not it deletes itself.
 old:
   templates/all.yaml: |
     apiVersion: batch/v1

@@ -1,4 +1,4 @@
-# The same object by another version of its API.
+# An object moves to another version of its API, and stays the same object.
 version: 1.1.0
 old:
   templates/all.yaml: |

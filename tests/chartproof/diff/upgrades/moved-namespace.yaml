@@ -1,4 +1,4 @@
-# The same object in another namespace is another object.
+# An object that moves to another namespace is deleted and created again.
 version: 2.0.0
 old:
   templates/all.yaml: |

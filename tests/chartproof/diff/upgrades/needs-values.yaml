@@ -1,4 +1,4 @@
-# A chart that refuses its defaults is compared with samples of the values that it needs.
+# A chart that rejects its own defaults is compared with sample values for the required ones.
 version: 1.1.0
 old:
   values.yaml: |

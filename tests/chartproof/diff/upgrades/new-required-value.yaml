@@ -1,4 +1,4 @@
-# A release without the new value fails before anything is touched.
+# A release that lacks a newly required value fails to upgrade.
 version: 2.0.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# A range that moves loses on one side and wins on the other.
+# A shifted kubeVersion range drops some Kubernetes versions and adds others.
 old:
   Chart.yaml: |
     apiVersion: v2

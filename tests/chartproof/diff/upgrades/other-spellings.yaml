@@ -1,4 +1,4 @@
-# The same value in another spelling is no change, not even where none is allowed.
+# Writing the same value differently is no change, even in an immutable field.
 old:
   templates/all.yaml: |
     apiVersion: apps/v1

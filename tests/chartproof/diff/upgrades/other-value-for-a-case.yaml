@@ -1,4 +1,4 @@
-# A case that the new chart has with other values is tried with both.
+# A case whose values differ between the charts is compared with both sets of values.
 version: 2.0.0
 old:
   values.yaml: |

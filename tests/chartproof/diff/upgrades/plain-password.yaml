@@ -1,4 +1,4 @@
-# A password in a variable and one in a file are hidden as well.
+# Passwords in environment variables and in configuration files are hidden too.
 version: 1.1.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# What every upgrade generates again is information; what lookup keeps is no change.
+# A password that every upgrade regenerates is routine. One that `lookup` keeps is no change.
 old:
   templates/all.yaml: |
     apiVersion: v1

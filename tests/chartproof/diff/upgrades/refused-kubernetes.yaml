@@ -1,4 +1,4 @@
-# Helm itself refuses the new chart on the Kubernetes that is asked for.
+# Helm refuses the new chart, because its kubeVersion excludes the Kubernetes version in use.
 old:
   templates/all.yaml: config-map
 new:

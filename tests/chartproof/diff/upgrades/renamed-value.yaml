@@ -1,4 +1,4 @@
-# A value under another name; the schema refuses the old one.
+# A value is renamed, and the schema rejects its old name.
 version: 2.0.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# Containers start, and variables are read, in their order: with another one the pods are replaced.
+# The order of containers and environment variables matters, so reordering them replaces the pods.
 old:
   templates/all.yaml: |
     apiVersion: apps/v1

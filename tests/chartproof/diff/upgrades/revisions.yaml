@@ -1,4 +1,4 @@
-# An upgrade is another revision of a release: a Job with its number is a new one, a pod with it restarts.
+# An upgrade raises the revision number. A Job named after it reruns, and pods that use it restart.
 old:
   templates/all.yaml: |
     apiVersion: batch/v1

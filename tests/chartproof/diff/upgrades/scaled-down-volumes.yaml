@@ -1,4 +1,4 @@
-# Fewer pods, and a StatefulSet that deletes what the others leave.
+# Scaling down a StatefulSet with `whenScaled: Delete` deletes the removed pods' volumes.
 version: 2.0.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# A subchart is updated, another comes, a third one goes; the schema of the first is narrower.
+# One subchart is updated to a stricter schema, one is added, and one is removed.
 old:
   Chart.yaml: |
     apiVersion: v2

@@ -1,4 +1,4 @@
-# A value that is no longer in values.yaml and still read; and one that nothing ever read.
+# Two values leave values.yaml: one that templates still read, and one that they never read.
 version: 1.1.0
 old:
   values.yaml: |

@@ -1,4 +1,4 @@
-# A value that no case reads may be read all the same: the templates name it.
+# A removed value that only matters behind a flag counts as read if a template names it.
 version: 2.0.0
 old:
   values.yaml: |

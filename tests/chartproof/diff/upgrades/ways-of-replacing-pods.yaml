@@ -1,4 +1,4 @@
-# Who replaces which pods, by kind and strategy.
+# How pods are replaced depends on the workload's kind and update strategy.
 old:
   values.yaml: |
     tag: 1.27.0

@@ -24,7 +24,7 @@ c: 1
 
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Return how a chart is measured whose case takes two of four branches."""
+    """Provide a function that runs `chartproof coverage` next to `shop`, a chart with one case."""
     files = {
         "templates/a.yaml": TEMPLATE,
         "templates/b.yaml": "{{ with .Values.b }}b: 2{{ end }}\n",

@@ -1,4 +1,4 @@
-"""A branch counts as taken when a render of Helm takes it, and only then."""
+"""A branch counts as covered exactly when Helm takes it while rendering."""
 
 from collections.abc import Mapping
 from pathlib import Path
@@ -17,7 +17,7 @@ from tests.support.inline import write_chart
 
 
 def covered(files: Mapping[str, str], *values: dict[str, Any], failure: str = "") -> Coverage:
-    """Measure a chart with these files by cases with these values; the last may have to fail."""
+    """Measure a chart with one case per `values`. With `failure`, the last case expects it."""
     cases = [Case(f"case-{number}", inline=each) for number, each in enumerate(values)]
     if failure:
         cases[-1] = Case("failing", inline=values[-1], expected_failure=failure)
@@ -69,7 +69,7 @@ def test_helper_that_nothing_includes_is_reported() -> None:
 
 
 def test_instrumentation_does_not_change_a_helpers_output() -> None:
-    # White space that the test itself added would make the helper's answer another one.
+    # If the instrumentation added whitespace, the helper's output would no longer equal "true".
     files = {
         "templates/_it.tpl": (
             '{{- define "is" -}}\n{{- if .Values.a -}}\n  true\n{{- end -}}\n{{- end -}}\n'
@@ -176,24 +176,24 @@ TREES = st.recursive(
 )
 
 
-def written(tree: Any) -> str:
-    """Write a tree of conditions as a template: (value, body, else or None)."""
+def as_template(tree: Any) -> str:
+    """Turn a tree of conditions into a template. A node is (value number, body, else or None)."""
     if not tree:
         return " x "
     number, body, otherwise = tree
     trim = "-" if number % 2 else ""
-    tail = "" if otherwise is None else f"{{{{{trim} else }}}}{written(otherwise)}"
-    return f"{{{{{trim} if .Values.v{number} {trim}}}}}{written(body)}{tail}{{{{{trim} end }}}}"
+    tail = "" if otherwise is None else f"{{{{{trim} else }}}}{as_template(otherwise)}"
+    return f"{{{{{trim} if .Values.v{number} {trim}}}}}{as_template(body)}{tail}{{{{{trim} end }}}}"
 
 
-def walked(tree: Any, values: Mapping[str, bool], path: str = "") -> set[str]:
-    """Tell which branches are taken, by the way that leads to them."""
+def taken_branches(tree: Any, values: Mapping[str, bool], path: str = "") -> set[str]:
+    """Return the branches that `values` take, each named by the outcomes that lead to it."""
     if not tree:
         return set()
     number, body, otherwise = tree
     taken = values[f"v{number}"]
     way = f"{path}/{taken}"
-    return {way} | walked(body if taken else otherwise or (), values, way)
+    return {way} | taken_branches(body if taken else otherwise or (), values, way)
 
 
 @settings(max_examples=40, deadline=None)
@@ -202,8 +202,8 @@ def test_coverage_of_nested_conditions_matches_a_model(
     tree: Any, cases: list[tuple[bool, ...]]
 ) -> None:
     values = [{f"v{at}": flag for at, flag in enumerate(case)} for case in cases]
-    expected = set[str]().union(*(walked(tree, each) for each in values))
-    coverage = covered({"templates/a.yaml": f"a: 1 # {written(tree)}\n"}, *values)
+    expected = set[str]().union(*(taken_branches(tree, each) for each in values))
+    coverage = covered({"templates/a.yaml": f"a: 1 # {as_template(tree)}\n"}, *values)
     assert len(coverage.taken) == len(expected)
 
 

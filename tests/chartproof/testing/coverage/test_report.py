@@ -27,11 +27,11 @@ c: 1
 """
 
 
-def written(folder: Path, how: str, **templates: str) -> str:
-    """Write the coverage of a chart by its defaults, the chart's folder as `shop`."""
+def coverage_report(folder: Path, output: str, **templates: str) -> str:
+    """Return a chart's coverage report for the case `a=1`, with its folder shown as `shop`."""
     files = {f"templates/{name}.yaml": text for name, text in templates.items()}
     coverage = measure(write_chart(folder, files), [Case("it", sets=("a=1",))])[folder]
-    return FORMATS[how](coverage).replace(str(folder), "shop")
+    return FORMATS[output](coverage).replace(str(folder), "shop")
 
 
 @pytest.mark.parametrize(
@@ -53,12 +53,12 @@ def written(folder: Path, how: str, **templates: str) -> str:
 def test_text_report_lists_missed_branches_then_totals(
     template: str, expected: str, tmp_path: Path
 ) -> None:
-    assert written(tmp_path, "text", a=template) == expected
+    assert coverage_report(tmp_path, "text", a=template) == expected
 
 
 def test_text_report_only_counts_the_branches_inside_a_missed_one(tmp_path: Path) -> None:
     unreached = NESTED.replace(".Values.a", ".Values.off")
-    missed, _ = written(tmp_path, "text", a=NESTED, b=unreached).split("\n\n")
+    missed, _ = coverage_report(tmp_path, "text", a=NESTED, b=unreached).split("\n\n")
     assert missed.splitlines() == [
         "shop/templates/a.yaml:4: never true: if .Values.b",
         "shop/templates/a.yaml:1: never false: if .Values.a",
@@ -68,13 +68,15 @@ def test_text_report_only_counts_the_branches_inside_a_missed_one(tmp_path: Path
 
 def test_percentage_is_rounded_down(tmp_path: Path) -> None:
     template = 2 * "{{ range list 1 }}{{ end }}" + "{{ with .Values.b }}{{ else }}{{ end }}"
-    assert written(tmp_path, "text", a=template).endswith("\n75.0 % of 4 branches\n")
+    assert coverage_report(tmp_path, "text", a=template).endswith("\n75.0 % of 4 branches\n")
     template = "{{ range list 1 }}{{ end }}" + "{{ with .Values.b }}{{ else }}{{ end }}"
-    assert written(tmp_path, "text", a=template).endswith("\n66.6 % of 3 branches\n")
+    assert coverage_report(tmp_path, "text", a=template).endswith("\n66.6 % of 3 branches\n")
 
 
 def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
-    output = json.loads(written(tmp_path, "json", a="{{ with .Values.a }}{{ end }}", b="b: 1"))
+    output = json.loads(
+        coverage_report(tmp_path, "json", a="{{ with .Values.a }}{{ end }}", b="b: 1")
+    )
     assert output == {
         "chart": "shop",
         "branches": 2,
@@ -97,7 +99,7 @@ def test_json_report_lists_each_branch_and_its_case(tmp_path: Path) -> None:
 
 
 def test_lcov_line_is_hit_if_its_innermost_branch_is_taken(tmp_path: Path) -> None:
-    assert written(tmp_path, "lcov", a=NESTED).splitlines() == [
+    assert coverage_report(tmp_path, "lcov", a=NESTED).splitlines() == [
         "SF:shop/templates/a.yaml",
         *("BRDA:1,0,0,1", "BRDA:4,0,0,0", "BRDA:4,0,1,1", "BRDA:1,0,1,0"),
         *("BRF:4", "BRH:2"),
@@ -108,7 +110,7 @@ def test_lcov_line_is_hit_if_its_innermost_branch_is_taken(tmp_path: Path) -> No
 
 
 def test_lcov_has_a_record_for_each_template_with_branches(tmp_path: Path) -> None:
-    output = written(tmp_path, "lcov", a="{{ if .Values.a }}{{ end }}", b="b: 1", c=NESTED)
+    output = coverage_report(tmp_path, "lcov", a="{{ if .Values.a }}{{ end }}", b="b: 1", c=NESTED)
     assert [line for line in output.splitlines() if line.startswith("SF:")] == [
         *("SF:shop/templates/a.yaml", "SF:shop/templates/c.yaml")
     ]
