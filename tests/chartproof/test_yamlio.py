@@ -1,4 +1,4 @@
-"""YAML is read as Kubernetes reads it, and written so that it is read back."""
+"""YAML is parsed as Kubernetes parses it, and dumped values survive a round trip."""
 
 import pytest
 
@@ -36,10 +36,10 @@ def test_redefined_anchor_is_accepted() -> None:
 
 def test_excessive_aliasing_is_detected() -> None:
     levels = [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]" for n in range(1, 8)]
-    assert yamlio.is_inflated(yamlio.load("\n".join(["a0: &a0 [x]", *levels])))
-    assert yamlio.is_inflated(yamlio.load("a: &a\n  b: [*a]"))
-    assert not yamlio.is_inflated(yamlio.load("a: &a {b: [1, 2]}\nc: [*a, *a]"))
-    assert not yamlio.is_inflated({"a": list(range(5000))})
+    assert yamlio.has_excessive_aliasing(yamlio.load("\n".join(["a0: &a0 [x]", *levels])))
+    assert yamlio.has_excessive_aliasing(yamlio.load("a: &a\n  b: [*a]"))
+    assert not yamlio.has_excessive_aliasing(yamlio.load("a: &a {b: [1, 2]}\nc: [*a, *a]"))
+    assert not yamlio.has_excessive_aliasing({"a": list(range(5000))})
 
 
 @pytest.mark.parametrize(("path", "line"), [("ab", 1), ("ac", 4), ("d", 5), ("x", 1)])

@@ -52,7 +52,7 @@ _MODULES = {
     "render": "chart.rendering.render",
 }
 
-if not TYPE_CHECKING:  # or mypy would accept any name
+if not TYPE_CHECKING:  # Hidden from mypy, which would otherwise accept any attribute.
 
     def __getattr__(name: str) -> Any:
         if name not in _MODULES:

@@ -1,4 +1,4 @@
-"""`chartproof`, and `python -m chartproof`."""
+"""The entry point of `chartproof` and of `python -m chartproof`."""
 
 import sys
 import traceback
@@ -9,7 +9,11 @@ from chartproof.terminal import echo
 
 
 def main() -> None:
-    """Run the command line. Restart first if needed, before the slow imports."""
+    """Run the command line.
+
+    Some commands re-execute the process to tune Go's garbage collector. Do that before the slow
+    imports, so that they happen only once.
+    """
     if sys.platform == "win32":
         sys.exit(f"this is Windows: {SUPPORTED_SYSTEMS}; use WSL")
 
@@ -20,7 +24,8 @@ def main() -> None:
     try:
         main()
     except Exception:
-        echo(traceback.format_exc(), nl=False, err=True)  # A crash can quote the chart.
+        # A traceback can quote the untrusted chart, so print it with `echo`, which escapes it.
+        echo(traceback.format_exc(), nl=False, err=True)
         sys.exit(1)
 
 

@@ -17,12 +17,12 @@ _CIPHERTEXT = re.compile(
     re.VERBOSE,
 )
 _DECRYPTED_COPY = re.compile(r"\.dec(rypted)?\.")
-"""As helm-secrets and editors' SOPS plugins name it."""
+"""Matches the names that helm-secrets and editors' SOPS plugins give to decrypted copies."""
 _ENCRYPTING_FILTER = re.compile(rb"crypt|sops|secret|strongbox|vault|\bage")
 
 
 def find_encrypted(files: Sequence[Path]) -> list[Path]:
-    """Return the files that are encrypted, or are the plain text of one that is."""
+    """Return the files that are encrypted, or are decrypted copies of encrypted files."""
     filtered = _decrypted_by_git(files)
     return [
         file
@@ -34,7 +34,7 @@ def find_encrypted(files: Sequence[Path]) -> list[Path]:
 
 
 def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
-    """Return the real files that a filter such as git-crypt keeps readable in the work tree."""
+    """Return the resolved paths of the files that a git filter, such as git-crypt, decrypts."""
     by_clone: dict[Path, list[str]] = {}
     for file in map(Path.resolve, files):
         if clone := find_clone(file):

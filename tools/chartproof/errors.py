@@ -11,7 +11,7 @@ from typing import NamedTuple
 from chartproof.terminal import sanitize
 
 SECRET_NAME = r"(?:pass(?:word|wd|phrase)|secret|token|(?:api|private|access|secret)[_-]?key)"  # noqa: S105
-"""A pattern, without regard to case, for the names of values that no message may show."""
+"""Matches the names of values that no message may show. Use it with re.IGNORECASE."""
 SUPPORTED_SYSTEMS = "chartproof runs on Linux with glibc, such as Debian, and on macOS"
 
 _LOGIN = re.compile(r"(?<=://)[^/\s]+(?=@)")
@@ -19,7 +19,7 @@ _MAX_TYPO_LENGTH_DIFFERENCE = 2
 
 
 class ProblemKind(Enum):
-    """The problems that code tells apart, so that it never has to read a message."""
+    """The kind of a problem, for code to check instead of parsing the message."""
 
     OTHER = auto()
     INVALID_YAML = auto()
@@ -29,7 +29,7 @@ class ProblemKind(Enum):
 
 
 class Place(NamedTuple):
-    """A file, and the lines in it that may be meant. Several lines are a tie."""
+    """A location in a file. `lines` has several entries if they are all equally likely."""
 
     file: Path
     lines: tuple[int, ...] = ()
@@ -37,7 +37,7 @@ class Place(NamedTuple):
 
     @property
     def line(self) -> int | None:
-        """The line, or None if it is unknown or a tie."""
+        """The line, or None if there isn't exactly one candidate."""
         return self.lines[0] if len(self.lines) == 1 else None
 
     def __str__(self) -> str:
@@ -93,7 +93,7 @@ class InputError(ChartproofError):
 
 @contextmanager
 def user_errors() -> Iterator[None]:
-    """Turn the exceptions that any input can cause into errors with a message for the user."""
+    """Convert RecursionError and OSError, which bad input can cause anywhere, to user errors."""
     try:
         yield
     except RecursionError as error:

@@ -18,9 +18,10 @@ _REPOSITORY_SCOPES = {"local", "worktree"}
 
 
 def find_clone(folder: Path) -> Path | None:
-    """Return the root of the clone around a folder, or None.
+    """Return the root of the git clone that contains a folder, or None.
 
-    Git isn't asked: it may be missing, and a clone's `core.worktree` can name any folder.
+    Look for `.git` instead of running git. Git may not be installed, and an untrusted clone can
+    point `core.worktree` at any folder.
     """
     real = Path(os.path.realpath(folder))
     for parent in (real, *real.parents):
@@ -30,9 +31,10 @@ def find_clone(folder: Path) -> Path | None:
 
 
 def find_superproject(folder: Path) -> Path | None:
-    """Return the clone whose revisions the user means for a folder, or None.
+    """Return the clone in which to look up the user's revisions for a folder, or None.
 
-    For a submodule, that is the clone around it, unless the current folder is in the submodule.
+    For a folder in a submodule, that is the outer clone, unless the current directory is in the
+    submodule too.
     """
     clone = find_clone(folder)
     while clone and not Path.cwd().is_relative_to(clone):
@@ -49,7 +51,7 @@ def path_in(clone: Path, path: Path) -> str:
     Links in the clone stay unresolved, because another revision may have something else there.
     """
     absolute = Path(os.path.normpath(path.absolute()))
-    if absolute.resolve() == path.resolve():  # Not so with `..` after a link.
+    if absolute.resolve() == path.resolve():  # False if the path has `..` after a link.
         for parent in reversed(absolute.parents):
             if parent.resolve() == clone:
                 return absolute.relative_to(parent).as_posix()
@@ -79,7 +81,8 @@ class Git:
             **dict.fromkeys(self._repository_filters, ""),
         }
         if find_clone(self.folder):
-            # Git would prefer a bare repository that is committed on the way to the clone's root.
+            # A chart could contain a bare repository. Without this setting, git would use that one
+            # instead of the clone, and the chart could redefine any revision.
             settings["safe.bareRepository"] = "explicit"
 
         return self._run(args, {**_config_variables(settings), **(env or {})})

@@ -1,6 +1,6 @@
-"""Running work in child processes, so that a chart that crashes Helm stops no other.
+"""Runs work in child processes, so that a chart that crashes Helm doesn't stop the other charts.
 
-Starting a process costs more than testing a chart, so each one works until it crashes.
+Starting a process costs more than testing a chart, so each process is reused until it crashes.
 """
 
 import os
@@ -26,13 +26,13 @@ class Child:
     """A process that calls picklable functions. `env` extends its environment."""
 
     def __init__(self, env: Mapping[str, str] | None = None) -> None:
-        self._connection, theirs = Pipe()
-        with theirs:
+        self._connection, child_end = Pipe()
+        with child_end:
             self._process = subprocess.Popen(
-                # -P keeps the current folder, which may be a stranger's, out of the import path.
-                [sys.executable, "-P", "-m", __name__, str(theirs.fileno())],
+                # -P keeps the current folder, which may be untrusted, out of the import path.
+                [sys.executable, "-P", "-m", __name__, str(child_end.fileno())],
                 env={**os.environ, **(env or {})},
-                pass_fds=[theirs.fileno()],
+                pass_fds=[child_end.fileno()],
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
             )
@@ -99,7 +99,9 @@ def _call_in_child(
 
 def _main() -> None:
     parent = Connection(int(sys.argv[1]))
-    os.set_inheritable(parent.fileno(), False)  # or a helper of Helm's could hide our crash
+    # If a program that Helm starts inherited this pipe, it would keep the pipe open, and the parent
+    # wouldn't notice that this process has crashed.
+    os.set_inheritable(parent.fileno(), False)
     while True:
         parent.send(_attempt(parent.recv()))
 

@@ -28,7 +28,7 @@ def dig(body: Any, *path: str | int) -> Any:
 
 
 def indexed(path: FieldPath, body: Any) -> FieldPath:
-    """Replace item names with indices. Truncate the path at the first missing item."""
+    """Replace the item names in `path` with their indices in `body`. Stop at a missing item."""
     result: FieldPath = ()
     for step in path:
         if isinstance(step, Item):

@@ -1,4 +1,7 @@
-"""Finds the logins of `helm registry login`. Helm itself falls back on Docker's."""
+"""Locates the credentials that `helm registry login` stores.
+
+If they have no entry for a registry, Helm itself falls back on Docker's credentials.
+"""
 
 import os
 import sys

@@ -28,12 +28,12 @@ class Line:
 def difference(old: str, new: str) -> Iterator[Line]:
     """Diff two plain texts."""
     lines = [*unified_diff(old.splitlines(), new.splitlines(), n=CONTEXT_LINES)]
-    hunks = lines[2:]  # after the names of the files
+    hunks = lines[2:]  # skip the `---` and `+++` headers
     return (Line(line[0], line[1:]) for line in hunks if not line.startswith("@@"))
 
 
 def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
-    """Yield each run of changed lines with its path, between its unchanged neighbors."""
+    """Yield each run of changed lines, with its field path and the context lines around it."""
     old_lines, new_lines = old.splitlines(), new.splitlines()
     old_paths, new_paths = paths_of_lines(old), paths_of_lines(new)
     matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)

@@ -1,4 +1,4 @@
-"""The one place that decides which files a chart may make us read. See SECURITY.md."""
+"""Decides which files chartproof may read on behalf of an untrusted chart. See SECURITY.md."""
 
 from __future__ import annotations
 
@@ -20,10 +20,11 @@ def is_chart(folder: Path) -> bool:
 
 
 class Workspace:
-    """The files around a folder that belong to its project.
+    """The files of the project that contains a folder.
 
-    A file belongs if it is under `root`, isn't in `.git`, and git doesn't ignore it. Links count as
-    their targets. Methods take paths as the user would type them, and use them in messages.
+    A file belongs to the project if it is under `root`, isn't in `.git`, and git doesn't ignore it.
+    A link is judged by its target. Methods take paths as the user would type them, and repeat them
+    in error messages.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -37,7 +38,8 @@ class Workspace:
     def repository_root(self, start: Path) -> Path:
         """Return the folder that holds the snapshots and the baseline.
 
-        Without a shared chartproof.yaml or a clone, that is `start`, if our folder is in it.
+        That is the folder of the shared chartproof.yaml, or else the clone. Without either, it is
+        `start` if that contains `self.folder`, and otherwise the parent of `self.folder`.
         """
         if root := self.settings_folder or self.clone:
             return root
@@ -46,19 +48,24 @@ class Workspace:
         return start if self.folder.is_relative_to(start) else self.folder.parent
 
     def find(self, file: Path) -> Path | None:
-        """Return an optional file with a name of our choice, or None. Raises InputError."""
+        """Return `file` if it exists, or None. Raises InputError if it may not be read.
+
+        Use this only for names that chartproof chooses, such as chartproof.yaml. For a path that
+        the chart supplies, use `resolve`.
+        """
         if not os.path.lexists(file):
             return None
 
         real = self._real_path(file)
-        # A plain file of that name is no secret, so spare the call to git.
+        # A regular file with such a name in the chart's folder is safe to read even if git ignores
+        # it, so skip `resolve`, which runs git.
         is_plain = real.name == file.name and not file.is_symlink()
         if not (is_plain and real.is_relative_to(self.folder)):
             self.resolve(file)
         return file if real.is_file() else None
 
     def resolve(self, path: Path) -> Path:
-        """Return the file or folder that a path leads to. Raises InputError unless it belongs."""
+        """Follow a path's links. Raises InputError unless the target belongs to the project."""
         real = self._real_path(path)
 
         if not real.is_relative_to(self.root):
@@ -77,9 +84,10 @@ class Workspace:
         return real
 
     def find_chart(self, path: Path) -> Path | None:
-        """Return the real folder of another chart, or None if there is none that may be read.
+        """Return the resolved folder of another chart, or None if it is missing or may not be read.
 
-        Without a clone, any chart may. If git ignores our own folder, so may other ignored ones.
+        Outside a clone, any chart may be read. In a clone, the chart must be in the clone too. Git
+        must not ignore it, unless git also ignores `self.folder`.
         """
         is_bounded = self.clone is not None and not self._git_ignores(self.folder)
         try:
@@ -97,7 +105,11 @@ class Workspace:
                 yield entry
 
     def is_ignored(self, real: Path) -> bool:
-        """Return whether git ignores a path. Ignoring our whole folder hides nothing."""
+        """Return whether git ignores a resolved path.
+
+        If git ignores `self.folder` as a whole, as it may a build folder, the files in it don't
+        count as ignored.
+        """
         if self._git_ignores(self.folder):
             return not real.is_relative_to(self.folder) and self._git_ignores(real)
         return self._git_ignores(real)
@@ -120,7 +132,8 @@ class Workspace:
         return False
 
     def _real_path(self, path: Path) -> Path:
-        # Without `strict`, a step that can't be examined is taken for a plain folder.
+        # Without `strict`, realpath treats a component that it can't examine as a plain folder,
+        # even if it is a link out of the project.
         try:
             return Path(os.path.realpath(path, strict=True))
         except ValueError as error:
@@ -144,7 +157,7 @@ def _is_in_git_folder(relative: Path) -> bool:
 
 
 def _list_ignored(clone: Path) -> set[Path]:
-    """Return a clone's ignored files and folders, or none if git can't be asked."""
+    """Return a clone's ignored files and folders, or an empty set if git is missing or fails."""
     options = ("-z", "--others", "--ignored", "--exclude-standard", "--directory")
     with suppress(ChartproofError):
         listed = Git(clone).read("ls-files", *options, env={"GIT_DIR": str(clone / ".git")})

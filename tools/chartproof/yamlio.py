@@ -27,7 +27,10 @@ _CYCLE_SIZE = 10**9
 _UNLIMITED = -1
 """The line width with which libyaml wraps nothing."""
 _SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNORECASE)
-"""An unquoted password that starts with `*` or `@` is a common syntax error."""
+"""Matches a password, to hide it when an error quotes its line.
+
+Such errors are common, because an unquoted password may start with `*` or `@`.
+"""
 TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
 
@@ -109,7 +112,7 @@ def load_all(text: str) -> list[Any]:
     return _with_loader(lambda loader: list(yaml.load_all(text, Loader=loader)))
 
 
-def is_inflated(body: Any) -> bool:
+def has_excessive_aliasing(body: Any) -> bool:
     """Check for excessive aliasing (a YAML bomb), using the limits of Helm's parser.
 
     Aliases may produce 99% of up to 400,000 nodes, falling to 10% of 4 million. See decode.go in
@@ -126,30 +129,13 @@ def is_inflated(body: Any) -> bool:
         if id(node) not in sizes:
             children = node.values() if isinstance(node, dict) else node
             written_nodes += 1 + sum(not isinstance(child, dict | list) for child in children)
-            sizes[id(node)] = _CYCLE_SIZE  # until its own size is known
+            sizes[id(node)] = _CYCLE_SIZE  # If a cycle leads back to this node, it counts as huge.
             sizes[id(node)] = 1 + sum(map(size, children))
         return sizes[id(node)]
 
     total = size(body)
     allowed = 0.99 - 0.89 * min(max(total - 400_000, 0) / 3_600_000, 1)
     return total > 1000 and (total - written_nodes) / total > allowed
-
-
-def compose(text: str) -> tuple[Node | None, Any]:
-    """Parse one document, and return its node tree (with merge keys resolved) and its value.
-
-    Raises yaml.YAMLError.
-    """
-
-    def read(loader: type[_Loader]) -> tuple[Node | None, Any]:
-        parser = loader(text)
-        try:
-            node = parser.get_single_node()
-            return node, parser.construct_document(node) if node else None
-        finally:
-            parser.dispose()
-
-    return _with_loader(read)
 
 
 def _compose_all(text: str) -> list[Node]:
@@ -251,7 +237,7 @@ def read_text(file: Path) -> str:
 
 
 def decode(content: bytes, file: Path) -> str:
-    """Decode what was read from `file`, like `text_of`. Raises InputError."""
+    """Decode the bytes that were read from `file`, like `read_text`. Raises InputError."""
     try:
         return _normalize(content.decode())
     except UnicodeDecodeError as error:
@@ -279,7 +265,7 @@ def find_problem(text: str) -> Problem | None:
             if not isinstance(document, dict | None):
                 found = "a list" if isinstance(document, list) else "a scalar"
                 return Problem(0, 0, f"expected a mapping, found {found}")
-            if "*" in text and is_inflated(document):
+            if "*" in text and has_excessive_aliasing(document):
                 return Problem(0, 0, "excessive aliasing")
     except RecursionError:
         return Problem(0, 0, TOO_DEEP)

@@ -43,13 +43,13 @@ class Chart:
     metadata: dict[str, Any] = field(repr=False, compare=False)
     """The fields of Chart.yaml."""
     source: loader.Source | None = field(default=None, repr=False, compare=False)
-    """Its folder as it was read, or None for an archive."""
+    """The contents of the chart's folder, or None if the chart was loaded from a .tgz."""
     originals: Mapping[str, str] | None = field(default=None, repr=False, compare=False)
-    """The original files, if the archive contains modified ones."""
+    """The files before chartproof rewrote templates in `archive`, or None if it didn't."""
     external_refs: Mapping[str, list[ExternalRef]] = field(
         default_factory=dict, repr=False, compare=False
     )
-    """The schemas that differ from those on disk, each with the references removed from it."""
+    """The external references that were removed from each schema, by the schema's file name."""
     extra_crds: tuple[str, ...] = field(default=(), repr=False)
     """YAML documents with CRDs that the cluster has, but the chart doesn't install."""
 
@@ -117,7 +117,7 @@ class Chart:
 
     @cached_property
     def files(self) -> Mapping[str, str]:
-        """The same files as text, unmodified."""
+        """The files of `contents` as text, without chartproof's rewrites of the templates."""
         if self.originals is not None:
             return self.originals
         return {
@@ -143,7 +143,7 @@ class Chart:
         return replace(self, archive=pack_files(kept))
 
     def with_actions(self, change: Callable[[str], str]) -> Chart:
-        """Return the chart with `change` applied to every action of its templates."""
+        """Return the chart with `change` applied to every `{{ ... }}` action of its templates."""
         files = dict(self.contents)
         for name in self.templates:
             text = with_actions(files[name].decode(errors="surrogateescape"), change)
@@ -172,12 +172,12 @@ class Chart:
 
     @cached_property
     def local_charts(self) -> list[str]:
-        """Helm's names for the folders of this chart, and its `file://` and unpacked subcharts."""
+        """Helm's names for the folders of the chart and of its `file://` and unpacked subcharts."""
         return [*dict.fromkeys(_local_folders(self.name, self.source))]
 
     @contextmanager
     def on_disk(self) -> Iterator[Path]:
-        """Yield the archive's path, or a temporary folder with the files that were read."""
+        """Yield a path for Helm to read: the chart's .tgz, or a temporary copy of its folder."""
         if self.source is None:
             yield self.path
             return
@@ -232,7 +232,7 @@ class Chart:
         ]
 
     def cases(self) -> list[Case]:
-        """Return the written cases and the environments, by name. Raises InputError."""
+        """Return the cases in ci/ and chartproof.yaml, and the environments. Raises InputError."""
         return load_cases(self.path)
 
     def case(self, name: str) -> Case:
@@ -262,8 +262,9 @@ def _remove_external_refs(chart: Chart) -> Chart:
         try:
             schema = json.loads(files[name].decode("utf-8-sig", "surrogateescape"))
             local_schema = strip_external_refs(schema, removed)
-        except ValueError as error:  # Helm might still parse it, and follow its references
-            problem = str(error).partition(";")[0]  # the rest is advice for programmers
+        # Refuse the chart: Helm might parse this schema, and then fetch its references.
+        except ValueError as error:
+            problem = str(error).partition(";")[0]  # drop Python's advice for programmers
             raise InputError(f"{chart.locate(name)}: {problem}; correct the schema") from error
         except RecursionError as error:
             raise InputError(f"{name}: {yamlio.TOO_DEEP}") from error

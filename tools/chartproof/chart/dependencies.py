@@ -34,9 +34,10 @@ def download_missing(folder: Path) -> Iterator[Path]:
     if (folder / "charts").is_symlink():
         raise InputError(f"{folder / 'charts'}: expected a folder, found a link")
 
-    # In the real folder, Helm would also pack `file://` paths, wherever they lead.
-    stand_in = {"apiVersion": "v2", "name": "chart", "version": "0.0.0", "dependencies": entries}
-    with loader.staged({"Chart.yaml": json.dumps(stand_in).encode()}) as copy:
+    # Let Helm download into a temporary chart that lists only these dependencies. In the real
+    # folder it would also pack the `file://` dependencies, even from outside the project.
+    chart_yaml = {"apiVersion": "v2", "name": "chart", "version": "0.0.0", "dependencies": entries}
+    with loader.staged({"Chart.yaml": json.dumps(chart_yaml).encode()}) as copy:
         try:
             download(partial(helm_sdk.update_dependencies, copy), INDEX_MIB)
         except helm_sdk.SdkError as error:

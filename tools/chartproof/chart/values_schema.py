@@ -23,7 +23,11 @@ _SUBSCHEMAS = re.compile(
 
 
 class ExternalRef(NamedTuple):
-    """A reference to another document: as written, resolved, and where its keyword is."""
+    """A schema's reference to another document.
+
+    `text` is the reference as written, `address` its absolute URL, and `path` the location of its
+    keyword, such as `$ref`, in the schema.
+    """
 
     text: str
     address: str
@@ -39,10 +43,11 @@ def strip_external_refs(
     base: str = _BASE_ADDRESS,
     path: FieldPath = (),
 ) -> Any:
-    """Move a schema's external references to `removed`, so those parts accept any value.
+    """Return a schema without its external references, and append them to `removed`.
 
-    Otherwise Helm would fetch them from the network or the disk on every render. `base` is the
-    schema's own address. Raises ValueError for an invalid URL.
+    Otherwise Helm would fetch them from the network or the disk on every render. The parts that had
+    such a reference then accept any value. `base` is the schema's own address. Raises ValueError
+    for an invalid URL.
     """
     if isinstance(schema, list):
         return [

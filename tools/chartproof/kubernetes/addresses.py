@@ -1,4 +1,4 @@
-"""Hosts and ports in environments, arguments, ConfigMaps and Secrets, and their Services."""
+"""Finds hosts and ports in a release's configuration, and the Services that they name."""
 
 import re
 from collections.abc import Iterator
@@ -132,7 +132,9 @@ def _urls(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
         elif text.startswith(";", url.end()):
             port = None  # nginx may append the port elsewhere
         elif _has_separate_port(manifest, path, text, url):
-            port = None  # the program joins them, unless that is the port it listens on
+            # The program probably adds that port to the URL. But the setting could also be the port
+            # that it listens on, so treat the port as unknown.
+            port = None
         else:
             port = _DEFAULT_PORTS.get(url["scheme"])
 
@@ -141,18 +143,18 @@ def _urls(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
 
 
 def _has_separate_port(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> bool:
-    """Return whether a URL's setting has a twin for the port, as `--db-url` has `--db-port`."""
+    """Return whether a URL's port has its own setting, such as `--db-port` for `--db-url`."""
     settings = _settings_around(manifest, path, text, url)
     setting = re.search(_URL_SETTING + re.escape(url[0]), settings, re.IGNORECASE)
     if setting is None:
         return False
 
-    twin = rf"(?<![\w.-]){re.escape(setting['prefix'])}port{_ASSIGNS}[\d$]"
-    return re.search(twin, settings, re.IGNORECASE) is not None
+    port_setting = rf"(?<![\w.-]){re.escape(setting['prefix'])}port{_ASSIGNS}[\d$]"
+    return re.search(port_setting, settings, re.IGNORECASE) is not None
 
 
 def _settings_around(manifest: Manifest, path: FieldPath, text: str, url: re.Match[str]) -> str:
-    """Return the lines next to a URL, or else its fellow arguments, variables or keys."""
+    """Return the text around a URL: nearby lines, or sibling arguments, variables or keys."""
     if "\n" in text.strip():
         before, after = text[: url.start()].split("\n"), text[url.start() :].split("\n")
         return "\n".join(before[-_NEARBY_LINES:]) + "\n".join(after[:_NEARBY_LINES])
@@ -209,7 +211,7 @@ def service_of(release: Release, address: Address) -> tuple[str, str] | None:
     if len(parts) == 2 and has_release_prefix(release, parts[1]):
         return namespace, parts[1]  # a pod of a headless Service: pod.service
     if len(parts) > 3 and parts[3] == "svc":
-        parts = parts[1:]  # the same: pod.service.namespace.svc
+        parts = parts[1:]  # also a pod of a headless Service: pod.service.namespace.svc
 
     namespaces = {service.namespace for service in release.of_kind("Service")} | {namespace}
     is_in_release = parts[1] in namespaces or has_release_prefix(release, parts[0])
@@ -220,7 +222,7 @@ def service_of(release: Release, address: Address) -> tuple[str, str] | None:
 
 def _adjacent_port(text: str, setting: re.Match[str]) -> int | None:
     """Return the matching port setting on the line before or after a host setting."""
-    # In a list the first of two lines begins with a dash.
+    # Both lines must be indented equally. A YAML list's dash counts as indentation.
     width = len(setting["indent"])
     line = re.compile(
         rf"[ \t-]{{{width}}}[\"']?{re.escape(setting['name'])}port[\"']?"

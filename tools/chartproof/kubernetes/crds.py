@@ -55,7 +55,11 @@ def parsed_objects(document: Manifest) -> list[Manifest]:
 
 @lru_cache(maxsize=256)
 def _parse(document: Manifest, _chart: Path) -> list[Manifest]:
-    """Each case has its own copy of crds/. Another chart's equal document is in another file."""
+    """Parse a document once, although every case's release has its own copy of crds/.
+
+    `_chart` is only part of the cache key. An equal document of another chart needs its own entry,
+    because it points to a different file.
+    """
     return [manifest for manifest in document.objects() if manifest.body]
 
 
@@ -63,7 +67,7 @@ def _definitions(document: Manifest) -> list[Definition]:
     try:
         bodies = [manifest.body for manifest in parsed_objects(document) if manifest.kind == CRD]
     except ManifestError:
-        return []  # its kinds are reported as unchecked
+        return []  # `unchecked_kinds` then reports the kinds that it defines
     current = (body for body in bodies if body.get("apiVersion") == "apiextensions.k8s.io/v1")
     return [fields(body, "spec") for body in current]
 

@@ -9,7 +9,7 @@ _NUMBER = re.compile(r"\+?[0-9]{1,18}")
 
 
 class _Field(NamedTuple):
-    """One of the five fields. `names` stand for the numbers from `low` on."""
+    """One of a schedule's five fields. `names` are aliases for `low`, `low + 1` and so on."""
 
     name: str
     low: int

@@ -70,7 +70,7 @@ _OBJECT_DEFAULTS: Mapping[tuple[str, str], Mapping[str, Any]] = {
     },
     ("scheduling.k8s.io", "PriorityClass"): {"preemptionPolicy": "PreemptLowerPriority"},
 }
-"""By API group and kind; in the paths, `*` is an item of a list."""
+"""Default values by API group and kind. In the paths, `*` stands for any item of a list."""
 
 
 def only_changes_default(manifest: Manifest, change: FieldChange) -> bool:

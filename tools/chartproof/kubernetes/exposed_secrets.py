@@ -31,7 +31,7 @@ _REFERENCE = re.compile(
     """,
     re.VERBOSE,
 )
-"""Text with a syntax says where the secret is. The secret itself is one opaque word."""
+"""Matches a value that refers to a secret, such as `$VAR` or a path, instead of being one."""
 
 
 def _is_secret(name: str, value: str) -> bool:
@@ -43,9 +43,10 @@ def _is_secret(name: str, value: str) -> bool:
 
 
 def is_credential(name: str, value: str) -> bool:
-    """Return whether a value is a secret beyond reasonable doubt.
+    """Return whether a value is almost certainly a secret.
 
-    Programs generate tokens. A "token" of plain words is more likely an identifier or a mode.
+    This is stricter than `_is_secret`. Real tokens are generated, so a "token" that consists of
+    plain words is more likely an identifier or a mode.
     """
     is_identifier = name.lower().endswith("token") and _PLAIN_WORDS.fullmatch(value)
     return _is_secret(name, value) and not is_identifier

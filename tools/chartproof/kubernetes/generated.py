@@ -73,7 +73,8 @@ def _stateful_set_claims(release: Release) -> Iterator[Target]:
     for workload in release.of_kind("StatefulSet"):
         for at, _ in each(workload.body, "spec", "volumeClaimTemplates"):
             claim = dig(workload.body, *at, "metadata", "name")
-            # The claim template also replaces a volume of its name, which charts often spell out.
+            # A claim template replaces the pod's volume of the same name. Charts often declare that
+            # volume anyway, and its `claimName` then doesn't need to exist.
             for _, volume in each(workload.body, "spec", "template", "spec", "volumes"):
                 if volume.get("name") == claim:
                     name = str(dig(volume, "persistentVolumeClaim", "claimName"))

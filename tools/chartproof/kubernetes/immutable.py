@@ -1,4 +1,4 @@
-"""Immutable fields.
+"""The fields that Kubernetes refuses to change in an existing object.
 
 Sources: the API reference, and the `Validate...Update` functions in Kubernetes'
 pkg/apis/{apps,batch,core,rbac,scheduling,storage,networking,node}/validation and in
@@ -110,13 +110,13 @@ _IMMUTABLE: Mapping[tuple[str, str], tuple[Immutable, ...]] = {
         Immutable(("spec", "names", "plural")),
     ),
 }
-"""Parts by API group and kind."""
+"""The immutable parts of objects, by API group and kind."""
 KINDS = frozenset(kind for _, kind in _IMMUTABLE)
-"""The kinds with such fields."""
+"""The kinds that have immutable fields."""
 
 
 def is_immutable(manifest: Manifest, change: FieldChange) -> bool:
-    """Return whether Kubernetes refuses such a change of an object."""
+    """Return whether `change` touches a field of the object that Kubernetes doesn't let change."""
     for part in _IMMUTABLE.get((api_group(manifest), manifest.kind), ()):
         depth = len(part.within)
         if change.path[:depth] == part.within:

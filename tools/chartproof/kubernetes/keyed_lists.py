@@ -63,7 +63,7 @@ def _format_key(fields: list[str], item: Any) -> str:
 
 
 def _follow_ref(schemas: Schemas, schema: dict[str, Any]) -> dict[str, Any]:
-    """Follow a `$ref`."""
+    """Return the definition that a schema's `$ref` names, or the schema itself if it has none."""
     name = str(schema.get("$ref")).rpartition("/")[2]
     followed: dict[str, Any] = schemas.definitions.get(name, schema)
     return followed

@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 from chartproof.kubernetes.pods import Pod
 from chartproof.paths import FieldPath, dig, each, fields
 
-PRIVILEGED, BASELINE, RESTRICTED = LEVELS = ("privileged", "baseline", "restricted")
+BASELINE, RESTRICTED = "baseline", "restricted"
+LEVELS = ("privileged", BASELINE, RESTRICTED)
 
 _BIND = "NET_BIND_SERVICE"
 _BASELINE_CAPABILITIES = {

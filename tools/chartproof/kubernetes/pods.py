@@ -27,7 +27,9 @@ HANDLERS = (
     ("lifecycle", "preStop"),
 )
 """The paths of a container's probes and lifecycle handlers."""
-# "Well-Known Labels, Annotations and Taints" of the Kubernetes documentation; `*` is the owner.
+# The labels that each controller adds to its pods, with a regex for their values, in which `*`
+# stands for the workload's name. Source: "Well-Known Labels, Annotations and Taints" in the
+# Kubernetes documentation.
 _CONTROLLER_LABELS = {
     "StatefulSet": {
         "apps.kubernetes.io/pod-index": r"\d+",
@@ -75,9 +77,11 @@ class Pod:
         Labels that Kubernetes adds, such as a StatefulSet's pod name, match any plausible value.
         """
         missed = unmatched(selector, self.labels)
-        return [label for label in missed if not self._may_carry(label, str(selector[label]))]
+        return [
+            label for label in missed if not self._controller_may_add(label, str(selector[label]))
+        ]
 
-    def _may_carry(self, label: str, value: str) -> bool:
+    def _controller_may_add(self, label: str, value: str) -> bool:
         pattern = _CONTROLLER_LABELS.get(self.owner.kind, {}).get(label)
         if pattern is None:
             return False

@@ -15,11 +15,12 @@ CONFIG_MAP, SECRET, SERVICE = "ConfigMap", "Secret", "Service"
 
 @dataclass(frozen=True)
 class ReferenceField:
-    """A field that refers to an object of `kind`, unless a sibling `kind` field overrides it.
+    """Describes a field that refers to an object of `kind`. A sibling `kind` field overrides that.
 
-    `within` is the path of a mapping, with `*` for every list item. `name` and `key` are fields of
-    that mapping. The target must always have `required_keys`. `may_be_empty` allows an
-    empty name, and `is_essential` means that a missing target is fatal.
+    `within` is the dotted path of the mapping that holds the reference, with `*` for every list
+    item. `name` and `key` are the fields of that mapping that name the target and one of its keys.
+    The target must always have the `required_keys`. With `may_be_empty`, an empty name means "no
+    reference". Without `is_essential`, the object still works if the target is missing.
     """
 
     kind: str

@@ -29,8 +29,8 @@ class Reference:
     """A reference to an object, or to one of its keys.
 
     `path` and `key_path` locate the name and the key in `manifest`. `namespace` is empty for
-    cluster-scoped targets. A missing target is fine if `optional`, and otherwise fatal if
-    `is_essential`.
+    cluster-scoped targets. `optional` is Kubernetes' own field, which allows a missing target.
+    `is_essential` is False if the object still works without the target.
     """
 
     manifest: Manifest

@@ -115,7 +115,8 @@ class Schemas:
         schema = fields({"$defs": self.definitions}, *location)
 
         path: FieldPath = ()
-        for step in error.instance_path:  # it has numeric keys as integers
+        # The validator reports a key such as "8080" as an integer, so convert it back.
+        for step in error.instance_path:
             path += (step if isinstance(dig(body, *path), list) else str(step),)
 
         found = error.instance

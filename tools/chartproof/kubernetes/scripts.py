@@ -12,7 +12,7 @@ _CLOSES = re.compile(r"(?:^|;)[ \t]*(?:fi|esac)\b|^[ \t]*\}$|^[ \t]*elif\b")
 
 
 def is_conditional(script: str, *words: str) -> bool:
-    """Return whether the words occur on one line, and only in branches or functions."""
+    """Return whether some line has all the words, and each such line is in a branch or function."""
     depths = [depth for line, depth in _nesting(script) if all(word in line for word in words)]
     return bool(depths) and all(depths)
 

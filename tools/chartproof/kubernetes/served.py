@@ -47,7 +47,7 @@ def schema_violations(manifest: Manifest, version: Version) -> list[Violation]:
 
 @lru_cache(maxsize=1024)
 def duplicates_of(manifest: Manifest, version: Version) -> list[Duplicate]:
-    """Find an object's duplicate list items. Cached for the same reason."""
+    """Find an object's duplicate list items. Cached, because cases share most documents."""
     found = duplicates(schemas_for(version), manifest.api_version, manifest.kind, manifest.body)
     return list(found)
 

@@ -21,7 +21,10 @@ def is_headless(service: Manifest) -> bool:
 
 
 def is_alias(service: Manifest) -> bool:
-    """Return whether a Service is a DNS alias for another host. Knative's become one."""
+    """Return whether a Service is a DNS alias for another host.
+
+    A Knative Service counts, because Knative creates such an alias for it.
+    """
     is_knative = service.api_version.startswith("serving.knative.dev/")
     return is_knative or dig(service.body, "spec", "type") == "ExternalName"
 

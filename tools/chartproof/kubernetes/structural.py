@@ -209,8 +209,9 @@ def _validate_list(schema: Schema, value: list[Any], path: FieldPath) -> Iterato
 def _validate_alternatives(schema: Schema, value: Any, path: FieldPath) -> Iterator[Violation]:
     """Check allOf, anyOf and oneOf.
 
-    Branches may differ in a format, which isn't checked. So `not` is skipped, and matching several
-    of oneOf counts only for branches that just require fields.
+    Formats aren't checked, so a value can match more branches here than on the API server. To avoid
+    false errors, skip `not`, and report several matches in oneOf only if those branches contain
+    nothing but `required`.
     """
     for _, part in each(schema, "allOf"):
         yield from _validate(part, value, path)

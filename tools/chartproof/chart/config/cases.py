@@ -39,9 +39,12 @@ class Case:
     `sets` override `inline`, which overrides `files`. `home` is the file that defines the case.
     With an `expected_failure`, the render must fail with a message that contains it.
 
-    A case from a helm-unittest suite `is_partial`: its values only have to suit the `templates`
-    that the suite selects (all, if empty) less the `excluded_templates`, and may be placeholders.
-    A case that `is_environment` was found by a pattern; all but its `home` is shared with others.
+    `is_partial` marks a case from a helm-unittest suite. Its values may be placeholders, and only
+    have to work for the `templates` that the suite selects (all, if empty), except for the
+    `excluded_templates`.
+
+    `is_environment` marks a case that was found by a file pattern, such as `values-*.yaml`. `home`
+    is then the matching file, and the other settings are shared by all environments.
 
     Example:
         >>> Case("large", inline={"replicas": 2}, sets=("replicas=3",)).values
@@ -64,7 +67,7 @@ class Case:
 
     @cached_property
     def values(self) -> dict[str, Any]:
-        """Its values, merged. Raises InputError."""
+        """The result of merging `files`, `inline` and `sets`. Raises InputError."""
         values: dict[str, Any] = {}
         for file in self.files:
             try:
@@ -78,7 +81,7 @@ class Case:
     def with_values(self, files: Sequence[Path], sets: Sequence[Override]) -> Case:
         """Return a copy with extra values files and `--set` expressions. Raises InputError."""
         inline = self.inline
-        if inline:  # They would override the new files otherwise.
+        if inline:  # Inline values override files, so merge the new files into them too.
             inline = merge(inline, load_values(files))
         return replace(self, files=(*self.files, *files), inline=inline, sets=(*self.sets, *sets))
 

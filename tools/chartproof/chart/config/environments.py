@@ -1,4 +1,4 @@
-"""Environments: values files, found by a pattern, that are cases without being declared."""
+"""Environments: values files such as `values-prod.yaml` that become cases by matching a pattern."""
 
 import os
 import re
@@ -20,21 +20,24 @@ KEYS = ("files", "exclude", *_SETTINGS)
 
 _CHART = "{chart}"
 _PATTERN = re.compile(r"(\.\./)*(?!/)(?!.*(\.\.|\*\*))[^?\[\0*]*\*[^?\[\0]*")
-"""A relative path with a `*`. It may climb only at its start, so that we can check how far."""
+"""A relative path with a `*`.
+
+`..` is allowed only at the start, so that `_pattern` can check that it stays in the project.
+"""
 
 
 @dataclass(frozen=True)
 class Environments:
-    """The environments of the chart in `folder`. `section` has the `KEYS` that are set.
+    """The environments of the chart in `folder`.
 
-    Methods raise InputError.
+    `section` holds the settings under `environments` in chartproof.yaml. Methods raise InputError.
     """
 
     folder: Path
     section: Mapping[str, Node]
 
     def cases(self, base: Case, declared_files: Collection[Path]) -> Iterator[Case]:
-        """Yield a case for each file, except encrypted ones and those that have a case already."""
+        """Yield a case for each matching file, unless it is encrypted or another case uses it."""
         settings = {key: node for key, node in self.section.items() if key in _SETTINGS}
         shared = apply(replace(base, is_environment=True), settings)
         names = self._names_by_file()
@@ -58,7 +61,7 @@ class Environments:
         return [node for node in nodes if not any(self.folder.glob(_pattern(node, workspace)))]
 
     def matches_any(self, files: Collection[Path]) -> bool:
-        """Return whether a pattern matches one of these real paths, which need not exist."""
+        """Return whether a pattern matches one of `files`: resolved paths that need not exist."""
         workspace = Workspace(self.folder)
         for pattern in self._patterns(workspace):
             prefix = _fixed_folder(pattern)
@@ -111,7 +114,10 @@ def _fixed_folder(pattern: str) -> Path:
 
 
 def _name(file: str, pattern: str) -> str | None:
-    """Return what the stars stand for, or None for a hidden file, which a shell wouldn't match."""
+    """Return a file's case name: the parts that the pattern's stars match, joined by dashes.
+
+    Return None if the file doesn't match. As in a shell, a star doesn't match a hidden name.
+    """
     match = re.fullmatch(re.escape(pattern).replace(r"\*", "([^./][^/]*)"), file)
     return "-".join(match.groups()) if match else None
 

@@ -23,9 +23,9 @@ _SHARED_SECTIONS = ("defaults", "environments", "exclude", "masks", "snapshots",
 _DEFAULT_KEYS = ("release", "namespace", "kubeVersion", "apiVersions", "objects")
 _CASE_KEYS = (*SETTINGS, "matrix")
 _VALUE_KEYS = {"values", "set"}
-"""A case that is neither in ci/ nor an environment needs one of these."""
+"""A case needs one of these keys, unless its values come from ci/ or an environment's file."""
 _RESERVED_NAMES = ("default", DEFAULTS)
-"""What `test` and `lint` call the chart's own values."""
+"""The names that `test` and `lint` give to the case with only the chart's default values."""
 _CASE_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 
 
@@ -38,9 +38,9 @@ def sections(folder: Path) -> Mapping[str, Node]:
 
 
 def shared_sections(folder: Path) -> Mapping[str, Node]:
-    """Return the sections of the repository's chartproof.yaml around `folder`, or {}.
+    """Return the sections of the repository's shared chartproof.yaml, or {} if there is none.
 
-    Raises InputError with file, line and keys.
+    The file is in `folder` or above it. Raises InputError with file, line and keys.
     """
     root = Workspace(folder).settings_folder
     if root is None:
@@ -156,7 +156,11 @@ def _values_files(case: Node) -> Iterator[str]:
 def _build_cases(
     known: Mapping[str, Case], entries: Mapping[str, Node], base: Case
 ) -> Iterator[Case]:
-    """Yield the `known` cases from files with their settings, then the others, based on `base`."""
+    """Yield all cases, with the settings of their `entries` in chartproof.yaml applied.
+
+    The `known` cases come from values files. Any other entry defines a new case, starting from
+    `base`.
+    """
     declared = {name: node.fields(_CASE_KEYS) for name, node in entries.items()}
     for name, case in known.items():
         patterns = [layer for pattern, layer in declared.items() if _is_pattern_for(pattern, name)]

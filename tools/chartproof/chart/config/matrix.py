@@ -50,7 +50,7 @@ def _choices(axis: Node) -> Iterator[tuple[str, Node]]:
 
 
 def _label(setting: Node) -> str:
-    """Derive a label from a choice. A values file gets its case name."""
+    """Derive a label from a choice. For a values file, `ci/ha-values.yaml` gives `ha`."""
     if isinstance(setting.value, bool):
         return _UPGRADE_LABELS[setting.value]
     name = str(setting.value).rpartition("/")[2]

@@ -19,7 +19,7 @@ Setting = Callable[[Case, Node], Case]
 
 _VALUES_FILE = "values.yaml"
 _SAME_IN_SET = re.compile(r"(?![+-]?\d+$|true$|false$|null$)[\w./:@+-]+")
-"""A string that `--set` leaves unchanged."""
+"""Matches a string that `--set` would neither split nor convert to a number, boolean or null."""
 
 
 def apply(case: Case, settings: Mapping[str, Node]) -> Case:

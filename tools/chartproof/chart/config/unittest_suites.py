@@ -1,4 +1,4 @@
-"""Cases from the suites of helm-unittest, read as they are.
+"""Builds cases from a chart's existing helm-unittest suites.
 
 The semantics are those of pkg/unittest/test_suite.go, test_job.go and valueutils/valueutils.go in
 github.com/helm-unittest/helm-unittest. Assertions aren't evaluated, and post-renderers never run.
@@ -87,7 +87,7 @@ def _all_cases(folder: Path) -> Iterator[Case]:
 
 
 def _yaml_files(folder: Path) -> list[Path]:
-    """List the files that may be suites. Those of subcharts and other nested charts aren't."""
+    """List the YAML files that may be suites, skipping any folder that holds another chart."""
     files = list[Path]()
     tops = [top for pattern in _FOLDERS for top in folder.glob(pattern) if not top.is_symlink()]
 
@@ -185,7 +185,8 @@ def _set_values(block: Node | None) -> dict[str, Any]:
 
 def _with_entry(values: dict[str, Any], path: FieldPath, value: Any) -> dict[str, Any]:
     if any(isinstance(step, int) for step in path):
-        # helm-unittest keeps a random one of `a[0].x` and `a[0].y`. The author wants both.
+        # Keep both `a[0].x` and `a[0].y`, as the suite's author intends. helm-unittest itself keeps
+        # only one of them, at random.
         with suppress(TypeError):  # an earlier entry isn't a list, so this one replaces it
             return dict(assign(values, path, value))
     return merge(values, assign({}, path, value))
@@ -215,9 +216,10 @@ def _as_json(node: Node) -> Any:
 
 
 def _options(suite: Fields, test: Fields) -> RenderOptions:
-    """Merge the settings of both levels.
+    """Build render options from a suite's settings, overridden by those of its test.
 
-    Our defaults replace RELEASE-NAME and NAMESPACE, which Kubernetes would refuse in any object.
+    helm-unittest defaults to RELEASE-NAME and NAMESPACE. Kubernetes refuses upper case names, so
+    use the defaults of `RenderOptions` instead.
     """
     release = {**_fields(suite.get("release")), **_fields(test.get("release"))}
 

@@ -12,10 +12,10 @@ from chartproof.isolation import Child
 
 ARCHIVE_MIB = 512
 INDEX_MIB = 2048
-"""Parsing a repository's index.yaml takes many times its size."""
+"""The limit is higher because parsing index.yaml takes many times the file's size in memory."""
 
 _GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
-"""Thread stacks and garbage count towards the limit."""
+"""Limit Go's threads and keep its garbage collector on: stacks and garbage count as memory too."""
 
 
 def download(fetch: Callable[[], None], limit_mib: int) -> None:

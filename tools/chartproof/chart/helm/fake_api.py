@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 
 from chartproof.chart.helm.kinds import effective_namespace
 
-# A pattern that starts with \b would be tried at every position of the chart.
+# The lookbehind replaces a leading \b, which would make the search slow: the regex engine would try
+# it at every position of the chart.
 _LOOKUP = re.compile(r'lookup(?<!\wlookup)\s+"(?P<api>[^"]+)"\s+"(?P<kind>[^"]+)"')
 _PATH = re.compile(
     r"/api(?:s/(?P<group>[^/]+))?/(?P<version>[^/?]+)"
@@ -55,7 +56,10 @@ def looked_up_kinds(templates: Iterable[str]) -> set[Kind]:
 
 @contextmanager
 def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) -> Iterator[str]:
-    """Serve objects on loopback and yield a kubeconfig. `namespace` is their default."""
+    """Serve `objects` on loopback, and yield a kubeconfig for the server.
+
+    Objects without a namespace are served in `namespace`.
+    """
     known = {*kinds, *(Kind(body["apiVersion"], body["kind"]) for body in objects)}
     server = _Server(("127.0.0.1", 0), _Handler)
     server.cluster = _Cluster(tuple(objects), frozenset(known), namespace)
@@ -138,7 +142,7 @@ class _Server(ThreadingHTTPServer):
 
 
 class _Handler(BaseHTTPRequestHandler):
-    """Handles a connection from Helm."""
+    """Answers Helm's `lookup` requests."""
 
     server: _Server
     protocol_version = "HTTP/1.1"

@@ -23,7 +23,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from chartproof import yamlio
-from chartproof.chart.helm import saved, whole_numbers
+from chartproof.chart.helm import saved_archive, whole_numbers
 from chartproof.chart.helm.archive import pack_files
 from chartproof.chart.helm.options import RenderOptions
 from chartproof.errors import SUPPORTED_SYSTEMS, ChartproofError, InputError
@@ -59,7 +59,7 @@ class Rendered:
 def pack(path: Path) -> bytes:
     """Read the chart folder or .tgz at `path` into the archive that `render` takes.
 
-    Raises SdkError, also if that archive would be another chart than Helm sees at `path`.
+    Raises SdkError if Helm can't load the chart, or if packing would change what it renders.
     """
     with (
         _quiet_sdk() as helm,
@@ -69,7 +69,7 @@ def pack(path: Path) -> bytes:
         archive = Path(chart.save(folder)).read_bytes()
 
     try:
-        return pack_files(saved.restore(archive, path, _read_chart_yaml).items())
+        return pack_files(saved_archive.restore(archive, path, _read_chart_yaml).items())
     except InputError as error:
         raise SdkError(str(error)) from error
 
@@ -109,7 +109,8 @@ def resolve(reference: str, registry_config: Path, *, plain_http: bool) -> str |
         try:
             return str(client.resolve(reference)["digest"])
         except helm.HelmRegistryError as error:
-            # Every failure has this class, and a missing login ends in "not found" too.
+            # The SDK raises this class for every failure, and its message for a missing login also
+            # ends in "not found". So compare the whole message.
             if str(error) == f"{reference.removeprefix('oci://')}: not found":
                 return None
             raise
@@ -167,7 +168,7 @@ def _reusable_handle(archive: bytes) -> Chart | None:
 def _render_with_capabilities(
     archive: bytes, chart: Chart, values: Mapping[str, Any], options: RenderOptions
 ) -> str:
-    """Render to JSON with the SDK's private C calls, which take more than `Chart.render`."""
+    """Render to JSON with the SDK's private C calls, which accept a Kubernetes version."""
     from helm_python import _native
 
     settings: dict[str, Any] = {
@@ -264,7 +265,7 @@ def lint(
 
 
 def helm_version() -> str:
-    """Return the version of the Helm that is built in."""
+    """Return the version of Helm that the SDK embeds."""
     with _sdk() as helm:
         return str(helm.helm_sdk_version()).removeprefix("v")
 
@@ -326,7 +327,8 @@ def _load_sdk() -> ModuleType:
     try:
         import helm_python
     except Exception as error:
-        # As on Alpine. The error's class is in the package that has just failed to load.
+        # The native library fails to load on Alpine, for example. Compare the error's class by
+        # name, because it is defined in the package that just failed to import.
         if type(error).__name__ != "HelmLibraryError":
             raise
         raise ChartproofError(

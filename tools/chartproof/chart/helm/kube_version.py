@@ -32,7 +32,10 @@ def allows(constraint: str, version: str) -> bool:
 
 
 def fits(constraint: str | None, version: str) -> bool:
-    """Return whether a subchart's version fits. A missing or invalid constraint is left to lint."""
+    """Return whether a subchart's version satisfies a constraint.
+
+    A missing or invalid constraint allows any version: checking it is the job of `lint`.
+    """
     try:
         return not constraint or allows(constraint, version)
     except InputError:

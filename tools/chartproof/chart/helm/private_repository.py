@@ -1,7 +1,8 @@
-"""Downloads a chart from a web server or classic repository that needs a password.
+"""Downloads a chart from a web server or an HTTP chart repository that needs a password.
 
-`helm pull` also sends the password to any host that index.yaml names. On a redirect, Go compares
-only host names, so the password follows it to another port, or to plain HTTP.
+This replaces `helm pull`, which can leak the password: Helm sends it to any host that index.yaml
+names. And on a redirect Go compares only host names, so it also sends the password to another port,
+or over plain HTTP.
 """
 
 from pathlib import Path
@@ -20,19 +21,20 @@ TIMEOUT_SECONDS = 120
 def pull(
     chart: str, destination: Path, repo: str | None, version: str | None, login: tuple[str, str]
 ) -> None:
-    """Save the URL `chart`, or the chart of that name in `repo`. Raises ChartproofError.
+    """Download a chart to `destination`/chart.tgz. Raises ChartproofError.
 
-    `version` is exact, or None for the latest stable one.
+    `chart` is a name in `repo`, or a URL if `repo` is None. `version` is an exact version, or None
+    for the latest stable one.
     """
     try:
         with httpx.Client(follow_redirects=True, timeout=TIMEOUT_SECONDS) as client:
-            url = home = httpx.URL(f"{repo.rstrip('/')}/index.yaml" if repo else chart)
+            url = login_url = httpx.URL(f"{repo.rstrip('/')}/index.yaml" if repo else chart)
             if repo:
-                index = _get(client, home, login).decode(errors="replace")
-                url = home.join(_archive_url(index, chart, version))
+                index = _get(client, login_url, login).decode(errors="replace")
+                url = login_url.join(_archive_url(index, chart, version))
 
-            is_home = (url.scheme, url.netloc) == (home.scheme, home.netloc)
-            content = _get(client, url, login if is_home else None)
+            is_same_origin = (url.scheme, url.netloc) == (login_url.scheme, login_url.netloc)
+            content = _get(client, url, login if is_same_origin else None)
     except (httpx.HTTPError, httpx.InvalidURL) as error:
         raise ChartproofError(f"the download failed: {error}") from error
 

@@ -15,7 +15,7 @@ from chartproof.paths import fields, leaves
 # Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
 _FILE = "templates/" + "0/" * 30 + "int64.txt"
 
-# Every subchart has its own copy of the global values.
+# Every subchart has its own copy of the global values, so this template converts each copy.
 _GLOBAL = """
 {{ define "chartproof.global" }}%s{{ range . }}{{ if kindIs "map" . }}{{ if hasKey . "global" }}
 {{ template "chartproof.global" . }}{{ end }}{{ end }}{{ end }}{{ end }}

@@ -35,7 +35,8 @@ _SLOW_CALL = re.compile(
     r"|(?P<key>genPrivateKey)|(?P<hash>bcrypt)|(?P<text>htpasswd|derivePassword))\b"
 )
 _ENDS_CALL = re.compile(rf"{STRING}|[()|]|-?\}}\}}")
-# The text before and after each call's arguments, which must still affect the output.
+# For each kind of call, the text to put before and after its arguments. The substitutes still use
+# the arguments, so that lint sees which values affect the output.
 _SUBSTITUTES = {
     "certificate": (
         f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)} (toJson (list',
@@ -49,9 +50,9 @@ _SUBSTITUTES = {
 
 @lru_cache(maxsize=16)
 def with_fake_keys(chart: Chart) -> Chart:
-    """Return the chart with these functions replaced, or unchanged if it uses none.
+    """Return the chart with the slow functions replaced, or unchanged if it uses none.
 
-    The substitutes don't validate their arguments, so render the original chart too.
+    The substitutes don't validate their arguments, so callers must render the original chart too.
     """
     return chart.with_actions(_replace_slow_calls)
 

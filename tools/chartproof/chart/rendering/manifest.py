@@ -62,7 +62,7 @@ class Manifest:
         except yaml.YAMLError as error:
             raise self._invalid_yaml() from error
 
-        if "*" in self.text and yamlio.is_inflated(body):
+        if "*" in self.text and yamlio.has_excessive_aliasing(body):
             problem = "Helm rejects its output: excessive aliasing"
             raise ManifestError(problem, places=[self.place(())])
         if not isinstance(body, dict | None):
@@ -117,7 +117,7 @@ class Manifest:
 
     @property
     def namespace(self) -> str:
-        """Its own namespace, or the release's."""
+        """The object's namespace, or the release's if it sets none."""
         return str(self.metadata.get("namespace") or self.release_namespace)
 
     @property
@@ -163,14 +163,14 @@ class Manifest:
         return place.file, place.line
 
     def place(self, path: FieldPath) -> Place:
-        """Like `origin`, but keep all the lines of a tie."""
+        """Like `origin`, but return all the template lines that match equally well."""
         for depth in range(len(path), 0, -1):
             if place := self._place_of_line(yamlio.line_of(self.text, path[:depth])):
                 return place
         return Place(self.chart.locate(self.source))
 
     def _place_of_line(self, line: int) -> Place | None:
-        """Return the place behind a line of output, or None if no template line matches."""
+        """Return the template file and lines that may render a line of output, or None."""
         template = self.chart.stored(self.source)
         partials = self.chart.includes.partials(template)
         found = source_map.origins(self.chart.files, template, partials, self.text, line)

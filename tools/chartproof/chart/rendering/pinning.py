@@ -27,17 +27,19 @@ from chartproof.paths import leaves
 
 @dataclass(frozen=True)
 class Draw:
-    """One outcome of all random functions. Different draws give different results.
+    """One repeatable set of results for all random functions. Different draws give different ones.
 
-    An early draw is 400 days ago, and each call in it has its own result. In a late draw, a result
-    depends only on the arguments, so two versions of a chart draw the same. `variant` (0 or 1)
-    changes the generated values, but neither the time nor the order of maps.
+    In an early draw, `now` is 400 days ago, and every call gets its own result. In a late draw,
+    `now` is today, and a result depends only on the call's arguments. Two versions of a chart
+    therefore get the same results from a late draw, even if calls were added or moved.
+
+    `variant` (0 or 1) changes the generated values, but neither the time nor the order of maps.
     """
 
     is_late: bool
     variant: int = 0
     day: date | None = None
-    """Replaces today."""
+    """The date to use instead of today."""
 
 
 EARLY = Draw(is_late=False)
@@ -60,7 +62,7 @@ _AFTER_CALL = {
     "keys": "include `chartproof.list` | fromJsonArray | toStrings",
     "values": "include `chartproof.list` | fromJsonArray",
 }
-"""The commands that a function's real result is piped into."""
+"""These functions still run. Their result is piped into these commands, which replace it."""
 _INSTEAD_OF_CALL = {
     **dict.fromkeys(
         _CERTIFICATES, "list {seed} `{name}` | include `chartproof.certificate` | fromJson"
@@ -73,7 +75,7 @@ _INSTEAD_OF_CALL = {
     "randInt": "include `chartproof.randInt` | atoi",
     "tpl": "include `chartproof.tpl`",
 }
-"""The commands that a function's arguments are piped into, as a list."""
+"""These functions are replaced. Their arguments are piped, as a list, into these commands."""
 _WITHOUT_ARGUMENTS = {
     "now": "(include `chartproof.now` 0 | toDate `2006-01-02 15:04:05`)",
     "uuidv4": "(include `chartproof.uuidv4` {seed})",
@@ -84,7 +86,7 @@ _LEXEME = re.compile(rf"/\*.*?\*/|{STRING}|[.$]?\w+|\s-\}}\}}$|\}}\}}$|.", re.DO
 _COMMAND_END = re.compile(r"[|)]|(?:\s-)?\}\}")
 _HELPERS = "templates/_chartproof_pinning.tpl"
 _AGE = timedelta(days=400, hours=13, minutes=1, seconds=1)
-"""How long ago an early draw is. This changes every part of a date."""
+"""How far back an early draw's clock is. The odd offset changes every part of a timestamp."""
 
 
 def render_pinned(
@@ -95,10 +97,11 @@ def render_pinned(
     *,
     trusts_refusals: bool = False,
 ) -> Release:
-    """Render like `render`, with the results of `draw`. Raises the same errors.
+    """Render like `render`, but take random results from `draw`. Raises the same errors.
 
-    If the rewritten chart fails, render the original, so that an error is always the chart's own.
-    `trusts_refusals` saves that render after a `fail` or `required`, whose message nobody will see.
+    If the rewritten chart fails, render the original, so that the error describes the user's
+    templates. Callers that never show the error can set `trusts_refusals`: it skips the second
+    render when the chart rejects the values with `fail` or `required`.
     """
     pinned = _pin(chart, draw, frozenset(_random_actions(values)))
     if pinned is chart:
@@ -107,9 +110,11 @@ def render_pinned(
     try:
         return replace(render(pinned, values, options), chart=chart)
     except ChartproofError as error:
-        if isinstance(error.__cause__, ValuesRefusedError):  # The schema, before any template.
+        # The schema rejected the values before any template ran, so the rewrite isn't the cause.
+        if isinstance(error.__cause__, ValuesRefusedError):
             raise
-        # Our helpers use `fail` where the real function would crash.
+        # A `fail` whose message starts with "chartproof: " comes from pinning.tpl, not from the
+        # chart. It stands for an error that the real function would raise.
         is_refusal = isinstance(error, ValuesError) and "chartproof: " not in str(error)
         if trusts_refusals and is_refusal:
             raise
@@ -132,7 +137,11 @@ def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
 
 @lru_cache(maxsize=8)
 def _actions_for_tpl(chart: Chart) -> frozenset[str]:
-    """Return the random actions that only run through `tpl`: in files, defaults and strings."""
+    """Return the actions with random calls that `tpl` may evaluate.
+
+    They are in the chart's other files, in its default values, or in its templates' string
+    literals.
+    """
     if not any("tpl" in text for text in chart.templates.values()):
         return frozenset()
     others = [text for name, text in chart.files.items() if name not in chart.templates]
@@ -153,7 +162,7 @@ def _random_actions(tree: Any) -> Iterator[str]:
 
 
 class _Rewriter:
-    """Rewrites the calls of `functions`, and numbers them."""
+    """Rewrites the calls of `functions`. In an early draw, each call's number seeds its result."""
 
     def __init__(self, draw: Draw, functions: frozenset[str]) -> None:
         self._draw = draw
@@ -162,7 +171,7 @@ class _Rewriter:
         self._calls = count()
 
     def rewrite(self, action: str) -> str:
-        """Rewrite one `{{ ... }}`, keeping its lines."""
+        """Rewrite one `{{ ... }}`. Keep its line breaks, so that line numbers stay valid."""
         if not self._name.search(action):
             return action
 

@@ -1,7 +1,8 @@
 {{/* Repeatable stand-ins for Sprig's random functions. pinning.py rewrites calls to include them,
 and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now and .replacements. */}}
 
-{{/* Takes (call number, dot). The strings in the dot tell apart the calls of a shared helper. */}}
+{{/* Hashes a seed: (call number, dot). The strings in the dot are included, so that a helper
+gives different results when it is included with different arguments. */}}
 {{- define "chartproof.hash" }}
   {{- $parts := list (include "chartproof.number" 0) (first .) }}
   {{- $dot := last . }}
@@ -50,7 +51,8 @@ and defines chartproof.late, .variant, .number (1 to 4, one for each draw), .now
   {{- end }}
 {{- end }}
 
-{{/* Sorts a list, as JSON. A late draw rotates it, which moves every item; reversing doesn't. */}}
+{{/* Returns a sorted list as JSON. A late draw also rotates the list by one, so that every item
+moves. Reversing would leave the middle item in place. */}}
 {{- define "chartproof.list" }}
   {{- $items := list }}
   {{- range . }}{{ $items = append $items (toJson .) }}{{ end }}

@@ -15,7 +15,10 @@ from chartproof.errors import ChartproofError, InputError
 
 
 def branches_of(chart: Chart, folders: Iterable[str] = ()) -> list[Branch]:
-    """Return the branches of the charts that Helm calls `folders`, or else of the chart itself."""
+    """Return the template branches in `folders`, which defaults to the chart's own folder.
+
+    Folders are given by Helm's names, such as `shop/charts/db`.
+    """
     measured = tuple(f"{name}/templates/" for name in folders or [chart.name])
     return [
         branch
@@ -26,23 +29,24 @@ def branches_of(chart: Chart, folders: Iterable[str] = ()) -> list[Branch]:
 
 
 class Reach:
-    """Collects the `branches` that cases take, from several threads.
+    """Records which of `branches` the cases take. Several threads may record at once.
 
-    `record_marks` is fast, but misses the helpers that don't get the root context.
-    `record_failures` finds the rest, with a render for each.
+    There are two ways to detect a branch: see `templates.probes`. `record_marks` is fast, but
+    misses branches in helpers that don't get the root context. `record_failures` finds those too,
+    but needs one render per branch.
     """
 
     def __init__(self, chart: Chart, branches: Sequence[Branch]) -> None:
-        # Lint validates the values. Doing it here would double the time.
+        # Skip schema validation: lint does it already, and it would double the time here.
         self._chart = chart.without_schema
-        self._plain = with_fake_keys(self._chart)
+        self._unmarked = with_fake_keys(self._chart)
         self.branches = branches
         self.taken: dict[Branch, str] = {}
         """The name of a case that takes each branch."""
         self._lock = Lock()
-        self._narrowed: set[str] = set()
+        self._restricted_cases: set[str] = set()
         self._marked: Chart | None = None
-        self._marks = 0
+        self._mark_count = 0
         self._is_random = False
 
     @property
@@ -53,30 +57,30 @@ class Reach:
     def record_marks(self, case: Case, plain: Mapping[str, str] | None = None) -> None:
         """Record the branches that marks can detect for a case. Raises InputError if it fails.
 
-        `plain` is the case's output by template, if it is known to render.
+        If the caller has already rendered the case, it can pass the output by template as `plain`.
         """
         if case.expected_failure is not None:
-            self._narrow(case)
+            self._restrict_templates(case)
             return
 
-        is_known = plain is not None
+        is_prerendered = plain is not None
         try:
-            plain = self._render(self._plain, case) if plain is None else plain
+            plain = self._render(self._unmarked, case) if plain is None else plain
             marked = self._render(self._with_marks(), case)
         except InputError:
-            if not is_known and (not case.is_partial or self._chart.missing_dependencies):
+            if not is_prerendered and (not case.is_partial or self._chart.missing_dependencies):
                 raise
-            self._narrow(case)
+            self._restrict_templates(case)
             return
 
         numbers, unmarked = probes.split_marks(marked)
         if numbers.isdisjoint(self._remaining()):
             return
 
-        # Marks can change the output of a template that inspects the root context. Trust them if
-        # the output is unchanged, or is random anyway.
+        # Marks are stored in the root context, so they can change the output of a template that
+        # inspects it. Trust the marks only if the output is unchanged, or differs on every render.
         if unmarked != plain and not self._is_random:
-            self._is_random = plain != self._render(self._plain, case)
+            self._is_random = plain != self._render(self._unmarked, case)
         if unmarked == plain or self._is_random:
             self._record(numbers, case)
 
@@ -94,27 +98,34 @@ class Reach:
             return {number: branch for number, branch in numbered if branch not in self.taken}
 
     def _with_marks(self) -> Chart:
-        """Return the chart with marks. They slow renders down, so drop those no longer needed."""
+        """Return the chart with a mark in each remaining branch.
+
+        Marks slow renders down, so rebuild the chart once half of its marked branches are taken.
+        """
         remaining = self._remaining()
-        if self._marked is None or len(remaining) < self._marks // 2:
+        if self._marked is None or len(remaining) < self._mark_count // 2:
             archive = probes.with_marks(self._chart.archive, remaining)
             marked = replace(self._chart, archive=archive, originals=self._chart.files)
-            self._marked, self._marks = with_fake_keys(marked), len(remaining)
+            self._marked, self._mark_count = with_fake_keys(marked), len(remaining)
         return self._marked
 
-    def _narrow(self, case: Case) -> None:
-        """Render only the selected templates from now on, so that no other one fails first."""
+    def _restrict_templates(self, case: Case) -> None:
+        """Make `_next_branch` render only the templates that a partial case selects.
+
+        Otherwise another template could fail before the render reaches a branch.
+        """
         if case.is_partial:
-            self._narrowed.add(case.name)
+            self._restricted_cases.add(case.name)
 
     def _next_branch(self, case: Case) -> int | None:
-        """Return the first uncovered branch that a render reaches, or None.
+        """Return the number of the first remaining branch that a render reaches, or None.
 
-        Any other failure is expected or belongs to a partial case, or `record_marks` had raised it.
+        Ignore failures that don't come from a probe. Either the case may fail, because it is
+        partial or expects to, or `record_marks` has already raised the error.
         """
         remaining = self._remaining()
         probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, remaining))
-        if case.name in self._narrowed:
+        if case.name in self._restricted_cases:
             probed = with_selected_templates(probed, case)
 
         try:
@@ -133,5 +144,6 @@ class Reach:
     def _record(self, numbers: Iterable[int], case: Case) -> None:
         with self._lock:
             for number in numbers:
-                if number < len(self.branches):  # a chart can print anything
+                # The chart's own output could imitate a mark, so check the range.
+                if number < len(self.branches):
                     self.taken.setdefault(self.branches[number], case.name)

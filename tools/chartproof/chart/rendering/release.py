@@ -20,8 +20,8 @@ Item = TypeVar("Item")
 class Release:
     """A rendered chart. `values` are the overrides, without the chart's defaults.
 
-    `documents` include those with only comments, and end with the hooks. `files` is the raw output
-    by template name.
+    `documents` are all YAML documents, even those with only comments, and the hooks come last.
+    `files` is the raw output by template name.
 
     Example:
         >>> release = render(chart, {"replicaCount": 3})

@@ -69,7 +69,7 @@ def message(report: str) -> str:
 
 
 def _hint_missing_value(report: str) -> str | None:
-    """Name the value that isn't a map, if a template read a field from it."""
+    """Name the missing or non-map value, if the error comes from reading one of its fields."""
     no_field, reads = _NO_FIELD.search(report), _READ.findall(report)
     value = _VALUE.search(reads[-1]) if reads else None
     if not no_field or not value:

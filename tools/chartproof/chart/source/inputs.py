@@ -12,12 +12,17 @@ _MAX_LINKS = 40
 
 
 def find_inputs(chart: Path) -> set[Path]:
-    """Return the folders, files and links that a chart reads or misses. Raises InputError."""
+    """Return the folders, files and links that a chart refers to, even if they don't exist.
+
+    Raises InputError.
+    """
     workspace = Workspace(chart)
     inputs, pending = {workspace.folder}, [workspace.folder]
 
     while pending:
-        steps = {step for path in _outward_paths(pending.pop()) for step in follow_links(path)}
+        steps = {
+            step for path in _links_and_dependencies(pending.pop()) for step in follow_links(path)
+        }
         for step in steps - inputs:
             is_folder = os.path.isdir(step) and not step.is_symlink()  # noqa: PTH112 - never raises
             if is_folder and (step.is_relative_to(workspace.root) or is_chart(step)):
@@ -26,7 +31,7 @@ def find_inputs(chart: Path) -> set[Path]:
     return inputs
 
 
-def _outward_paths(folder: Path) -> Iterator[Path]:
+def _links_and_dependencies(folder: Path) -> Iterator[Path]:
     """Yield the links in a folder, and the paths of its `file://` dependencies."""
     for parent, folders, files in os.walk(folder):
         folders[:] = [name for name in folders if name != ".git"]

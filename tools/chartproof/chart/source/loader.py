@@ -1,4 +1,8 @@
-"""Reading a chart's folder. Helm only ever sees a copy of what is read here."""
+"""Reading a chart's folder safely.
+
+Helm would follow any link, so it never gets the folder itself. It gets a temporary copy of the
+files that `Workspace` allows.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from chartproof.workspace import Workspace
 
 LOCAL = "file://"
 MAX_FILES = 100_000
-"""Stops links that multiply a folder without forming a circle."""
+"""Without a limit, many links to the same folders could produce exponentially many files."""
 MAX_FILE_BYTES = 100 << 20
 """Helm's limit for a whole chart: MaxDecompressedChartSize."""
 _IGNORED_SAMPLE_SIZE = 100
@@ -48,21 +52,24 @@ class Source:
     archive: bytes = field(repr=False)
     """The chart as Helm loaded it."""
     files: Mapping[str, bytes] = field(repr=False)
-    """The files, unmodified, with the source of each local dependency in charts/."""
+    """The unmodified files. Each `file://` dependency is added to charts/ from its own folder."""
     dependencies: Mapping[str, Source]
     """The `file://` dependencies, by chart name."""
     ignored: Mapping[str, int]
     """The sizes of the files that Helm would load from `folder`, but git ignores."""
     stale: tuple[str, ...]
-    """The `file://` dependencies that come from charts/, not from their source."""
+    """The `file://` dependencies whose folder can't be used, so their copy in charts/ is read."""
     differing: tuple[str, ...]
-    """The `file://` dependencies with a different copy in charts/ that git doesn't ignore."""
+    """The `file://` dependencies whose copy in charts/ differs from their folder.
+
+    Copies that git ignores don't count.
+    """
 
 
 def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
-    """Read a chart's folder, and its `file://` dependencies from theirs.
+    """Read a chart's folder, and the folders of its `file://` dependencies. Raises InputError.
 
-    `parents` are the real folders of the charts that depend on it. Raises InputError.
+    `parents` are the resolved folders of the charts that depend on this one, to detect cycles.
     """
     listing = Listing(folder)
     files = listing.read()
@@ -74,27 +81,30 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
             raise InputError(f"{folder}/Chart.yaml: {name}: {source} is a circular dependency")
         dependencies[name] = load(source, parents)
         files = _with_dependency(files, listing, name, dependencies[name])
-    # Only Helm knows what .helmignore excludes. It gets a marker for each file that we don't read.
-    markable = [name for name in listing.ignored if _is_opaque(_in_own_chart(name, files))]
+    # A file that is refused, or that git ignores, matters only if .helmignore doesn't exclude it,
+    # and only Helm can tell. So give Helm a placeholder with random content for each such file, and
+    # see which placeholders end up in the archive.
+    replaceable = [name for name in listing.ignored if _is_unparsed(_name_in_subchart(name, files))]
 
-    left_out = [*listing.refused, *markable]
+    left_out = [*listing.refused, *replaceable]
     left_out = [name for name in left_out if name not in files]
-    markers = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
+    placeholders = {name: f"# {os.urandom(16).hex()}".encode() for name in left_out}
     try:
-        archive, loaded = _pack(folder, files, markers)
+        archive, loaded = _pack(folder, files, placeholders)
     except InputError as error:
-        # Helm parses some files, and fails on their markers.
-        parsed = (refusal for name, refusal in listing.refused.items() if not _is_opaque(name))
+        # Helm fails on the placeholder of a file that it parses. Report why that file was refused,
+        # rather than Helm's error.
+        parsed = (refusal for name, refusal in listing.refused.items() if not _is_unparsed(name))
         raise next(parsed, error) from None
 
     for name, refusal in listing.refused.items():
-        if name in _ALWAYS_READ or markers.get(name) in loaded.values():
+        if name in _ALWAYS_READ or placeholders.get(name) in loaded.values():
             raise refusal
 
     ignored = {
         name: size
         for name, size in listing.ignored.items()
-        if name not in markable or markers.get(name) in loaded.values()
+        if name not in replaceable or placeholders.get(name) in loaded.values()
     }
     if ignored:
         archive, loaded = _pack(folder, files, {})
@@ -114,12 +124,13 @@ def load(folder: Path, parents: tuple[Path, ...] = ()) -> Source:
 def _with_dependency(
     files: Mapping[str, bytes], listing: Listing, dependency: str, source: Source
 ) -> dict[str, bytes]:
-    """Return a chart's files, with a `file://` dependency's source instead of its copies."""
+    """Return a chart's files, with a `file://` dependency's copies replaced by its source."""
     result = {name: content for name, content in files.items() if not is_copy_of(dependency, name)}
     if not listing.has_in_place(dependency):
         return result | {f"charts/{dependency}-0.0.0.tgz": source.archive}
 
-    # Helm reads it in place, where its own .helmignore has no effect.
+    # The dependency's source is its folder in charts/. Helm ignores a subchart's own .helmignore,
+    # so keep the files that it lists.
     folder = f"charts/{dependency}/"
     in_place = {name: content for name, content in files.items() if name.startswith(folder)}
     result |= {folder + name: content for name, content in source.files.items()}
@@ -131,7 +142,7 @@ def _with_dependency(
 
 
 def _copy_differs(listing: Listing, dependency: str, source: Source) -> bool:
-    """Return whether Helm would find something else in charts/ than a dependency's source."""
+    """Return whether a `file://` dependency's copy in charts/ differs from its source."""
     in_place = f"charts/{dependency}/" if listing.has_in_place(dependency) else ()
     copies = {
         name: real.read_bytes()
@@ -198,7 +209,11 @@ def staged(files: Mapping[str, bytes]) -> Iterator[Path]:
 
 
 class Listing:
-    """The names in a chart's folder, with links followed: readable, refused or ignored by git."""
+    """Lists the files in a chart's folder, following links.
+
+    Each name goes into one of three maps: `readable` (to its resolved path), `refused` (to the
+    error that says why it may not be read), or `ignored` by git (to its size).
+    """
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -226,9 +241,10 @@ class Listing:
 
     @cached_property
     def local_sources(self) -> dict[str, Path]:
-        """The folders of the `file://` dependencies that belong to the project.
+        """The folders of the `file://` dependencies that belong to the project, by chart name.
 
-        Two charts of one name are left to `helm dependency build`.
+        Skip a name that is listed with several repositories. Those dependencies are read from
+        charts/, where `helm dependency build` puts them.
         """
         sources = {}
         for name, path in self.local_repositories.items():
@@ -282,21 +298,25 @@ class Listing:
                 self.ignored[Path(name, file.relative_to(entry)).as_posix()] = file.stat().st_size
 
     def _is_downloaded(self, name: str) -> bool:
-        """Return whether `helm dependency build` may have written it. Git often ignores those."""
+        """Return whether a file may be a subchart that `helm dependency build` downloaded.
+
+        Such files are read even if git ignores them, as it often does.
+        """
         if name == "charts":
             return True
         if not any(is_copy_of(dependency, name) for dependency in self.repositories):
             return False
-        # In a subchart that git tracks, an ignored file is as private as anywhere else.
+        # Only if git ignores the whole subchart. An ignored file in a tracked subchart may be a
+        # secret, like any other ignored file.
         return self.workspace.is_ignored(self.workspace.folder.joinpath(*name.split("/")[:2]))
 
 
-def _is_opaque(name: str) -> bool:
-    """Return whether Helm loads a file without parsing it, so that a marker can stand in for it."""
+def _is_unparsed(name: str) -> bool:
+    """Return whether Helm loads a file without parsing it, so that a placeholder can replace it."""
     return name not in _ALWAYS_READ and not name.startswith("charts/")
 
 
-def _in_own_chart(name: str, files: Mapping[str, bytes]) -> str:
+def _name_in_subchart(name: str, files: Mapping[str, bytes]) -> str:
     """Return a file's name relative to the innermost unpacked subchart that holds it."""
     folders = [parent for parent in Path(name).parents if parent.parent.name == "charts"]
     for folder in folders:
@@ -312,10 +332,10 @@ def is_copy_of(dependency: str, name: str) -> bool:
 
 
 def _pack(
-    folder: Path, files: Mapping[str, bytes], markers: Mapping[str, bytes]
+    folder: Path, files: Mapping[str, bytes], placeholders: Mapping[str, bytes]
 ) -> tuple[bytes, dict[str, bytes]]:
-    """Let Helm load the files. Return its archive, and the files in that."""
-    with staged({**files, **markers}) as copy:
+    """Let Helm load the files. Return its archive, and the archive's files by relative name."""
+    with staged({**files, **placeholders}) as copy:
         try:
             archive = helm_sdk.pack(copy)
         except helm_sdk.SdkError as error:

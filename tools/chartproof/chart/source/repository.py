@@ -38,7 +38,7 @@ def is_library(chart: Path) -> bool:
     try:
         return chart.is_dir() and read_metadata(chart).get("type") == "library"
     except InputError:
-        return False  # loading it reports that
+        return False  # `Chart.load` reports the error later
 
 
 def with_library_users(charts: Sequence[Path]) -> list[Path]:
@@ -58,7 +58,7 @@ def with_library_users(charts: Sequence[Path]) -> list[Path]:
 
 
 def depends_on(chart: Path, dependency: Path) -> bool:
-    """Return whether a chart is read from another chart's folder too, at any depth."""
+    """Return whether `chart` uses the folder `dependency`, directly or through other charts."""
     try:
         return chart.is_dir() and dependency.resolve() in find_inputs(chart)
     except InputError:
@@ -68,10 +68,11 @@ def depends_on(chart: Path, dependency: Path) -> bool:
 def changed_since(
     revision: str, charts: Sequence[Path], more_inputs: Callable[[Path], Iterable[Path]]
 ) -> list[Path]:
-    """Return the charts that read a file that differs from where HEAD forked off `revision`.
+    """Return the charts with an input that changed since the merge base of HEAD and `revision`.
 
-    That includes uncommitted changes, dependencies, the targets of links, the files of cases, the
-    repository's settings, and a chart's `more_inputs`. Raises InputError.
+    Uncommitted changes count. A chart's inputs are its files, its dependencies, the targets of its
+    links, the files of its cases, the repository's settings, and what `more_inputs` returns for it.
+    Raises InputError.
     """
     changes: dict[Path, set[Path]] = {}
     selected = []
@@ -85,9 +86,12 @@ def changed_since(
         try:
             inputs = {*_inputs(chart), *(path.resolve() for path in more_inputs(chart))}
             if chart.is_dir() and environments_of(chart).matches_any(changes[clone]):
-                inputs = {clone}  # a deleted environment is no longer among the inputs
+                # Select the chart. The changed file may be a deleted environment, which `_inputs`
+                # can no longer find.
+                inputs = {clone}
         except ChartproofError:
-            inputs = {clone}  # any change may be the one that broke it
+            # The chart is broken, and any change may have caused that, so select it.
+            inputs = {clone}
 
         if inputs & changes[clone] or _is_in_changed_submodule(inputs, changes[clone], clone):
             selected.append(chart)
@@ -108,7 +112,7 @@ def fork_point(clone: Path, revision: str) -> str:
 
 
 def _changed_paths(clone: Path, revision: str) -> set[Path]:
-    """Return the changed files, and every folder around them."""
+    """Return the changed files, and all their parent folders."""
     git = Git(clone)
     options = ("-z", "--name-only", "--no-renames", "--ignore-submodules=dirty")
     listed = git.read("diff", *options, fork_point(clone, revision), "--")
@@ -117,7 +121,8 @@ def _changed_paths(clone: Path, revision: str) -> set[Path]:
     files = [clone / os.fsdecode(name) for name in listed.split(b"\0") if name]
     changed = {path for file in files for path in (file, *file.parents)}
 
-    # Git itself would run the filters of a submodule to see whether it is dirty.
+    # Check each submodule with its own `Git`. If `git diff` looked for changes in a submodule, it
+    # would run the submodule's untrusted filters.
     for folder in git.submodules():
         if find_clone(folder) == folder:
             changed |= _changed_paths(folder, "HEAD")
@@ -125,7 +130,10 @@ def _changed_paths(clone: Path, revision: str) -> set[Path]:
 
 
 def _is_in_changed_submodule(inputs: Iterable[Path], changed: set[Path], clone: Path) -> bool:
-    """Git reports a submodule as one path, whichever of its files changed."""
+    """Return whether an input is in a changed submodule.
+
+    Git reports only the submodule's folder, not the files that changed in it.
+    """
     return bool(({find_clone(path) for path in inputs} - {clone}) & changed)
 
 
@@ -137,7 +145,7 @@ def _inputs(chart: Path) -> Iterator[Path]:
     yield from find_inputs(chart)
     for case in all_cases(chart):
         yield from (file.resolve() for file in (*case.files, *case.object_files))
-    # It may have been deleted, so don't look for it.
+    # List every possible location of the shared chartproof.yaml: the change may have deleted it.
     yield from (folder / SETTINGS_FILE for folder in chart.resolve().parents)
 
 

@@ -48,7 +48,7 @@ class Branch:
     trims: bool = False
     """Whether the opening action trims the following whitespace."""
     opened_by: str = ""
-    """The action to insert before a probe, for an implicit `else`."""
+    """For an implicit `else`, the `{{ else }}` action to insert before the branch's probe."""
 
 
 def branches(file: str, text: str) -> list[Branch]:

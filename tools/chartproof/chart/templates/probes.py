@@ -1,7 +1,8 @@
 """Template instrumentation that detects which branches a render takes.
 
-Marks record many branches in one render, but they are stored in the root context, so they only work
-where a template can reach it. An inserted `fail` works anywhere, but detects only one branch per
+A probe is an action that is inserted at the start of a branch. There are two kinds. A mark adds the
+branch's number to a map in the root context, so one render detects many branches, but only in
+templates that can reach that context. A `fail` works anywhere, but detects only one branch per
 render. We use marks first, then failures for the remaining branches.
 """
 

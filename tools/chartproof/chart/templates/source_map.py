@@ -2,7 +2,7 @@
 
 Helm has no source maps, so this is a heuristic. A template line is a candidate if its literal parts
 appear in the rendered line, in order. The candidate whose preceding lines match best wins.
-Conditions aren't evaluated, so the same line in two branches is a tie.
+Conditions aren't evaluated, so identical lines in two branches are equally likely.
 """
 
 import re
@@ -19,9 +19,10 @@ _OPENS_A_BLOCK = ("if", "with", "range", "define", "block")
 
 
 class _Pattern(NamedTuple):
-    """A template line as literal parts with wildcards between them.
+    """A template line as literal parts (`fixed`) with wildcards between them.
 
-    `size` is the pattern's length, including the wildcards. `branches` are those around the line.
+    `size` is the pattern's length, including the wildcards. `branches` are the offsets of the
+    template branches that enclose the line.
     """
 
     fixed: Sequence[str]
@@ -34,7 +35,7 @@ def origins(
 ) -> list[tuple[str, int]]:
     """Return each file and 1-based line that may have produced `line` of `template`'s output.
 
-    Also search `partials`. Several results are a tie.
+    Also search `partials`. If there are several results, they match equally well.
     """
     rendered = text.splitlines()[:line]
     candidates = [
@@ -53,10 +54,14 @@ def origins(
 
 
 class _Score(NamedTuple):
-    """A candidate's rank: matching lines before it, its size, and how close those lines are."""
+    """How well a template line matches. Scores are compared field by field.
+
+    `matched` counts the preceding output lines that match too. `size` is the pattern's length.
+    `closeness` is minus the number of template lines that were skipped between those matches.
+    """
 
     matched: int
-    fixed: int
+    size: int
     closeness: int
 
 
@@ -73,9 +78,10 @@ def _candidates(source: str, rendered: Sequence[str]) -> Iterator[tuple[_Score, 
 def _match_context(
     candidate: _Pattern, patterns: Sequence[_Pattern | None], rendered: Sequence[str]
 ) -> tuple[int, int]:
-    """Match lines from the bottom up. Count the matches, and the template lines between them.
+    """Match the preceding output lines to the preceding template lines, from the bottom up.
 
-    A line in another branch than the candidate's doesn't count, because it may be turned off.
+    Return the number of matches, and the number of template lines skipped between them. A line in
+    another branch than the candidate's doesn't count as skipped, because that branch may be off.
     """
     matched, skipped, above = 0, 0, len(patterns)
     for line in reversed(rendered):

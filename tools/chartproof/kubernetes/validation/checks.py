@@ -1,4 +1,7 @@
-"""The building blocks of the tables of checks. Field names may be dotted."""
+"""Functions that build the checks in each module's `CHECKS` table.
+
+Each docstring states the condition that the check enforces. Field names may be dotted paths.
+"""
 
 import re
 from collections.abc import Iterator
@@ -13,14 +16,15 @@ MAX_INT32 = 2**31 - 1
 MAX_PORT = 65535
 DNS_LABEL = r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?"
 DNS_SUBDOMAIN = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*"
-# Only the shape: old versions accept spellings that `ipaddress` refuses, such as leading zeros.
+# Check only the rough shape of an IP address. Old Kubernetes versions accept spellings that
+# Python's `ipaddress` refuses, such as leading zeros.
 IP = r"((\d+\.){3}\d+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*)"
 _LABEL_VALUE = re.compile(r"(?:[A-Za-z0-9](?:[-.\w]{0,61}[A-Za-z0-9])?)?", re.ASCII)
 _PORT_NAME = re.compile(r"(?=.*[a-z])(?!.*--)[a-z0-9](?:[-a-z0-9]{0,13}[a-z0-9])?")
 
 
 def is_integer(value: Any) -> bool:
-    """Return whether a value is an integer, and no boolean."""
+    """Return whether a value is an integer. Unlike with `isinstance`, booleans don't count."""
     return type(value) is int
 
 
@@ -152,7 +156,7 @@ def at_most_one(*names: str) -> Check:
 
 
 def exactly_one(*names: str) -> Check:
-    """One of these fields is set."""
+    """Exactly one of these fields is set."""
 
     def check(node: Node) -> Iterator[Violation]:
         if not any(map(node.has, names)):
@@ -162,7 +166,11 @@ def exactly_one(*names: str) -> Check:
 
 
 def one_source(*, besides: tuple[str, ...] = (), is_required: bool = True) -> Check:
-    """One field of a union is set. The schema lists them, because new versions add more."""
+    """Exactly one field is set, not counting those in `besides`.
+
+    Without `is_required`, having none is valid too. The possible fields come from the schema,
+    because new Kubernetes versions add more.
+    """
 
     def check(node: Node) -> Iterator[Violation]:
         sources = [name for name in node.schema["properties"] if name not in besides]

@@ -26,7 +26,7 @@ class Node:
         return dig(self.value, *field.split("."))
 
     def has(self, field: str) -> bool:
-        """Return whether a field is set. Go can't tell an empty string or list from none."""
+        """Return whether a field is set. As in the API server, "" and [] count as unset."""
         return self.get(field) not in (None, "", [])
 
     def violation(self, field: str, problem: str, hint: str | None = None) -> Violation:

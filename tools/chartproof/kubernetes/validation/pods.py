@@ -81,7 +81,10 @@ def _host_ports_equal_container_ports(node: Node) -> Iterator[Violation]:
 
 
 def _port_name_has_a_letter(node: Node) -> Iterator[Violation]:
-    """Check what the rule for names doesn't, so that no name is reported twice."""
+    """Reject a port name that has only digits, or contains `--`.
+
+    The rule `name-fits-its-limits` checks the rest, so that no name is reported twice.
+    """
     name = str(node.get("name"))
     if name.isdecimal() or "--" in name:
         yield from port_name("name")(node)

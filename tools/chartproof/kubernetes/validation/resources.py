@@ -14,13 +14,13 @@ from chartproof.paths import fields
 _STANDARD = ("cpu", "memory", "ephemeral-storage")
 
 
-def _parses(node: Node) -> Iterator[Violation]:
+def _quantity_parses(node: Node) -> Iterator[Violation]:
     if isinstance(node.value, str) and not is_quantity(node.value):
         problem = f"is {node.value!r}; expected a quantity such as 500m, 2 or 128Mi"
         yield node.violation("", problem, corrected_quantity(node.value))
 
 
-def _names_and_signs(node: Node) -> Iterator[Violation]:
+def _resources_are_known_and_not_negative(node: Node) -> Iterator[Violation]:
     if node.path[-2:] == ("spec", "resources") and node.has("requests.storage"):
         return  # Before Kubernetes 1.29, a claim's resources have the same type as a container's.
 
@@ -72,7 +72,7 @@ def _storage_is_positive(node: Node) -> Iterator[Violation]:
 
 
 CHECKS: Checks = {
-    "api.Quantity": [_parses],
-    "core.ResourceRequirements": [_names_and_signs, _requests_fit_limits],
+    "api.Quantity": [_quantity_parses],
+    "core.ResourceRequirements": [_resources_are_known_and_not_negative, _requests_fit_limits],
     "core.PersistentVolumeClaimSpec": [_storage_is_positive],
 }

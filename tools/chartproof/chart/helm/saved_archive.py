@@ -1,7 +1,8 @@
-"""The files of a chart that Helm has loaded and saved.
+"""Repairs the archive that Helm writes when it saves a loaded chart.
 
-Every render loads them again, so they must give the chart that Helm first loaded. Saving doesn't
-promise that: see `writeTarContents`, `LoadArchiveFiles` and `LoadFiles` in Helm's source.
+Every render starts from that archive, so it must load as the same chart as the original. But saving
+can merge two subcharts into one folder, and drop dependencies from Chart.yaml. See
+`writeTarContents`, `LoadArchiveFiles` and `LoadFiles` in Helm's source.
 """
 
 import json
@@ -25,10 +26,10 @@ _SKIPPED_FOLDER = re.compile(r"[._].*|.*\.(?:prov|tgz)", re.DOTALL)
 
 
 def restore(archive: bytes, source: Path, read_metadata: ReadMetadata) -> dict[str, bytes]:
-    """Return a saved archive's files by name, with what saving has merged or dropped.
+    """Return a saved archive's files by name, after undoing the changes that saving made.
 
-    `source` is the folder or archive that Helm loaded. Raises InputError if the files would load
-    as another chart.
+    `source` is the folder or archive that Helm loaded. Raises InputError if the files would still
+    load differently from `source`.
     """
     files = _separate_subcharts(entries(archive))
     _restore_dependencies(files, source, read_metadata)
@@ -70,9 +71,11 @@ def _check_file(name: str, content: bytes) -> None:
         raise InputError(
             f"{name}: has a backslash, so in a package it would be another file; rename it"
         )
-    if not name.isprintable() and re.search("/(templates|crds)/", name):  # `render` prints these.
+    # `chartproof render` prints the names of templates and CRDs to the terminal.
+    if not name.isprintable() and re.search("/(templates|crds)/", name):
         raise InputError(f"{name!r}: has an unprintable character; rename it")
-    if content.startswith(BOM_UTF8):  # Each load removes one.
+    # Helm removes one byte order mark per load, so the next load would change this file again.
+    if content.startswith(BOM_UTF8):
         raise InputError(f"{name}: starts with several byte order marks; remove them")
 
     subchart = _SUBCHART.fullmatch(name)
@@ -91,7 +94,7 @@ def _restore_dependencies(
 
     declared: dict[tuple[str, str], set[str]] = {}
     for content in _chart_files(_read_all(source)):
-        with suppress(ChartproofError):  # Then Helm hasn't loaded it either.
+        with suppress(ChartproofError):  # Helm can't have loaded an unreadable Chart.yaml either.
             original = read_metadata(content)
             dependencies = json.dumps(original.get("dependencies") or [], ensure_ascii=False)
             declared.setdefault((original["name"], original["version"]), set()).add(dependencies)
