@@ -29,7 +29,7 @@ COMMANDS_THAT_NEED_GIT = [
 
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Give a function that runs `chartproof` in a clone with one chart."""
+    """Return a function that runs `chartproof` in a clone with one chart."""
     monkeypatch.chdir(tmp_path)
     write_chart(Path("chart"), {})
     commit(tmp_path)
@@ -42,17 +42,17 @@ def test_clone_of_another_user_is_reported_in_gits_words(
 ) -> None:
     pretend_another_owner(monkeypatch)
 
-    ended = run(*command.split())
+    result = run(*command.split())
 
-    assert (ended.code, ended.out) == (2, "")
-    assert "git config --global --add safe.directory" in ended.err
+    assert (result.code, result.out) == (2, "")
+    assert "git config --global --add safe.directory" in result.err
 
 
 @pytest.mark.parametrize("command", COMMANDS_THAT_NEED_GIT)
 def test_broken_git_configuration_is_reported_in_gits_words(run: Run, command: str) -> None:
     Path(".git/config").write_text("[core")
 
-    ended = run(*command.split())
+    result = run(*command.split())
 
-    assert (ended.code, ended.out) == (2, "")
-    assert "bad config line" in ended.err
+    assert (result.code, result.out) == (2, "")
+    assert "bad config line" in result.err

@@ -44,16 +44,16 @@ DEPLOYMENT = dedent(
 )
 
 
-def shown(old: str, new: str) -> list[str]:
+def diff_lines(old: str, new: str) -> list[str]:
     return [str(line) for _, lines in edits(old, new) for line in lines]
 
 
 def paths(old: str, new: str) -> list[str]:
-    return [line for line in shown(old, new) if line.startswith("@")]
+    return [line for line in diff_lines(old, new) if line.startswith("@")]
 
 
 def test_changed_value_is_shown_with_its_path_and_three_lines_of_context() -> None:
-    assert shown(DEPLOYMENT, DEPLOYMENT.replace("replicas: 1", "replicas: 3")) == [
+    assert diff_lines(DEPLOYMENT, DEPLOYMENT.replace("replicas: 1", "replicas: 3")) == [
         "@ spec.replicas",
         "    labels:",
         "      app.kubernetes.io/name: shop",
@@ -67,7 +67,7 @@ def test_changed_value_is_shown_with_its_path_and_three_lines_of_context() -> No
 
 
 def test_removed_line_is_headed_by_its_old_path() -> None:
-    assert shown(DEPLOYMENT, DEPLOYMENT.replace("  replicas: 1\n", ""))[0] == "@ spec.replicas"
+    assert diff_lines(DEPLOYMENT, DEPLOYMENT.replace("  replicas: 1\n", ""))[0] == "@ spec.replicas"
 
 
 def test_adjacent_changes_are_headed_by_their_common_path() -> None:
@@ -112,7 +112,7 @@ def test_change_is_headed_by_its_path(text: str, path: str) -> None:
 
 
 def test_notes_are_compared_without_paths() -> None:
-    assert shown("Thank you.\n\n  a: [\n", "Thanks.\n\n  a: [\n")[:3] == [
+    assert diff_lines("Thank you.\n\n  a: [\n", "Thanks.\n\n  a: [\n")[:3] == [
         "@",
         "- Thank you.",
         "+ Thanks.",
@@ -120,7 +120,7 @@ def test_notes_are_compared_without_paths() -> None:
 
 
 def test_equal_texts_have_no_difference() -> None:
-    assert shown(DEPLOYMENT, DEPLOYMENT) == []
+    assert diff_lines(DEPLOYMENT, DEPLOYMENT) == []
 
 
 TEMPLATE = """\
@@ -205,12 +205,12 @@ def causes_in(folder: Path, file: str, old: str, new: str) -> list[str]:
 def test_duplicate_object_has_no_cause(tmp_path: Path) -> None:
     template = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: NAME\ntype: {{ .Values.type }}\n"
     template_of_two = template.replace("NAME", "two")
-    tried = {
+    files = {
         "values.yaml": "type: b\n",
         "templates/one.yaml": template.replace("NAME", "one"),
         "templates/two.yaml": template_of_two + "---\n" + template_of_two,
     }
-    write_chart(tmp_path, tried)
+    write_chart(tmp_path, files)
 
     def causes(name: str) -> list[str]:
         new = template.replace("NAME", name).replace("{{ .Values.type }}", "b")

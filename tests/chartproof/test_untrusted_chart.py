@@ -104,10 +104,10 @@ def test_unusual_subcharts_render_the_objects_that_helm_does(
     run: Run, files: dict[str, str], tmp_path: Path
 ) -> None:
     write(files)
-    ours = sorted(re.findall("name: .*", run("render", "c").out))
+    actual = sorted(re.findall("name: .*", run("render", "c").out))
     for program in HELMS.values():
-        theirs = Helm(program, tmp_path / "home")("template", "c")
-        assert ours == sorted(re.findall("name: .*", theirs))
+        helm_output = Helm(program, tmp_path / "home")("template", "c")
+        assert actual == sorted(re.findall("name: .*", helm_output))
 
 
 def test_copy_of_a_local_dependency_that_differs_from_its_source_is_a_warning(run: Run) -> None:
@@ -125,7 +125,7 @@ def test_diff_of_an_archive_shows_what_its_helmignore_lists(run: Run) -> None:
     assert "ConfigMap/new" in run("diff", "main:c", archive).out
 
 
-def test_chart_that_became_a_link_is_compared_with_its_own_past(run: Run) -> None:
+def test_chart_that_became_a_link_is_compared_with_its_old_files(run: Run) -> None:
     write_chart(Path("d"), {"templates/a.yaml": OLD})
     commit(Path())
     shutil.rmtree("c")

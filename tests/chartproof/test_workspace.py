@@ -31,8 +31,8 @@ def link(name: str, target: str) -> None:
 
 
 def depend_on(folder: Path | str) -> None:
-    asked = f"dependencies: [{{name: sub, version: 1.0.0, repository: 'file://{folder}'}}]"
-    Path("c/Chart.yaml").write_text(CHART_YAML + asked)
+    dependencies = f"dependencies: [{{name: sub, version: 1.0.0, repository: 'file://{folder}'}}]"
+    Path("c/Chart.yaml").write_text(CHART_YAML + dependencies)
     commit(Path())
 
 
@@ -114,7 +114,8 @@ def test_dependency_of_a_revision_cannot_link_out_of_it(run: Run) -> None:
 
 
 def test_link_through_a_path_too_long_to_examine_is_refused(run: Run) -> None:
-    # The kernel follows a chain of short links where realpath(3) runs out of PATH_MAX.
+    # The resolved path is longer than PATH_MAX, so realpath(3) can't examine it. The kernel can
+    # still open the file, through a chain of short links.
     name, start = "d" * 250, Path.cwd()
     for _ in range(17):
         Path(name).mkdir()

@@ -17,7 +17,10 @@ Read = Callable[[str], dict[str, Case]]
 
 @pytest.fixture
 def read(tmp_path: Path) -> Read:
-    """Give a function that reads a chartproof.yaml beside the cases `ha` and `tls` of ci/."""
+    """Return a function that writes a chartproof.yaml and loads the chart's cases.
+
+    The chart also has the cases `ha` and `tls` in ci/.
+    """
     (tmp_path / "Chart.yaml").touch()
     (tmp_path / "ci").mkdir()
     (tmp_path / "ci" / "ha-values.yaml").write_text("replicas: 3\nimage: {tag: one}\n")
@@ -31,7 +34,7 @@ def read(tmp_path: Path) -> Read:
 
 
 def case(read: Read, text: str, name: str) -> Case:
-    """Return one case of a file."""
+    """Load a chartproof.yaml with this text, and return the case called `name`."""
     return read(text)[name]
 
 
@@ -57,7 +60,13 @@ cases:
     upgrade: true
 """
     ha = case(read, text, "ha")
-    assert ha.options == RenderOptions("shop", "prod", "1.30", ("example.com/v1",), True)
+    assert ha.options == RenderOptions(
+        release="shop",
+        namespace="prod",
+        kube_version="1.30",
+        api_versions=("example.com/v1",),
+        is_upgrade=True,
+    )
     assert ha.values == {"replicas": 3, "image": {"tag": "one"}}
     assert case(read, text, "tls").options == RenderOptions()
 

@@ -132,7 +132,7 @@ def test_environment_whose_name_is_taken_is_named_after_its_file() -> None:
     assert [*values_by_case()] == ["prod", "values-default", "values-prod"]
 
 
-def test_shared_pattern_puts_shared_values_below_each_file_and_set_above() -> None:
+def test_environment_overrides_shared_values_and_set_overrides_both() -> None:
     settings = "{files: '../../envs/*/{chart}.yaml', values: envs/all.yaml, set: tag=ci}"
     files = {
         "chartproof.yaml": f"environments: {settings}",

@@ -19,8 +19,8 @@ from chartproof.lint.run import lint
 from tests.support.inline import write_chart
 
 
-class Asked(BaseHTTPRequestHandler):
-    """Notes what it is asked for, and has nothing."""
+class RecordingHandler(BaseHTTPRequestHandler):
+    """Records the path of each request, and responds with 404."""
 
     paths: list[str]
 
@@ -29,24 +29,24 @@ class Asked(BaseHTTPRequestHandler):
         self.send_error(404)
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Don't log requests to stderr."""
 
 
 @pytest.fixture
 def chart(tmp_path: Path) -> Iterator[Path]:
-    """Give a chart whose schema refers to a server in every way, and fail if that is asked."""
-    Asked.paths = []
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Asked)
+    """Yield a chart whose schema refers to a local web server. Fail if it gets a request."""
+    RecordingHandler.paths = []
+    server = ThreadingHTTPServer(("127.0.0.1", 0), RecordingHandler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    there = f"http://127.0.0.1:{server.server_port}"
+    server_url = f"http://127.0.0.1:{server.server_port}"
     schema = {
-        "$schema": f"{there}/schema",
+        "$schema": f"{server_url}/schema",
         "definitions": {"text": {"type": "string"}},
         "properties": {
-            "far": {"$ref": f"{there}/far"},
+            "far": {"$ref": f"{server_url}/far"},
             "disk": {"$ref": "file:///dev/zero"},
             "near": {"$ref": "#/definitions/text"},
-            "below": {"items": {"anyOf": [{"$dynamicRef": f"{there}/below"}]}},
+            "below": {"items": {"anyOf": [{"$dynamicRef": f"{server_url}/below"}]}},
         },
     }
     files = {
@@ -58,7 +58,7 @@ def chart(tmp_path: Path) -> Iterator[Path]:
     yield tmp_path / "chart"
     server.shutdown()
     server.server_close()
-    assert Asked.paths == []
+    assert RecordingHandler.paths == []
 
 
 def test_render_validates_against_the_local_part_of_a_schema(chart: Path) -> None:

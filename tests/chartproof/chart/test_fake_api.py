@@ -1,4 +1,4 @@
-"""`lookup` finds the objects that are given, as it would in a cluster that has them."""
+"""`lookup` finds the objects in `RenderOptions.objects`, as if they were in a cluster."""
 
 import json
 from pathlib import Path
@@ -13,18 +13,18 @@ from tests.support.inline import write_chart
 
 
 def secret(name: str, namespace: str | None = None, **data: str) -> dict[str, Any]:
-    """Write a Secret."""
+    """Return the manifest of a Secret."""
     metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
     return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data}
 
 
 def options(*objects: dict[str, Any], **others: Any) -> RenderOptions:
-    """Give objects to a render."""
+    """Return render options in which `lookup` finds these objects."""
     return RenderOptions(objects=tuple(map(json.dumps, objects)), **others)
 
 
-def shown(tmp_path: Path, expression: str, given: RenderOptions) -> Any:
-    """Render one expression of a template, as JSON."""
+def evaluate(tmp_path: Path, expression: str, given: RenderOptions) -> Any:
+    """Render a template expression, and return its value."""
     files = {"templates/seen.yaml": f"seen: {{{{ {expression} | toJson }}}}"}
     (document,) = render(write_chart(tmp_path, files), {}, given).documents
     return document.body["seen"]
@@ -67,22 +67,22 @@ def test_objects_are_found_by_kind_namespace_and_name(
     }
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "far"}}
     given = options(secret("a", k="1"), secret("a", "far", k="2"), queue, namespace)
-    assert shown(tmp_path, expression, given) == found
+    assert evaluate(tmp_path, expression, given) == found
 
 
 def test_object_without_namespace_is_in_the_release_namespace(tmp_path: Path) -> None:
     given = options(secret("a", k="1"), namespace="prod")
     expression = '(lookup "v1" "Secret" .Release.Namespace "a").data'
-    assert shown(tmp_path, expression, given) == {"k": "1"}
+    assert evaluate(tmp_path, expression, given) == {"k": "1"}
 
 
 def test_render_options_still_apply_with_lookup_objects(tmp_path: Path) -> None:
     given = options(secret("a"), kube_version="1.30", is_upgrade=True, release="shop")
     expression = "list .Capabilities.KubeVersion.Minor .Release.IsUpgrade .Release.Name"
-    assert shown(tmp_path, expression, given) == ["30", True, "shop"]
+    assert evaluate(tmp_path, expression, given) == ["30", True, "shop"]
 
 
 def test_lookup_of_an_unserved_api_fails(tmp_path: Path) -> None:
     expression = 'lookup (printf "%s" "example.com/v1") "Queue" "default" "a"'
     with pytest.raises(TemplateError, match=r"example\.com/v1, Kind=Queue"):
-        shown(tmp_path, expression, options(secret("a")))
+        evaluate(tmp_path, expression, options(secret("a")))

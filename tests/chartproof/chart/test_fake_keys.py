@@ -16,7 +16,7 @@ PAIR = "{{ $c := %s }}{{ (buildCustomCert (b64enc $c.Cert) (b64enc $c.Key)).Key 
 
 
 @pytest.mark.parametrize(
-    ("template", "kind"),
+    ("template", "prefix"),
     [
         ("{{ genPrivateKey `rsa` }}", "-----BEGIN EC PRIVATE KEY-----"),
         (PAIR % "genCA `a` (int .Values.days)", "-----BEGIN EC PRIVATE KEY-----"),
@@ -29,17 +29,17 @@ PAIR = "{{ $c := %s }}{{ (buildCustomCert (b64enc $c.Cert) (b64enc $c.Key)).Key 
     ],
 )
 def test_fake_key_is_constant_and_has_the_real_format(
-    tmp_path: Path, template: str, kind: str
+    tmp_path: Path, template: str, prefix: str
 ) -> None:
     chart = write_chart(tmp_path, {"templates/a.txt": template, "values.yaml": "days: 9"})
-    made = with_fake_keys(chart)
+    faked = with_fake_keys(chart)
     once, again = (
-        helm_sdk.render_templates(made.archive, {}, RenderOptions())["shop/templates/a.txt"]
+        helm_sdk.render_templates(faked.archive, {}, RenderOptions())["shop/templates/a.txt"]
         for _ in range(2)
     )
     assert once == again
-    assert once.startswith(kind)
-    assert made.files == chart.files
+    assert once.startswith(prefix)
+    assert faked.files == chart.files
 
 
 def test_fake_functions_still_read_their_arguments(tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ def restarts(
     argv: Sequence[str],
     env: Mapping[str, str],
 ) -> list[tuple[list[str], Mapping[str, str]]]:
-    """Give what the process would be replaced with."""
+    """Call `restart`, and return the arguments and environment of each `execve` that it makes."""
     calls: list[tuple[list[str], Mapping[str, str]]] = []
     monkeypatch.setattr(sys, "orig_argv", ["python", *started_as])
     monkeypatch.setattr(sys, "argv", list(argv))
@@ -45,7 +45,14 @@ def test_process_restarts_with_same_arguments_and_go_settings(
         (["/bin/chartproof", "render", "lint"], ["/bin/chartproof", "render", "lint"], {}),
         (["/bin/chartproof"], ["/bin/chartproof"], {}),
     ],
-    ids=["started so", "own settings", "pytest", "called by pytest", "another command", "none"],
+    ids=[
+        "already tuned",
+        "own settings",
+        "pytest",
+        "called by pytest",
+        "another command",
+        "no command",
+    ],
 )
 def test_process_does_not_restart_in_other_situations(
     monkeypatch: pytest.MonkeyPatch,

@@ -1,4 +1,4 @@
-"""Behavior of the Helm SDK that chartproof relies on, and that a release may change."""
+"""Behavior of the Helm SDK that chartproof relies on, and that a new SDK version may change."""
 
 import os
 from concurrent.futures import ThreadPoolExecutor

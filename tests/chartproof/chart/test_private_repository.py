@@ -17,12 +17,12 @@ from chartproof.chart.helm import helm_sdk
 
 @dataclass
 class Site:
-    """A web server. A page is its content, or the URL that it redirects to."""
+    """A fake web server. `pages` maps each path to its content, or to a URL to redirect to."""
 
     url: str = ""
     pages: dict[str, bytes | str] = field(default_factory=dict)
     has_password: list[bool] = field(default_factory=list)
-    """For each request, whether it carried one."""
+    """For each request, whether it had an Authorization header."""
 
 
 @contextmanager

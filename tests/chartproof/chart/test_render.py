@@ -18,7 +18,7 @@ from tests.support.tools import HELM4
 from tests.support.words import Words
 
 NEWEST = RenderOptions(kube_version="1.37.0")
-SHAPES = [
+FIXTURE_CHARTS = [
     "capabilities",
     "cases",
     "crds",
@@ -37,7 +37,7 @@ SHAPES = [
 
 
 def documents(stream: str) -> list[str]:
-    """Return the text of each document. Helm's patch releases differ in the space between them."""
+    """Split a YAML stream into documents, ignoring blank lines that vary between Helm versions."""
     stream = re.sub(r"^(# Source: .*\n)---\n", r"\1", stream, flags=re.MULTILINE)
     texts = (text.strip("\n") for text in re.split(r"^---$", stream, flags=re.MULTILINE))
     return [text for text in texts if text]
@@ -48,11 +48,11 @@ def names(manifests: list[Manifest] | tuple[Manifest, ...]) -> list[str]:
 
 
 @pytest.mark.needs("helm4")
-@pytest.mark.parametrize("name", SHAPES)
+@pytest.mark.parametrize("name", FIXTURE_CHARTS)
 def test_fixture_charts_render_as_with_the_helm_cli(name: str) -> None:
     command: Words = [HELM4.path(), "template", "--kube-version", "1.37.0", CHARTS / name]
-    theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    assert documents(str(render(chart(name), options=NEWEST))) == documents(theirs)
+    helm_output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    assert documents(str(render(chart(name), options=NEWEST))) == documents(helm_output)
 
 
 @pytest.mark.needs("helm4")
@@ -61,8 +61,8 @@ def test_options_reach_the_templates_as_the_helm_cli_passes_them() -> None:
     command: Words = [HELM4.path(), "template", "demo", CHARTS / "capabilities"]
     command += ["--kube-version", "1.30.2", "--api-versions", "example.com/v1"]
     command += ["--namespace", "elsewhere", "--is-upgrade"]
-    theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    assert str(render(chart("capabilities"), options=options)) == theirs
+    helm_output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    assert str(render(chart("capabilities"), options=options)) == helm_output
 
 
 def test_hooks_come_last_and_unknown_events_are_dropped() -> None:
@@ -202,7 +202,7 @@ def test_render_refuses_what_the_helm_cli_refuses(
     assert expected in str(caught.value)
 
 
-FAULTS = {
+TEMPLATE_ERRORS = {
     "nil": (
         "templates/all.yaml:7:19: nil pointer evaluating interface {}.such\n"
         "     7 |   value: {{ .Values.no.such.value }}\n"
@@ -232,12 +232,12 @@ FAULTS = {
 }
 
 
-@pytest.mark.parametrize("fault", FAULTS)
+@pytest.mark.parametrize("fault", TEMPLATE_ERRORS)
 def test_template_that_fails_is_reported_by_file_line_and_value(fault: str) -> None:
     failing = chart("failing-templates")
     with pytest.raises(TemplateError) as caught:
         render(failing, {"fault": fault})
-    assert str(caught.value) == f"{failing.path}/" + FAULTS[fault].replace(
+    assert str(caught.value) == f"{failing.path}/" + TEMPLATE_ERRORS[fault].replace(
         "{chart}", str(failing.path)
     )
 
@@ -300,7 +300,7 @@ def test_non_mapping_output_is_reported_by_template() -> None:
     )
 
 
-SCHEMA_FAULTS = [
+SCHEMA_ERRORS = [
     ({"broker": {"replicas": "3"}}, "values at broker.replicas: got string, want integer"),
     ({"broker": {"replicas": 0}}, "values at broker.replicas: minimum: got 0, want 1"),
     ({"broker": {"replica": 3}}, "values at broker.replica: unknown key, did you mean replicas?"),
@@ -334,7 +334,7 @@ def test_password_that_breaks_the_schema_is_not_printed(tmp_path: Path) -> None:
     assert str(caught.value) == "values at adminPassword: it does not match pattern '^[0-9]+$'"
 
 
-@pytest.mark.parametrize(("values", "expected"), SCHEMA_FAULTS)
+@pytest.mark.parametrize(("values", "expected"), SCHEMA_ERRORS)
 def test_values_that_break_the_schema_are_reported_by_their_path(
     values: dict[str, object], expected: str
 ) -> None:
@@ -350,7 +350,7 @@ def test_values_of_a_subchart_are_reported_by_their_path_in_the_parent() -> None
 
 
 SUBCHART = "{{apiVersion: v2, name: sub, version: {}}}"
-ASKED = """
+DEPENDENCIES = """
 dependencies:
 - {name: sub, version: 1.0.0, tags: [back]}
 - {name: sub, version: 1.0.0, alias: other, condition: other.enabled}
@@ -362,7 +362,7 @@ def test_disabled_subcharts_are_skipped_in_every_chart_api_version(
     tmp_path: Path, api_version: str
 ) -> None:
     files = {
-        "Chart.yaml": f"apiVersion: {api_version}\nname: top\nversion: 1.0.0{ASKED}",
+        "Chart.yaml": f"apiVersion: {api_version}\nname: top\nversion: 1.0.0{DEPENDENCIES}",
         "values.yaml": "{tags: {back: false}, other: {enabled: false}}",
         "charts/sub/Chart.yaml": SUBCHART.format("1.0.0"),
         "charts/sub/templates/a.yaml": "{kind: A}",
@@ -382,7 +382,7 @@ def test_two_versions_of_a_subchart_render_separately(tmp_path: Path) -> None:
 
 
 def test_missing_dependency_is_reported_for_old_charts_too(tmp_path: Path) -> None:
-    files = {"Chart.yaml": f"apiVersion: v1\nname: top\nversion: 1.0.0{ASKED}"}
+    files = {"Chart.yaml": f"apiVersion: v1\nname: top\nversion: 1.0.0{DEPENDENCIES}"}
     chart = write_chart(tmp_path / "top", files)
     with pytest.raises(InputError, match=r"lacks sub, sub, .* run .helm dependency build"):
         render(chart)

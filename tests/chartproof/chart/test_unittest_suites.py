@@ -1,4 +1,4 @@
-"""helm-unittest's suites give cases to lint, coverage and render."""
+"""The tests in helm-unittest suites become cases for `lint`, `coverage` and `render`."""
 
 import json
 from pathlib import Path
@@ -148,7 +148,15 @@ tests:
     extended, dropped = cases_in(tmp_path, {SUITE: suite})
     secret = '{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "key"}}'
     apis = ("a/v1", "b/v1")
-    assert extended.options == RenderOptions("demo", "namespace", "1.30", apis, True, (secret,), 3)
+    assert extended.options == RenderOptions(
+        release="demo",
+        namespace="namespace",
+        kube_version="1.30",
+        api_versions=apis,
+        is_upgrade=True,
+        objects=(secret,),
+        revision=3,
+    )
     assert (dropped.options.kube_version, dropped.options.api_versions) == ("1.29", ())
 
 

@@ -17,7 +17,7 @@ from tests.support.charts import CHARTS, chart
 from tests.support.tools import HELM4
 from tests.support.words import Words
 
-BELOW = """\
+BASE_VALUES = """\
 kept: file
 map: {a: 1, b: {c: 2}}
 list: [{name: first, value: 1}, {name: second, value: 2}, third]
@@ -45,21 +45,21 @@ SETS = [
 
 
 @pytest.fixture
-def below(tmp_path: Path) -> Path:
-    """A values file to lay others over."""
-    file = tmp_path / "below.yaml"
-    file.write_text(BELOW)
+def base(tmp_path: Path) -> Path:
+    """A values file for the tests to override."""
+    file = tmp_path / "base.yaml"
+    file.write_text(BASE_VALUES)
     return file
 
 
 @pytest.mark.needs("helm4")
 @pytest.mark.parametrize("expression", SETS)
-def test_set_over_a_file_matches_the_helm_cli(below: Path, expression: str) -> None:
-    command: Words = [HELM4.path(), "template", CHARTS / "values-seen", "-f", below]
+def test_set_over_a_file_matches_the_helm_cli(base: Path, expression: str) -> None:
+    command: Words = [HELM4.path(), "template", CHARTS / "values-seen", "-f", base]
     command += ["--set", expression]
-    theirs = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    ours = str(render(chart("values-seen"), load_values([below], [expression])))
-    assert ours == theirs
+    helm_output = subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    actual = str(render(chart("values-seen"), load_values([base], [expression])))
+    assert actual == helm_output
 
 
 KEYS = st.from_regex(r"[a-z]([a-z0-9_-]|\\[.,=\[]){0,3}", fullmatch=True)
@@ -73,23 +73,23 @@ LISTS = st.lists(SCALARS, min_size=1, max_size=3).map(lambda items: "{" + ",".jo
 
 @given(path=PATHS, value=st.one_of(SCALARS, LISTS))
 def test_set_alone_matches_helms_parser(path: str, value: str) -> None:
-    # Helm loses an empty value that ends the expression when it stands in a list's item.
+    # Skip expressions such as `a[0].b=`: Helm's parser drops an empty last value in a list item.
     assume(value or "]." not in path)
     expression = f"{path}={value}"
     assert set_values({}, expression) == helm_sdk.parse_set(expression)
 
 
 @given(
-    below=st.dictionaries(
-        st.sampled_from("abc"), st.dictionaries(st.sampled_from("xy"), st.none())
-    ),
-    above=st.dictionaries(st.sampled_from("abc"), st.one_of(st.integers(), st.just({"x": 1}))),
+    base=st.dictionaries(st.sampled_from("abc"), st.dictionaries(st.sampled_from("xy"), st.none())),
+    overrides=st.dictionaries(st.sampled_from("abc"), st.one_of(st.integers(), st.just({"x": 1}))),
 )
-def test_merge_does_not_modify_its_arguments(below: dict[str, Any], above: dict[str, Any]) -> None:
-    before = json.dumps([below, above])
-    merged = merge(below, above)
-    assert json.dumps([below, above]) == before
-    assert merge(merged, above) == merged
+def test_merge_does_not_modify_its_arguments(
+    base: dict[str, Any], overrides: dict[str, Any]
+) -> None:
+    before = json.dumps([base, overrides])
+    merged = merge(base, overrides)
+    assert json.dumps([base, overrides]) == before
+    assert merge(merged, overrides) == merged
 
 
 def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
@@ -155,9 +155,9 @@ def test_binary_values_file_is_refused(tmp_path: Path) -> None:
         ("map[0]=1", "--set map[0]=1: [0] needs a list, found {'a': 1, 'b': {'c': 2}}"),
     ],
 )
-def test_invalid_set_expression_is_refused(below: Path, expression: str, expected: str) -> None:
+def test_invalid_set_expression_is_refused(base: Path, expression: str, expected: str) -> None:
     with pytest.raises(InputError) as caught:
-        load_values([below], [expression])
+        load_values([base], [expression])
     assert str(caught.value) == expected
 
 
