@@ -1,5 +1,5 @@
 # You need only Python 3.11+ and make. Each target sets up the rest.
-# Prefer the system's Python: distributions optimize theirs, and pyenv's takes 1.7 times as long.
+# Prefer the system's Python: distributions optimize their builds, and pyenv's takes 1.7 times as long.
 NEW_ENOUGH := -c 'import sys; assert sys.version_info >= (3, 11)'
 PYTHON ?= $(shell { /usr/bin/python3 $(NEW_ENOUGH) && /usr/bin/python3 -c 'import ensurepip'; } 2>/dev/null && echo /usr/bin/python3 || echo python3)
 BIN := .venv/bin
@@ -14,11 +14,12 @@ unexport PYTHONDONTWRITEBYTECODE
 help:
 	@awk -F ':.*## ' '/^##@/ {print substr($$0, 5)} /^[a-z-]+:.*## / {printf "  make %-17s %s\n", $$1, $$2}' Makefile
 
-# pip's retries and tracebacks go to a log, and its last error to the screen.
+# pip's output goes to a log. If pip fails, only its last error is printed.
 PIP = $(BIN)/python -m pip install $(1) >> .venv/pip.log 2>&1
 PIP_ERROR = $$(grep -i error .venv/pip.log | grep -v ResolutionImpossible | tail -n 1)
-# `make vendor` pins every package in this file. A newer Python may have no wheel of a pinned version,
-# so try once more without the pins. CI must not: it would test versions that nobody chose.
+# `make vendor` pins every package in constraints.lock. A newer Python may have no wheel for a
+# pinned version, so retry without the pins. In CI, don't retry: it would test versions that nobody
+# chose.
 PINS := constraints.lock
 IN_CI = $(CI)$(filter all,$(CHARTPROOF_REQUIRE))
 PIP_PINNED = PIP_BUILD_CONSTRAINT=$(PINS) $(call PIP,--constraint $(PINS) $(1))
@@ -43,7 +44,8 @@ PIP_INSTALL = $(PIP_PINNED) $(if $(IN_CI),,|| { $(PIP_UNPINNED); }) || { \
 	@$(call PIP_INSTALL,--no-compile --group dev)
 	@touch $@
 
-# Compile the tests once, or each of pytest's processes would. The real run reports any errors.
+# Compile the tests once, so that pytest's parallel processes don't each do it. Ignore errors here:
+# the real test run reports them.
 .venv/compiled: .venv/ready
 	@$(BIN)/python -m pytest --collect-only > /dev/null 2>&1; touch $@
 
@@ -75,38 +77,41 @@ broker: .venv/runtime ## run one RabbitMQ on loopback, as workers dev does witho
 
 # GOGC: at Go's default, Helm spends a third of each render collecting garbage.
 PYTEST := GOGC=400 $(BIN)/python -m pytest --durations=10 --failed-first
-# More processes than cores, since some of them wait. tests/support/schedule.py has the groups.
+# The targets start more test processes than there are cores, because many tests mostly wait.
+# tests/support/schedule.py decides which tests share a process.
 IN_GROUPS := --dist=loadgroup --no-loadscope-reorder
 
-# The first run takes longer, because it downloads and builds what the tests need.
-BEGAN := $(shell date +%s)
-TELL_IF_LATE = @minutes=$$((($$(date +%s) - $(BEGAN)) / 60)); [ $$minutes -lt $(MINUTES) ] || \
+# Print a warning if a target takes more than its MINUTES. The first run may do so, because it
+# downloads and builds what the tests need.
+START_TIME := $(shell date +%s)
+WARN_IF_SLOW = @minutes=$$((($$(date +%s) - $(START_TIME)) / 60)); [ $$minutes -lt $(MINUTES) ] || \
   echo "make $@ took $$minutes minutes; once all is built it should take $(MINUTES): see tests/README.md"
 
-# mypy leaves a core free.
+# mypy uses only one core, so compile the tests at the same time.
 LINT_AND_COMPILE = +@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 
 ifdef ONLY
 test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
-# Linting every case, and the generated ones, takes a minute. The slow targets do that.
+# Lint only one case here. Linting all cases, including the generated ones, takes a minute, so
+# test-slow and test-all do that.
 test: MINUTES := 10
 test: .venv/ready
 	$(LINT_AND_COMPILE) LINT_CASES=--case=everything-on
 	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
 	@echo "Left to make test-slow and test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
-	$(TELL_IF_LATE)
+	$(WARN_IF_SLOW)
 endif
 
-# The cluster comes second, since so many releases would starve the tests that watch heartbeats.
-# It runs even after a failure, so that one run shows them all.
+# Run the cluster tests after the others: their many Helm releases would starve the heartbeat tests
+# of CPU. Run them even if the others failed, so that one run shows every failure.
 test-all: MINUTES := 35
 test-all: .venv/ready ## every test, including the slow ones (about 30 minutes)
 	$(LINT_AND_COMPILE)
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
-	$(TELL_IF_LATE)
+	$(WARN_IF_SLOW)
 
 test-code: .venv/ready
 	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster
@@ -114,7 +119,8 @@ test-code: .venv/ready
 programs: .venv/ready
 	nice $(BIN)/python -m tests.support.programs
 
-# Batch scheduling, which the nodes and pods inherit, halves their context switches.
+# Use Linux's batch scheduling policy. The cluster's nodes and pods inherit it, and it halves their
+# context switches.
 test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
 	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
@@ -148,8 +154,9 @@ test-slow: .venv/compiled ## the slow tests that need no cluster; skips those th
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
 
-# Coverage data looks like a leak, and a file that shadows an import shadows coverage's too.
-# Python 3.11 stalls traced code while a stuck handler's interrupt is pending.
+# These tests can't run under coverage. The leak tests take coverage's growing data for a leak. A
+# file that shadows an import breaks coverage's own imports too. And in the restart tests, Python
+# 3.11 stalls traced code while the interrupt for a stuck handler is pending.
 UNTRACEABLE := test_leaks.py or shadows_an_import or test_restart.py
 coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage erase

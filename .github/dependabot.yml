@@ -1,4 +1,4 @@
-# A new version waits a week, because most compromised releases are withdrawn within days.
+# Wait a week before proposing a new version: most compromised releases are withdrawn within days.
 version: 2
 updates:
   - package-ecosystem: github-actions
@@ -12,7 +12,7 @@ updates:
     groups:
       actions:
         patterns: ["*"]
-  # It changes only the ranges in pyproject.toml: run `make vendor` on its pull requests.
+  # Dependabot changes only the ranges in pyproject.toml, so run `make vendor` on its pull requests.
   # `make vendor ARGS=--upgrade` renews the pins.
   - package-ecosystem: pip
     directories: [/, /apps]
@@ -20,9 +20,9 @@ updates:
       interval: weekly
     cooldown:
       default-days: 7
-    # Both are libraries: keep their lower bounds.
+    # chartproof and the workers are libraries, so keep their lower bounds.
     versioning-strategy: increase-if-necessary
-  # It skips a base image that comes from an ARG: dependabot/dependabot-core#2057.
+  # Dependabot skips a base image that comes from an ARG: dependabot/dependabot-core#2057.
   - package-ecosystem: docker
     directories: [/apps]
     schedule:

@@ -30,7 +30,7 @@ jobs:
       - if: matrix.target == 'test'
         run: make site
       - run: make ${{ matrix.target }}
-  # The tests above need no Kubernetes. This job pulls the official images.
+  # The job above runs without Kubernetes. This one installs the chart on kind, with the official images.
   kind:
     runs-on: ubuntu-latest
     timeout-minutes: 30

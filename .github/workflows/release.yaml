@@ -64,7 +64,7 @@ jobs:
           password: ${{ github.token }}
       - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
         with:
-          cache-image: false # other workflows can write to the cache
+          cache-image: false # don't trust the cache: other workflows can write to it
       - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
         with:
           cache-binary: false
@@ -79,8 +79,9 @@ jobs:
           sbom: true
           provenance: mode=max
           labels: org.opencontainers.image.source=${{ github.server_url }}/${{ github.repository }}
-      # Every build has a new digest, and a published chart may already name the first. So a rerun
-      # keeps the tagged image, but only if this workflow signed it for this commit.
+      # Every build has a new digest, and a published chart may already refer to the digest of an
+      # earlier run. So a rerun keeps the image that has the version's tag, but only if this
+      # workflow signed that image for this commit.
       - name: Choose the image
         env:
           BUILT: ${{ steps.build.outputs.digest }}
@@ -103,11 +104,11 @@ jobs:
             exit 1
           fi
           echo "IMAGE=$tagged" >> "$GITHUB_ENV"
-      # The registry is not committed, so a fork's chart pulls the fork's image.
+      # The registry is filled in here instead of being committed, so a fork's chart pulls the fork's image.
       - name: Point the chart at the image
         run: python tools/scripts/pin_image.py chart "$REGISTRY" "${IMAGE#*@}"
-      # Users of a published chart have no docs/ folder. The broker's scripts keep their paths,
-      # because a link that changes with every release would restart the brokers.
+      # Users of a published chart have no docs/ folder, so turn paths into links. Leave the
+      # broker's scripts alone: a link that changes with every release would restart the brokers.
       - name: Point the chart at the docs
         run: |
           docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
@@ -120,7 +121,7 @@ jobs:
       # The digest covers both platforms, their SBOMs and their provenance.
       - name: Sign the image
         run: cosign sign --yes "$IMAGE"
-      # The image goes first, so a published chart never names a missing image.
+      # Tag the image before publishing the chart, so a published chart never names a missing image.
       - name: Tag the image
         run: docker buildx imagetools create --tag "$REGISTRY/rabbitmq-workers:$VERSION" "$IMAGE"
       - name: Publish the chart
@@ -151,7 +152,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          # An interrupted upload leaves a draft. Deleting it keeps the tag.
+          # An interrupted upload leaves a draft release. Delete it and start again; the git tag stays.
           case $(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft || true) in
             false) exit 0 ;;
             true) gh release delete "$GITHUB_REF_NAME" --yes ;;

@@ -12,7 +12,7 @@ while read -r chart; do
 done <<<"$CHARTS"
 
 failed=()
-check() { # command, options
+check() { # Runs a chartproof command with its options, and records a failure.
   chartproof "$@" "${selection[@]}" || failed+=("$1")
 }
 

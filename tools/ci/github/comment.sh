@@ -7,14 +7,14 @@ diff=$RUNNER_TEMP/chartproof-diff.md
 
 marker='<!-- chartproof action -->'
 body=$RUNNER_TEMP/chartproof-comment.md
-# GitHub allows 65,536 characters.
+# GitHub allows at most 65,536 characters in a comment.
 { echo "$marker" && head -c 65000 "$diff"; } >"$body"
 
 issues=repos/$GITHUB_REPOSITORY/issues
-ours=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$marker\"))) | .id"
+own_comment_ids=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$marker\"))) | .id"
 post() {
   local earlier
-  earlier=$(gh api --paginate "$issues/$PULL_REQUEST/comments" --jq "$ours" | tail -n 1) || return
+  earlier=$(gh api --paginate "$issues/$PULL_REQUEST/comments" --jq "$own_comment_ids" | tail -n 1) || return
   if [[ $earlier ]]; then
     gh api --silent --method PATCH "$issues/comments/$earlier" --field "body=@$body"
   else
