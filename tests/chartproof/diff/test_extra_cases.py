@@ -164,6 +164,33 @@ def test_known_change_is_not_repeated_under_a_made_up_name(tmp_path: Path) -> No
     assert account == "ServiceAccount/a"
 
 
+def test_item_added_to_a_list_is_one_entry_whatever_else_the_list_holds(tmp_path: Path) -> None:
+    role = """\
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: a}
+rules:
+  - {apiGroups: [a], resources: [pods], verbs: [get]}
+  {{- if .Values.other }}
+  - {apiGroups: [a], resources: [jobs], verbs: [get]}
+  {{- end }}
+"""
+    added = "  - {apiGroups: [a], resources: [nodes], verbs: [get]}\n"
+    files = {"values.yaml": VALUES, "ci/other-values.yaml": "other: true"}
+    old = write_chart(tmp_path / "old", {**files, "templates/a.yaml": role})
+    new = write_chart(tmp_path / "new", {**files, "templates/a.yaml": role + added})
+
+    verdict = compare_charts(old, new)
+
+    assert text_of(verdict).count("Role/a") == 1
+
+
+def test_unreached_block_is_named_once(tmp_path: Path) -> None:
+    new = TEMPLATE % (HARD_TO_REACH, "c: d")
+    printed = text_of(compare(tmp_path, new.partition("{{")[0], new))
+    assert printed.count("templates/a.yaml:6") == 1
+
+
 def test_named_case_is_compared_alone(tmp_path: Path) -> None:
     templates = templates_under_condition(".Values.tls.enabled", "c: d", "c: e")
     assert compare(tmp_path, *templates, selection=CaseSelection(["defaults"])).changes == []

@@ -128,4 +128,14 @@ def differences_of(change: Change) -> Iterator[str]:
     """Yield a change's fields for comparison, without checksums, which differ in every case."""
     for field in change.fields:
         if not is_digest(field.new):
-            yield f"{field.name} {field.old!r} {field.new!r}"
+            yield f"{field.name} {_without_common_items(field.old, field.new)!r}"
+
+
+def _without_common_items(old: Any, new: Any) -> tuple[Any, Any]:
+    """Reduce two lists to the removed and the added items, since the rest varies with the case."""
+    if not (isinstance(old, list) and isinstance(new, list)):
+        return old, new
+
+    removed = [item for item in old if item not in new]
+    added = [item for item in new if item not in old]
+    return (removed, added) if removed or added else (old, new)

@@ -27,6 +27,10 @@ class Lines(NamedTuple):
     last: int
     is_removed: bool
 
+    def starts_like(self, other: "Lines") -> bool:
+        """Return whether two ranges begin at the same line of the same chart."""
+        return self._replace(last=other.last) == other
+
     def __str__(self) -> str:
         lines = f"{self.first}" if self.first == self.last else f"{self.first}-{self.last}"
         return f"{self.file}:{lines}" + (" (removed)" if self.is_removed else "")

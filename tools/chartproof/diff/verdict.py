@@ -171,7 +171,9 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         # No case shows a difference, but a changed line may still matter with other values.
         if all(change.is_routine for _, changes in by_case for change in changes):
             without_effect = [
-                lines for lines in extra_cases.changed_lines() if lines not in unreached
+                lines
+                for lines in extra_cases.changed_lines()
+                if not any(map(lines.starts_like, unreached))
             ]
 
     compared = [name for name, _ in by_case]
