@@ -41,7 +41,13 @@ def copy_sample(name: str, tmp_path: Path) -> Path:
 
 def test_existing_chart_gets_snapshots_that_catch_a_change(tmp_path: Path) -> None:
     page = section(FIRST_STEPS, "Test a chart that you have")
-    assert check_page(page, copy_sample("wiki", tmp_path)) == [0, 0, 0, 1]
+    project = copy_sample("wiki", tmp_path)
+    assert check_page(page, project) == [0, 0, 0, 1]
+
+    # The README quotes the same failure.
+    readme = section(read_page("../README.md"), "Snapshot-test a chart")
+    (failure,) = re.findall(r"```text\n(.*?)```", readme, re.S)
+    assert check_page(f"```console\n$ chartproof test chart\n{failure}```\n", project) == [1]
 
 
 @pytest.mark.needs("helm4")
