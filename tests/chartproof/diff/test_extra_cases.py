@@ -79,7 +79,7 @@ def test_changed_line_that_no_case_reaches_is_named(tmp_path: Path, new: str, pl
     old, changed = templates_under_condition(HARD_TO_REACH, "c: d", new)
     verdict = compare(tmp_path, old, changed)
     assert f"because no case reached them: {place}\n" in text_of(verdict)
-    assert "release does not" not in text_of(verdict)
+    assert "render the same release" not in text_of(verdict)
     assert json.loads(format_json(verdict))["unreached"][0]["firstLine"] == 7
 
 
@@ -89,7 +89,7 @@ def test_reached_line_that_differs_only_for_an_untried_value_is_named(tmp_path: 
     )
     verdict = compare(tmp_path, old, new)
     assert "other values may show a difference in: templates/a.yaml:7\n" in text_of(verdict)
-    assert "release does not" not in text_of(verdict)
+    assert "render the same release" not in text_of(verdict)
     assert json.loads(format_json(verdict))["withoutEffect"][0]["firstLine"] == 7
 
 

@@ -43,7 +43,7 @@ def conclusion(verdict: Verdict) -> Iterator[str]:
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])
     if not summary and verdict.level is Level.PATCH:
-        summary = "files change, but a running release does not in the cases tried"
+        summary = "files change, but the same values render the same release in the cases tried"
         if any(change.is_routine for change in verdict.changes):
             summary = "files change, but a running release only as in every upgrade"
         if verdict.without_effect:

@@ -22,5 +22,5 @@ new: {}
 level: patch
 says: |
   shop 1.0.0 -> 1.0.1, 1 case: defaults
-  verdict: patch (files change, but a running release does not in the cases tried)
+  verdict: patch (files change, but the same values render the same release in the cases tried)
   version 1.0.1 is high enough: the changes need 1.0.1 or newer
