@@ -72,7 +72,8 @@ def test_every_setting_has_a_value_or_a_reason_to_lack_one(
         for _, environment in worker_environments(render(values)):
             found.update(environment, *json.loads(environment.get("MQ_QUEUES", "{}")).values())
 
-    assert set(variables()) - found == LEFT_OUT.keys()
+    advice = "set its chart value in chart/ci/everything-on-values.yaml, or add it to LEFT_OUT"
+    assert set(variables()) - found == LEFT_OUT.keys(), advice
     assert all(LEFT_OUT.values())
 
 

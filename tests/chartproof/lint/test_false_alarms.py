@@ -40,7 +40,8 @@ def severities(rule: str, template: str, values: str = "") -> list[str]:
 def test_helm_create_chart_passes_strict(version: str, tmp_path: Path) -> None:
     Helm(HELMS[version], tmp_path / "helm")("create", tmp_path / "starter")
     findings = lint(Chart.load(tmp_path / "starter"), [DEFAULTS])
-    assert [finding for finding in findings if finding.severity is not Severity.NOTE] == []
+    alarms = [finding for finding in findings if finding.severity is not Severity.NOTE]
+    assert alarms == [], "make this finding a note, or narrow its rule"
 
 
 @pytest.mark.parametrize(
