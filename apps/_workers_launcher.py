@@ -28,11 +28,11 @@ def main() -> None:
     try:
         import signal
 
-        # In a container, PID 1 ignores signals that have no handler. The worker replaces this one
-        # after startup.
+        # In a container, PID 1 ignores signals that have no handler. The worker installs its own
+        # handler after startup.
         signal.signal(signal.SIGTERM, lambda *_: os._exit(128 + signal.SIGTERM))
 
-        # Imports leave little garbage, and looking for it takes a third of their time.
+        # Imports leave little garbage, yet the garbage collector takes a third of the import time.
         gc.disable()
         from rabbitmq_workers.cli.main import main as run
 
@@ -55,7 +55,7 @@ def main() -> None:
 
 
 def _make_python_path_absolute() -> list[str]:
-    """Return the folders of PYTHONPATH, which child processes must find after a chdir."""
+    """Make PYTHONPATH absolute, so that it survives a chdir, and return its folders."""
     python_path = os.environ.get("PYTHONPATH")
     if not python_path:
         return []
@@ -77,7 +77,7 @@ def _list_user_modules(folders: list[str]) -> list[tuple[str, str]]:
         for name in sorted(os.listdir(folder))
     ]
 
-    # Imported modules come first, since the others may be harmless.
+    # List imported modules first: a file that was never imported may be harmless.
     return sorted(modules, key=lambda module: module[0] not in sys.modules)
 
 

@@ -43,7 +43,7 @@ class Address:
 
 
 def parse_address(url: str) -> Address:
-    """Parse an AMQP URL with comma-separated hosts. Raises ValueError, without the login."""
+    """Parse an AMQP URL with comma-separated hosts. Its ValueError never quotes the login."""
     login, at, rest = url.rpartition("@")
     if "@" not in login:  # Commas separate hosts, except in the username or password.
         url = f"{login.replace(',', '%2C')}{at}{rest}"
@@ -99,7 +99,7 @@ class TlsFiles:
     def context(self) -> ssl.SSLContext:
         """Build a context from the current files, which may be rotated. Raises OSError."""
         context = ssl.create_default_context(cafile=self.ca)
-        # Python 3.13 turns this on, and then refuses a CA from a plain `openssl req -x509`.
+        # Python 3.13's strict default refuses a CA made by a plain `openssl req -x509`.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         if self.cert:
             context.load_cert_chain(self.cert, self.key)

@@ -118,7 +118,7 @@ class ConsumerSpec:
 
         options = resolve(worker, self.options, entry)
         if not self.takes_batches:
-            options["batch"] = 1  # MQ_BATCH is for the worker's other queues.
+            options["batch"] = 1  # MQ_BATCH applies only to queues with a batch handler.
         options.setdefault("batch", default_batch(options))
         options.setdefault("concurrency", self._default_concurrency(options))
         options.setdefault("prefetch", default_prefetch(options, spec.longest_timeout))
@@ -177,7 +177,7 @@ class App:
         self.consumers: dict[str, ConsumerSpec] = {}
         """By queue, in the order of their definitions."""
         self.schedules: dict[str, Periodic] = {}
-        """By name, which is the type of their messages."""
+        """The periodic handlers by name. The name is also the type of their messages."""
         self._message_context = message_context
         self._queues: list[str] = []
         self._exchanges: dict[str, ExchangeType] = {}
@@ -197,12 +197,12 @@ class App:
 
         Each parameter needs an annotation that pydantic can read from JSON, or a default that is a
         bool, a number or a str. A first parameter that is annotated Message gets the message.
-        A message with an unknown argument fails and is retried, since a newer worker may take it.
+        A message with an unknown argument fails and is retried, since a newer worker may know it.
 
         Args:
             queue: The queue's name. Many tasks can share a queue.
             type: The type of its messages. Default: the function's name. Given several, as after a
-                rename, the task sends the first and takes all.
+                rename, the task sends the first type and accepts all of them.
             message_context: Replaces the app's for this task.
             **options: Such as `concurrency=8`. See `ConsumerOptions` and `HandlerOptions`.
 
@@ -251,7 +251,7 @@ class App:
         message_context: MessageContext | None = None,
         **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
-        """Return a decorator that makes a function a handler of a queue, and leaves it as it is.
+        """Return a decorator that registers a function, unchanged, as a handler of a queue.
 
         The annotation of the function's first parameter decides what it gets: a pydantic model,
         dataclass, union or `dict` from JSON, or `str`, `bytes` or Message. `list[...]` of one of
@@ -266,7 +266,7 @@ class App:
         Args:
             queue: The queue's name.
             type: The message type that it takes, or several; `"*"` for what no other handler takes.
-                It then needs no parameter. Default: the type of its model or dataclass.
+                With `type`, it needs no parameter. Default: the type of its model or dataclass.
             exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
@@ -316,11 +316,11 @@ class App:
         message_context: MessageContext | None = None,
         **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
-        """Return a decorator that runs a function on a schedule, and leaves it as it is.
+        """Return a decorator that registers a function, unchanged, to run on a schedule.
 
         `workers values` turns it into a CronJob, which publishes a message for each run. A run
-        that hasn't succeeded when the next is due is skipped, unless it is under way. The function
-        gets the Message if it asks, and no other argument.
+        that still waits to start or be retried when the next is due is skipped. The function takes
+        no argument, or only the Message.
 
         Args:
             schedule: Five cron fields, or a macro such as `@daily`.
@@ -422,7 +422,7 @@ class App:
 
 
 def wrap_functions(functions: Mapping[str, Callable[..., Any]]) -> App:
-    """Return an app of plain functions, given by the queue that each consumes."""
+    """Build an app from `{queue: handler function}`."""
     app = App()
     for queue, function in functions.items():
         app.consumer(queue)(function)
@@ -471,7 +471,7 @@ def check_app(app: App, variable: str = "", name: str = "the app") -> None:
 
 
 def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
-    """Return the consumers of these queues, or all if there are none. Raises ConfigError."""
+    """Return the consumers of `queues`, or all consumers if it is empty. Raises ConfigError."""
     for queue in queues:
         if queue not in app.consumers:
             hint = suggest(queue, list(app.consumers))

@@ -5,7 +5,7 @@ tail of the queue. One such stay is a hop. A message that comes back before it i
 hop, so any delay is possible.
 
 Example:
-    Declare those of `orders` with pika::
+    Declare the delay queues of `orders` with pika::
 
         for name, arguments in delay_queues("orders").items():
             channel.queue_declare(name, durable=True, arguments=arguments)
@@ -85,7 +85,7 @@ def next_hop(queue: str, seconds: float) -> Hop:
 
 
 def to_seconds(delay: object) -> float:
-    """Return a Duration in seconds. Raises ValueError with what was expected."""
+    """Return a Duration in seconds. Raises a ValueError that says what is valid."""
     if isinstance(delay, timedelta):
         delay = delay.total_seconds()
 
@@ -97,7 +97,7 @@ def to_seconds(delay: object) -> float:
 
 
 def seconds_left(delay: object) -> float:
-    """Like `to_seconds`, but a negative delay counts as 0, since `when - now()` may be past."""
+    """Like `to_seconds`, but a negative delay counts as 0, as when `due - now()` is overdue."""
     if isinstance(delay, timedelta):
         delay = delay.total_seconds()
 

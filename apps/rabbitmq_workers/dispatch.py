@@ -1,8 +1,8 @@
 """Chooses among the handlers of one queue. It never looks at a body, and runs no user code.
 
 1. A message goes to the handler of its type.
-2. Where that doesn't decide, each handler's own exchange and routing keys do.
-3. A lone handler takes whatever contradicts neither.
+2. If the type doesn't decide, it goes to the handler with a matching exchange and routing key.
+3. A queue's only handler takes every message that contradicts neither its types nor its keys.
 4. The rest goes to the handler with `type="*"`, or fails.
 """
 
@@ -51,7 +51,7 @@ class Keys:
         return cls(spec.exchange, exchange_type, spec.routing_keys or (default,))
 
     def match(self, message: Message) -> bool:
-        """Return True if a message was first published to this exchange, with such a key."""
+        """Return True if a message was first published to this exchange, with a matching key."""
         if message.original_exchange != self.exchange:
             return False
 
@@ -190,7 +190,7 @@ class HandlerTable:
 
 
 def key_matches(exchange_type: str, pattern: str, routing_key: str) -> bool:
-    """Return True if such an exchange routes a key to a binding with this pattern."""
+    """Return True if an exchange of this type routes the key to a binding with this pattern."""
     if exchange_type == "direct":
         return pattern == routing_key
     if exchange_type == "topic":
@@ -241,7 +241,7 @@ def _check_sibling(one: Handler, other: Handler) -> None:
         raise ConfigError(f"{one} is async, but {other} is not; make them alike, or {OWN_QUEUE}")
 
     # A handler without a type or key takes every message once it is alone. If the other handler
-    # were removed, it would get the messages still queued for that one.
+    # were removed, this one would get the messages still queued for it.
     if not (one.types or one.keys):
         raise ConfigError(
             f"{one} has no type or key that tells it from {other}; annotate it with a model or"

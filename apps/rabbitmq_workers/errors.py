@@ -33,7 +33,7 @@ class ConfigError(WorkersError):
 
 
 class LifespanError(WorkersError):
-    """An app's lifespan raised an exception, which is the cause of this one."""
+    """An app's lifespan raised an exception. `__cause__` has the original."""
 
 
 class BadMessageError(WorkersError, ValueError):
@@ -98,15 +98,15 @@ class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
 
         try:
             self.after = None if after is None else seconds_left(after)
-            """Seconds, or None for the backoff."""
+            """Seconds to wait before the retry, or None to use the handler's `backoff`."""
         except ValueError as error:
             raise ValueError(f"Retry(after={after!r}): {error}") from None
 
 
 class InvalidPayloadError(WorkersError):
-    """A body doesn't fit the handler's annotation. The message names the invalid fields.
+    """A body doesn't fit the handler's annotation. The error names the invalid fields.
 
-    It is retried like any failure, since a rollout may be in progress, or be rolled back.
+    It is retried like any failure, since a rollout or rollback may bring a handler that accepts it.
     """
 
 

@@ -43,7 +43,7 @@ class UndefinedNameError(ConfigError):
 
 
 def log_message(message: Message) -> None:
-    """Log the start of the body and its size: the default handler."""
+    """The default handler: log the body's size and its first bytes."""
     start = message.body[:LOGGED_BYTES].decode(errors="replace")
     logs.event("message", body=start, size=len(message.body), **logs.message_fields(message))
 
@@ -66,7 +66,7 @@ class Signature:
 
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
-        """Read a handler's signature. Raises ConfigError, without a location."""
+        """Read a handler's signature. Raises ConfigError, to which `check` adds file and line."""
         parameters = loader.parameters(handler) or []
         positional = [parameter for parameter in parameters if parameter.kind in POSITIONAL]
         annotation = resolve_annotation(handler, positional[0]) if positional else Message
@@ -113,7 +113,7 @@ class HandlerSpec:
 
     @cached_property
     def signature(self) -> Signature:
-        """The arguments that the function takes. Raises ConfigError, without a location."""
+        """The function's arguments. Raises ConfigError, to which `check` adds file and line."""
         has_no_parameter = self.types and loader.parameters(self.function) == []
         if has_no_parameter or (self.is_periodic and _needs_no_argument(self.function)):
             return Signature(takes_nothing=True)
@@ -141,7 +141,7 @@ class ManagerFactory:
         self._takes_argument = loader.describe_mismatch(function, arguments=0) is not None
 
     def __call__(self, argument: object) -> Manager:
-        """Return a new context manager. Raises TypeError if the function returns none."""
+        """Return a new context manager. Raises TypeError if the function returns anything else."""
         returned = self._function(argument) if self._takes_argument else self._function()
 
         if inspect.isgenerator(returned):

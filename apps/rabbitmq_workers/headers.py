@@ -16,7 +16,7 @@ STALE_AT = "x-stale-at"
 REDRIVES = "x-redrives"
 """How often `workers dead redrive` has sent the message back."""
 AUDIT_ID = "x-audit-id"
-"""The sequential id for MQ_AUDIT, on a message to which MQ_SOURCE gave an id of its own."""
+"""Holds the sequential id that MQ_AUDIT needs, if MQ_SOURCE has set the message's id itself."""
 
 # The copy for a retry or a dead letter has a new route, and must not expire or go to CC queues.
 # These headers keep the original's values.
@@ -66,7 +66,7 @@ DEATHS = (
 
 
 def read_count(headers: Mapping[str, Any], name: str) -> int:
-    """Return a header that counts something, or 0: publishers can set it to anything."""
+    """Return a header's count, or 0 if it is missing or invalid: publishers can set anything."""
     count = headers.get(name)
     return int(count) if isinstance(count, int) and 0 < count < 2**31 else 0
 

@@ -66,8 +66,8 @@ class Message:
         self.attempt = attempt
         """1 for the first attempt, 2 for the first retry. Crashes and shutdowns don't count."""
         self.is_last_attempt = is_last_attempt
-        """True if a failure now makes it a dead letter. In a batch of several it is False: if that
-        fails, each message runs alone before it becomes one."""
+        """True if a failure now makes it a dead letter. Always False in a batch of several: if the
+        batch fails, each message runs alone before it is dead-lettered."""
         self.redelivered = redelivered
         """True if the broker may have delivered it before."""
         self.exchange = self.routing_key = ""
@@ -116,7 +116,7 @@ class Message:
     def original_routing_key(self) -> str:
         """The routing key before a retry or a redrive.
 
-        Anyone who may publish to the default exchange can forge it, and `original_exchange`.
+        Anyone who may publish to the default exchange can forge this and `original_exchange`.
         """
         return self._read_origin(ORIGINAL_ROUTING_KEY, self.routing_key)
 
@@ -241,7 +241,7 @@ class Publishing:
     """False lets a classic queue lose it when the broker restarts."""
     delay: Duration | None = None
     """Seconds or a timedelta before a worker may handle it. It needs a queue with delay queues,
-    and excludes an exchange and `expiration`. A negative one is none."""
+    and can't be combined with an exchange or `expiration`. A negative delay counts as 0."""
 
 
 Body: TypeAlias = Payload | Publishing

@@ -146,7 +146,7 @@ def resolve(worker: QueueOptions, decorator: QueueOptions, entry: QueueOptions) 
     specific = decorator | entry
 
     if (general | specific)["single_active_consumer"]:
-        # Values that were meant for the worker's other queues would reorder this one's messages.
+        # Ignore the worker-wide concurrency and prefetch, which would break this queue's order.
         general.pop("concurrency", None)
         general.pop("prefetch", None)
     return general | specific

@@ -146,7 +146,7 @@ def unalias(annotation: Any) -> Any:
 
 
 def is_message(annotation: Any) -> bool:
-    """Return True for Message, and for the annotations that say nothing more specific."""
+    """Return True for Message, and for annotations such as `object` that also get the Message."""
     if _is_union(annotation):
         return set(get_args(annotation)) == {Message, type(None)}
 
@@ -186,7 +186,7 @@ class JsonDecoder:
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
-            # Without the cause, which quotes the body: it may be secret.
+            # Drop pydantic's error as the cause: it quotes the body, which may be secret.
             raise kind(f"the body is not {self._name}: {_format_errors(error)}") from None
 
 
@@ -250,7 +250,7 @@ def _is_union(annotation: Any) -> bool:
 
 
 def _find_members(annotation: Any, metadata: tuple[Any, ...] = ()) -> dict[Any, Any]:
-    """Return the annotation that validates each member of a union, or the only class."""
+    """Map each member of a union to the annotation that validates it. A non-union is one member."""
     annotation = unalias(annotation)
 
     if _is_union(annotation):

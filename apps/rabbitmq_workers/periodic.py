@@ -43,7 +43,7 @@ class Allowed(NamedTuple):
 
 
 class Field(NamedTuple):
-    """One of the five fields. `names` stand for the numbers from `low` on."""
+    """One of the five cron fields. `names`, such as `jan`, stand for the numbers from `low` on."""
 
     name: str
     low: int
@@ -51,7 +51,7 @@ class Field(NamedTuple):
     names: tuple[str, ...] = ()
 
     def parse(self, text: str) -> Allowed:
-        """Read a list such as `1-5/2,7`. Raises ValueError with what was expected."""
+        """Parse a list such as `1-5/2,7`. Raises a ValueError that says what is valid."""
         try:
             items = [self._parse_item(item) for item in text.split(",") if item]
         except ValueError:
@@ -98,7 +98,7 @@ FIELDS = (
 
 @dataclass(frozen=True)
 class Schedule:
-    """When something runs."""
+    """A parsed cron schedule, with its time zone."""
 
     text: str
     time_zone: str
@@ -111,9 +111,9 @@ class Schedule:
 
     @classmethod
     def parse(cls, text: str, time_zone: str = DEFAULT_TIME_ZONE) -> Schedule:
-        """Read a schedule such as `0 3 * * *`. Raises ConfigError, in one line.
+        """Parse a schedule such as `0 3 * * *`.
 
-        It refuses what Kubernetes refuses, and also `@every` and a schedule that is never due.
+        Raises ConfigError for what Kubernetes refuses, for `@every`, and if it would never run.
         """
         zone = _load_zone(time_zone)
         try:
@@ -129,7 +129,7 @@ class Schedule:
     def next_after(self, moment: datetime) -> datetime | None:
         """Return the first run after an aware time, in UTC, or None if there is none in five years.
 
-        A local time that a clock change leaves out has no run. One that it repeats has two.
+        If daylight saving time skips a local time, it has no run. A repeated local time has two.
         """
         candidate = moment.astimezone(UTC).replace(second=0, microsecond=0) + timedelta(minutes=1)
         while candidate < moment + HORIZON:
@@ -160,11 +160,11 @@ class Schedule:
 def create_tick(
     name: str, message_id: str, scheduled_at: datetime, next_at: datetime | None = None
 ) -> Publishing:
-    """Return the tick of the handler `name`. With `next_at`, workers skip it from then on."""
+    """Return a tick for the handler `name`. Workers skip it once `next_at` has passed."""
     headers: dict[str, Any] = {}
     if next_at:
         headers[STALE_AT] = encode_due_time(next_at.timestamp())
-        # Kubernetes may run a Job twice. A due time makes `Message.repeated` true.
+        # Kubernetes may run a Job twice, so set a due time, which makes `Message.repeated` true.
         headers[DUE_AT] = encode_due_time(scheduled_at.timestamp())
 
     timestamp = int(scheduled_at.timestamp())
@@ -177,7 +177,7 @@ def create_manual_tick(name: str) -> Publishing:
 
 
 def is_stale(message: Message) -> bool:
-    """Return True if a periodic handler's next run is already due, unless this one was redriven."""
+    """Return True if a tick's next run is already due. A redriven tick is never stale."""
     headers = message.headers
     if STALE_AT not in headers or REDRIVES in headers:
         return False

@@ -27,9 +27,9 @@ TIMEOUT = 10.0
 """Seconds to wait for a confirm. It is below a web server's usual request timeout of 30."""
 
 replacements: list[Sender] = []
-"""For `rabbitmq_workers.testing`: the last of these gets all messages of the process."""
+"""For `rabbitmq_workers.testing`: the last sender here gets all that the process publishes."""
 replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
-"""For `rabbitmq_workers.testing`: it gets the messages of a handler that outlives its test."""
+"""For `rabbitmq_workers.testing`: captures what a handler publishes, even after its test."""
 
 
 class Publisher:
@@ -37,7 +37,7 @@ class Publisher:
 
     It connects on demand using the MQ_ variables. `url` overrides MQ_URL and the login. Use it in
     a `with` block, or keep it for the life of the program. The functions `publish`, `publish_many`
-    and `publish_async` share one, so you need your own only for a second broker.
+    and `publish_async` share one Publisher, so you need your own only for a second broker.
 
     Example:
         ```python

@@ -304,7 +304,7 @@ def _read_variables(fields: Iterable[str], environ: Mapping[str, str]) -> dict[s
 
 
 def _read_entry(queue: str, entry: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the variables of an entry in MQ_QUEUES by option. Raises ValueError."""
+    """Convert the keys of an entry in MQ_QUEUES from variables to options. Raises ValueError."""
     options = {variable(option): option for option in QueueOptions.__annotations__}
     if unknown := sorted(entry.keys() - options.keys()):
         hint = suggest(unknown[0], list(options))

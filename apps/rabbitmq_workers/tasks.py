@@ -49,7 +49,7 @@ class TaskSpec(HandlerSpec):
 
     @cached_property
     def signature(self) -> Signature:
-        """The arguments that the function takes. Raises ConfigError, without a location."""
+        """The function's arguments. Raises ConfigError, to which `check` adds file and line."""
         fields = {}
         for parameter in self.sent.parameters.values():
             annotation = _find_type(self.function, parameter)
@@ -67,7 +67,7 @@ class TaskSpec(HandlerSpec):
         return inspect.Signature(parameters[1:] if self._takes_message else parameters)
 
     def check(self) -> None:
-        """Also raise ConfigError for a decorator above `@app.task`, which no worker would run."""
+        """Check the handler, and refuse a decorator above `@app.task`: no worker would run it."""
         super().check()
 
         in_module = getattr(sys.modules.get(self.function.__module__), self.name, self.function)
@@ -157,7 +157,7 @@ class TaskDecorator(Protocol):
 
 
 def attach_sender(queue: str, spec: TaskSpec) -> None:
-    """Give a task's function the methods of a TaskSender. Raises ConfigError if it can't work.
+    """Give a task's function the methods of a TaskSender. Raises ConfigError for an invalid task.
 
     A wrapper object would hide from asyncio and from frameworks that the function is async.
     """

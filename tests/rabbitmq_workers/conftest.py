@@ -53,7 +53,7 @@ class WorkerHarness:
 
     def declare(self) -> None:
         """Declare both queues."""
-        # As in the chart: a dead letter keeps its failure count, and may fail again.
+        # No delivery limit, as in the chart: a dead letter keeps its count, and may fail again.
         self.broker.declare(self.dead, x_queue_type="quorum", x_delivery_limit=-1)
         self.broker.declare(
             self.queue,
@@ -88,7 +88,7 @@ class WorkerHarness:
             channel.basic_publish("", self.queue, bodies[-1], properties)
 
     def redeclare(self, delivery_limit: int) -> None:
-        """Recreate the queues with another limit."""
+        """Recreate the queues with another delivery limit."""
         self.delivery_limit = delivery_limit
         for queue in (self.queue, self.dead):
             self.broker.delete(queue)

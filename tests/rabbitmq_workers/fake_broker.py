@@ -121,7 +121,7 @@ class FakeBroker:
 
     @property
     def url(self) -> str:
-        """Its address for MQ_URL."""
+        """The fake broker's address, for MQ_URL."""
         return f"amqp://guest:guest@127.0.0.1:{self.port}"
 
     def __enter__(self) -> FakeBroker:

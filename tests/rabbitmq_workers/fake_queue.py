@@ -180,7 +180,7 @@ class Stored:
 class Queue(FakeChannel):
     """A fake quorum queue and its dead-letter queue.
 
-    It loses the connection once, after `lose_after` outcomes.
+    It drops the connection once, after the handler has finished `lose_after` messages.
     """
 
     blocked = False
@@ -197,7 +197,7 @@ class Queue(FakeChannel):
         self._copied: set[int] = set()
         """The tags of messages that a retry or a dead letter has replaced."""
         self._unsent_acks: list[Stored] = []
-        """Messages acked before the simulated connection loss. Their acks count as lost with it."""
+        """Messages acked before the simulated connection loss, which loses their acks too."""
         self._prefetch = 1
         self._on_message: Callable[..., None] | None = None
 

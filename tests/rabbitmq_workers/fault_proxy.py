@@ -50,7 +50,7 @@ class FaultProxy:
 
     @property
     def url(self) -> str:
-        """Its address for MQ_URL."""
+        """The proxy's address, for MQ_URL."""
         return f"amqp://guest:guest@127.0.0.1:{self.port}"
 
     def up(self) -> None:

@@ -9,7 +9,7 @@ _PLACE = re.compile(r"\((/[^()]+?)(?::(\d+))?\)$", re.M)
 
 
 def with_source_line(error: object) -> str:
-    """Return an error's text with `(/folder/file.py:3)` at its end as `(file.py: third line)`."""
+    """Return an error's text, replacing `(/folder/file.py:3)` by `(file.py: CODE OF LINE 3)`."""
 
     def written(place: re.Match[str]) -> str:
         file = Path(place[1])

@@ -89,7 +89,7 @@ def _work(
     sys.argv = ["workers", *words]
     sys.orig_argv = [sys.executable, str(WORKERS), *words]
 
-    # A restart is an exit handler, which multiprocessing would skip.
+    # A worker restarts from an atexit handler. multiprocessing skips those, so we run them.
     atexit._clear()
     try:
         _workers_launcher.main()

@@ -87,7 +87,7 @@ class Mail:
         self.app.consumer(queue, **options)(handle)
 
     def deliver(self, *bodies: Any) -> list[dict[str, Any]]:
-        """Return the headers of the dead letters."""
+        """Deliver the bodies to `mail`, and return the headers of the dead letters."""
         with MemoryBroker(self.app, raise_errors=False) as broker:
             results = broker.deliver("mail", bodies).results
         return [dict(result.dead.headers) for result in results if result.dead]

@@ -156,7 +156,7 @@ def takes_an_object(message: object) -> None:
     "handler",
     [
         print,
-        max,  # written in C, it does not say what it takes
+        max,  # written in C, without a signature
         partial(lambda _other, _message: None, 1),
         lambda message=None: message,
         lambda message, *, strict=False: (message, strict),

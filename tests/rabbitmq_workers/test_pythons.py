@@ -1,4 +1,4 @@
-"""A project runs on the newer Pythons, installed as in a pod. The other tests run on just one."""
+"""A project, installed as in a pod, runs on Python 3.12 to 3.14. Other tests use one version."""
 
 from __future__ import annotations
 

@@ -50,7 +50,7 @@ class WorkerProcess:
         self.handled: Counter[str] = Counter()
         """How often a consumer handled each id."""
         self.marked: Counter[str] = Counter()
-        """How often each handled id was marked as a possible duplicate."""
+        """How often each id was handled with `Message.repeated` set."""
         self.reached: dict[str, int] = {}
         """The highest sequence number that a consumer has handled, by producer instance."""
         self._network = network
@@ -99,7 +99,7 @@ class WorkerProcess:
     def metric(
         self, name: str, *, of: str = "workers", queue: str | None = None, **labels: str
     ) -> float:
-        """Return the value of a metric, summed over handlers; 0 for labels not counted yet."""
+        """Return a metric's value, summed over handlers, or 0 if no sample has these labels yet."""
         families = text_string_to_metric_families(self.ask("/metrics")[1])
         free = {"queue", "handler"} - labels.keys()
         by_queue: defaultdict[str | None, float] = defaultdict(float)

@@ -26,7 +26,7 @@ MAX_BACKOFF = 2.0
 """Seconds between connection attempts. Short, because a caller is waiting."""
 MAX_UNCONFIRMED = 500
 MESSAGE_REASONS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
-"""Failures that one message causes. Its caller gets the error; the rest are resent at once."""
+"""Failures caused by one message. Only its caller gets the error; other messages are resent."""
 SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
 
@@ -48,7 +48,7 @@ class PublisherRole(Role):
         return session is not None and session.blocked
 
     def send(self, publications: list[Publication]) -> None:
-        """Queue messages. Each one's confirm gets the answer."""
+        """Queue messages. The broker's answer to each arrives in its `confirm`."""
         self._enqueue(publications)
 
         # Waking the I/O thread costs a system call, so skip it if a wake-up is already pending.
@@ -105,7 +105,7 @@ class PublisherRole(Role):
 
 
 class BackgroundPublisher(PublisherRole):
-    """A publisher with a thread of its own. It connects on demand, with fresh settings.
+    """A publisher with a thread of its own. It reloads the settings whenever it connects.
 
     The connection never consumes: during an alarm, the broker stops reading from connections that
     publish, and would miss their acks.
@@ -149,7 +149,7 @@ class BackgroundPublisher(PublisherRole):
         with suppress(Forked):
             try:
                 self._stay_connected()
-            except Exception as error:  # If this thread just died, callers would hang.
+            except Exception as error:  # If this thread died silently, callers would hang.
                 with self._lock:
                     self._fail_waiting(PublishError(f"{type(error).__name__}: {error}"))
                     self._thread = None
@@ -169,7 +169,8 @@ class BackgroundPublisher(PublisherRole):
                 raise Forked
 
     def _on_tick(self, session: Session) -> None:
-        if self.stall_reason == SILENT:  # A caller may give up before the first connection ends.
+        # Name the broker now: a caller may time out before any disconnect sets a reason.
+        if self.stall_reason == SILENT:
             self.stall_reason = f"{session.broker}: {SILENT}"
         self.tick()
 

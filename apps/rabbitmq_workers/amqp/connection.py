@@ -20,7 +20,7 @@ from rabbitmq_workers.settings import ConnectionSettings
 class Backoff:
     """Exponential backoff with full jitter, in seconds.
 
-    Only a connection that lasts `stable` seconds resets it, to spare a flapping broker.
+    It resets only after a connection of `stable` seconds, so a flapping broker isn't flooded.
     """
 
     base: float = 0.5
@@ -74,11 +74,11 @@ class Disconnect(NamedTuple):
     """How a session ended."""
 
     failure: ConnectionFailure | None
-    """None if the role closed it."""
+    """None if the session was closed on purpose."""
     broker: str | None
     """The last broker that was tried, as host:port/vhost."""
     lasted: float | None
-    """How many seconds the session lasted, or None if the role never began."""
+    """How many seconds the session lasted, or None if it ended before `Role.begin` was called."""
     delay: float
     """Seconds to wait before the next session."""
 
@@ -91,8 +91,8 @@ def reconnect(
 ) -> Iterator[Disconnect]:
     """Run a role in one session after another, for as long as the caller iterates.
 
-    Each session gets fresh settings and the next host. The caller waits for each `delay`, which is
-    0 until all hosts were tried and at most `max_backoff` seconds.
+    Each session gets fresh settings and the next host. The caller must sleep for each `delay`: 0
+    while there are hosts left to try, and then a backoff of at most `max_backoff` seconds.
     """
     hosts = HostSelector()
     backoff = Backoff(cap=max_backoff)

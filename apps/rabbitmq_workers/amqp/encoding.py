@@ -155,7 +155,7 @@ def _check_list(items: list[object]) -> None:
 def _check_complete(payload: object) -> None:
     """Raise BadMessageError for a model that lacks fields, which pydantic would silently omit.
 
-    A commit removes all fields from a SQLModel row, until something reads one of them.
+    This happens to a SQLModel row after a database commit, until one of its fields is read.
     """
     if not isinstance(payload, BaseModel):
         return
@@ -169,7 +169,7 @@ def _check_complete(payload: object) -> None:
 
 
 def encode_json(payload: object, name: str) -> bytes:
-    """Serialize a payload with pydantic. Raises BadMessageError, which calls the payload `name`."""
+    """Serialize a payload with pydantic, or raise BadMessageError. `name` is for error messages."""
     _check_complete(payload)
 
     try:
@@ -257,7 +257,7 @@ def _check_number(what: str, number: Any, kind: Any, highest: int) -> None:
 
 
 def check_text(what: str, text: object, least: int = 1) -> None:
-    """Raise BadMessageError unless it is an AMQP short string of at least `least` bytes."""
+    """Raise BadMessageError unless `text` is an AMQP short string of at least `least` bytes."""
     if text is None:  # such as a missing reply_to
         raise BadMessageError(f"the {what} is None; expected str")
     if not isinstance(text, str):

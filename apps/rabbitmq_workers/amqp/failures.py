@@ -18,7 +18,7 @@ class Reconnect(Enum):
 
     ALWAYS = auto()
     FOR_A_WHILE = auto()
-    """A broker that is starting may not have its users yet, and a password may be changing."""
+    """For refusals that may pass: a starting broker may lack its users, or a password rotates."""
     NEVER = auto()
 
 
@@ -55,7 +55,7 @@ REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\)")
 """Matches a refused login (403) or virtual host (530)."""
 
 TIMED_OUT = "timed out"
-"""Before 4.3, RabbitMQ reports a consumer timeout as a precondition error. A retry may work."""
+"""Tells a consumer timeout from other precondition errors (before 4.3): reconnecting may work."""
 
 
 def classify(error: BaseException) -> ConnectionFailure:
@@ -82,7 +82,7 @@ def classify(error: BaseException) -> ConnectionFailure:
 
 
 def explain_login(failure: ConnectionFailure, address: Address) -> ConnectionFailure:
-    """Add a hint to a refused login that has whitespace around it, as `echo` leaves in a Secret."""
+    """Add a hint if a refused username or password has stray whitespace, such as from `echo`."""
     if failure.reason != "refused" or "(403)" not in failure.text:
         return failure
 

@@ -24,7 +24,7 @@ from rabbitmq_workers.errors import WorkersError
 from rabbitmq_workers.settings import ConnectionSettings
 
 IDLE_SECONDS = 2.0
-"""Seconds without a delivery that end a batch: messages can expire after they were counted."""
+"""How long `receive` waits for a delivery. Messages that the caller counted may have expired."""
 
 
 class LinkError(WorkersError):
@@ -133,7 +133,7 @@ class Link:
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         """Run the loop until the condition holds, and return False if it times out.
 
-        Raises ChannelClosedByBroker once per channel.
+        Raises ChannelClosedByBroker if the broker closes the channel, but only once for each.
         """
         deadline = monotonic() + seconds
         while not condition():

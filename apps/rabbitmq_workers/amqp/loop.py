@@ -17,7 +17,7 @@ def hide_from_forks(descriptor: int) -> None:
 
 def release_sockets() -> None:
     """Replace the worker's sockets with /dev/null. Call this in a newly forked child."""
-    # If closed, the numbers could be reused for the child's files and then closed twice.
+    # Don't close them: the child could reuse their descriptors, which would then be closed twice.
     null = os.open(os.devnull, os.O_RDWR)
     for descriptor in _sockets:
         os.dup2(null, descriptor, inheritable=False)
@@ -82,7 +82,7 @@ class SessionLoop(IOLoop):
         if self._wanted_events[fd] & ~self._watched_events[fd] & self.WRITE:
             self._socket_handlers[fd](fd, self.WRITE)
 
-        events = self._wanted_events.pop(fd, None)  # A failed write has removed the socket.
+        events = self._wanted_events.pop(fd, None)  # None if a failed write removed the socket.
         if events is not None and events != self._watched_events[fd]:
             self._watched_events[fd] = events
             super().update_handler(fd, events)

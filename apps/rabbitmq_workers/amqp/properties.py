@@ -125,7 +125,7 @@ def copy_for_forwarding(encoded: bytes) -> VerbatimProperties:
 
 
 def copy_for_new_attempt(method: Any, encoded: bytes) -> VerbatimProperties:
-    """Return the properties for a retry, a dead letter or a redrive, without earlier attempts.
+    """Return the properties for a retry, a dead letter or a redrive, without the retry count.
 
     The headers with a dead letter's cause stay, since a handler of dead letters needs them in its
     own retries. Two properties move to headers: `expiration`, because the copy must not expire, and

@@ -39,7 +39,7 @@ class Confirm:
         """True once it is answered or cancelled."""
         self.is_cancelled = False
         self.error: Exception | None = None
-        """Why the message was not taken: PublishError or ConfigError."""
+        """Why the message was not confirmed: PublishError or ConfigError."""
 
         self._callback: Callable[[], object] | None = None
         self._lock = threading.Lock()
@@ -57,7 +57,7 @@ class Confirm:
 
         self._gate.release()
         if self._callback:
-            with suppress(Exception):  # The waiter's loop may be closed. The publisher goes on.
+            with suppress(Exception):  # The waiter's event loop may be closed.
                 self._callback()
 
     def cancel(self) -> bool:
@@ -125,7 +125,7 @@ class Sender(Protocol):
         """True during a resource alarm."""
 
     def send(self, publications: list[Publication]) -> None:
-        """Queue messages. Each one's confirm gets the answer."""
+        """Queue messages. The broker's answer to each arrives in its `confirm`."""
 
 
 class ConfirmingPublisher:
@@ -166,7 +166,7 @@ class ConfirmingPublisher:
         channel.confirm_delivery(self._on_confirm, callback=ready)
 
     def detach(self) -> None:
-        """Forget a channel that is gone."""
+        """Forget a channel that is gone, and queue its unconfirmed messages again."""
         self._channel = None
         self.resend(self.unconfirmed.take_all())
 
@@ -226,7 +226,7 @@ class ConfirmingPublisher:
             self._on_answered(answered)
 
     def _on_return(self, _channel: object, method: Any, properties: Any, _body: bytes) -> None:
-        """Fail an unroutable message before its confirm arrives."""
+        """Mark an unroutable message as failed. The broker returns it first, and then acks it."""
         reason = describe_unroutable(method.exchange, method.routing_key)
 
         # A return has no delivery tag, so all messages with the same id and route fail.

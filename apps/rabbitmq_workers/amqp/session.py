@@ -30,11 +30,11 @@ CLOSE_WITHIN = 2.0
 LINGER = 0.5
 """Seconds to wait before closing: a quorum queue may miss acks that the channel still buffers."""
 ADDRESSES_TO_TRY = 3
-"""A host's addresses share the connect timeout; there is time to try this many."""
+"""The connect timeout is divided so that this many IP addresses of one host can be tried."""
 
 
 class Role:
-    """What a worker does in each session. All methods run on the I/O thread."""
+    """What a worker does in each session, such as consuming. All methods run on the I/O thread."""
 
     queue = ""
     """The queue that must exist before `begin` is called; empty if the role needs none."""
@@ -71,7 +71,7 @@ class Session:
         self, settings: ConnectionSettings, host: Host, role: Role, loop: IOLoop | None = None
     ) -> None:
         self.begun = False
-        """True once the role has started."""
+        """True once `Role.begin` was called."""
         self.ready = False
         """Set by the role when messages can flow."""
         self.blocked = False
@@ -84,7 +84,7 @@ class Session:
         self.queue = role.queue
         self._address = settings.broker
         self.broker = self._address.at(host)
-        """Its address as host:port/vhost."""
+        """The broker's address as host:port/vhost."""
         self.failure: ConnectionFailure | None = None
         self._closing = False
         self._connect_timeout = settings.connect_timeout
@@ -125,7 +125,7 @@ class Session:
         return tuple(map(int, re.findall(r"\d+", text)))
 
     def run(self, on_tick: Callable[[Session], None]) -> ConnectionFailure | None:
-        """Run until the connection closes. Returns None if the role finished; raises its errors."""
+        """Run until the connection closes, and return any failure. The role's errors propagate."""
         self._tick(on_tick)
         try:
             self._loop.start()
@@ -137,7 +137,7 @@ class Session:
         return self.failure
 
     def open_channel(self, on_open: Callable[[Channel], None]) -> None:
-        """Open a second channel, for requests that may close it."""
+        """Open an extra channel, for requests that the broker may refuse by closing the channel."""
         self._connection.channel(on_open_callback=on_open)
 
     def call_later(self, seconds: float, callback: Callable[[], None]) -> None:

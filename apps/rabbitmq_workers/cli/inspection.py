@@ -15,7 +15,8 @@ from rabbitmq_workers.testing.capture import Capture
 def inspect_app(name: str) -> App:
     """Import `module:app`, and check it.
 
-    Meanwhile nothing reaches a broker or standard output. Raises ConfigError, also for a function.
+    What the import publishes is discarded, and what it prints goes to standard error. Raises
+    ConfigError, also if the name is a function instead of an App.
     """
     with Capture(), redirect_stdout(sys.stderr):
         app = loader.find("", name)

@@ -84,7 +84,7 @@ def _create_parser() -> argparse.ArgumentParser:
     run.add_arguments(add(run.run, partial(_worker_epilog, ConsumerSettings)))
     publish.add_arguments(add(publish.publish, _client_epilog))
     periodic.add_trigger_arguments(add(periodic.trigger, _client_epilog))
-    # The chart's copy lacks this command, which would only fill Helm's release Secret.
+    # The chart's copy of this package omits `values`, to save space in Helm's release Secret.
     if util.find_spec("rabbitmq_workers.cli.values"):
         from rabbitmq_workers.cli.values import command as values
 
@@ -105,7 +105,7 @@ def _version() -> str:
 
 
 def _worker_epilog(model: type[BaseModel]) -> str:
-    """Return the variables and exit codes of the command that reads these settings."""
+    """Return the end of a worker command's --help: its variables and exit codes."""
     sections = [_client_epilog(), f"the worker:\n{_format_settings(_describe_settings(model))}"]
     if model is ConsumerSettings:
         sections.append(f"options of each queue:\n{_format_settings(_describe_options())}")
@@ -116,7 +116,7 @@ def _worker_epilog(model: type[BaseModel]) -> str:
 
 
 def _client_epilog() -> str:
-    """Return the variables of a command that only connects, such as `dead`."""
+    """Return the end of --help for a command such as `dead`: only the connection's variables."""
     settings = _format_settings(_describe_settings(ConnectionSettings))
     return f"{INTRODUCTION}\n\nthe broker:\n{settings}"
 

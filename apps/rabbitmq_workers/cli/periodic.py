@@ -45,7 +45,7 @@ def tick(arguments: argparse.Namespace) -> Exit:
 def read_scheduled_time(job: str, now: datetime) -> datetime | None:
     """Return when a Job was due, or None if somebody has created it by hand.
 
-    Kubernetes ends its name with that time, in minutes since 1970.
+    Kubernetes ends a scheduled Job's name with that time, in minutes since 1970.
     """
     found = re.search(r"-([0-9]{8})$", job)
     if not found:

@@ -37,7 +37,7 @@ from rabbitmq_workers.telemetry.metrics import (
 VARIABLE = "MQ_SOURCE"
 COUNTER = "counter"
 MAX_LAG = 1.0
-"""The most seconds of lag that the producer catches up on. More would cause a burst."""
+"""How many seconds behind MQ_RATE the producer still catches up. More would cause a burst."""
 WINDOWS_PER_LIST = 10
 """The most that the `counter` source yields at once, as a multiple of MQ_MAX_UNCONFIRMED.
 
@@ -155,7 +155,7 @@ class Feed:
             self._has_ended = True
 
     def audit(self) -> None:
-        """With MQ_AUDIT, log up to which number the messages are confirmed."""
+        """With MQ_AUDIT, log the sequence number up to which all messages are confirmed."""
         if self._settings.audit and self._confirmed > self._audited:
             self._audited = self._confirmed
             logs.audit("confirmed", instance=self._publisher.instance, through=self._audited)
@@ -197,7 +197,7 @@ class Feed:
             start += count
 
     def _wait_until_due(self, most: int) -> int:
-        """Return how many messages to publish now. A shutdown ignores the rate."""
+        """Wait until MQ_RATE allows messages, and return how many. In a shutdown, don't wait."""
         while not self._drain.requested:
             now = monotonic()
             if due := self.pace.due(now):
@@ -335,7 +335,7 @@ class Producer(PublisherRole):
             session.close(ConnectionFailure("confirm_timeout", text))
 
     def _report(self, now: float) -> None:
-        if int(now) > int(self._ticked_at):  # Once a second keeps the log small.
+        if int(now) > int(self._ticked_at):  # Audit only once a second, to keep the log small.
             self.feed.audit()
 
         elapsed = now - self._ticked_at

@@ -55,7 +55,7 @@ def header(text: str) -> tuple[str, str]:
 
 
 def confirm(question: str, link: Link, is_stopped: Callable[[], bool]) -> bool:
-    """Ask on standard error, and return True for yes. The link keeps its heartbeats meanwhile."""
+    """Ask on standard error, and return True for yes. The link sends heartbeats meanwhile."""
     answers: list[bytes] = []
 
     def read() -> None:

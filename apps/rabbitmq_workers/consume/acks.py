@@ -41,7 +41,7 @@ class OpenTags:
     def take(self) -> tuple[int | None, list[int]]:
         """Remove the handled tags.
 
-        Returns the tag for a multiple ack, and the tags to ack singly.
+        Returns the tag for one multiple ack, and the tags behind an unhandled one, to ack singly.
         """
         through = list(takewhile(self._open.__getitem__, self._open))
         beyond = [tag for tag, handled in self._open.items() if handled][len(through) :]
@@ -52,7 +52,7 @@ class OpenTags:
 
 
 ACK_SHARE = 10
-"""Acks are sent in batches of a tenth of the prefetch, or sooner when idle or at a tick."""
+"""Acks are sent in batches of prefetch / ACK_SHARE, or sooner when idle or at a tick."""
 
 
 class Acks:

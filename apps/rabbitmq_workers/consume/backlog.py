@@ -66,7 +66,7 @@ class Throttle:
             return False
 
         interval = 1 / self._rate
-        self.next_at = max(self.next_at, now - interval) + interval  # Makes up for a late timer.
+        self.next_at = max(self.next_at, now - interval) + interval  # A late timer keeps the rate.
         return True
 
     def _turn_on(self) -> None:
@@ -169,7 +169,7 @@ class StopCondition:
         self._busy_at = monotonic()
 
     def reserve(self, queue: str, handled: int, running: int, wanted: int) -> int:
-        """Note a queue's progress, and return how many of `wanted` more messages it may start."""
+        """Record a queue's progress, and return how many of `wanted` more messages it may start."""
         if not self._count:
             return wanted
 

@@ -45,7 +45,7 @@ class CompetingConsumer(Consumer):
         )
 
     def tick(self) -> None:
-        """Also run the next isolated message, or resume a cancelled subscription."""
+        """After the usual tick, run the next isolated message or resume the subscription."""
         super().tick()
         session = self._acks.session
         if session is None or self._draining:
@@ -63,7 +63,7 @@ class CompetingConsumer(Consumer):
             self._prefetch.start(session)
 
     def drain(self) -> None:
-        """Cancel the subscription first, or the broker would send requeued messages back here."""
+        """Unsubscribe before draining, or the broker would send requeued messages back here."""
         if session := self._acks.session:
             self._subscription.cancel(session)
         super().drain()

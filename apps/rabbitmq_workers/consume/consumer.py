@@ -27,7 +27,7 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 POISON_DELIVERY_COUNT = 4
 """The delivery count from which a message may be poison, that is, may be crashing workers.
 
-Lost connections raise the count too, so a lower one is normal.
+Lost connections raise the count too, so a lower count is normal.
 """
 FREE_NACKS_SINCE = (4, 3)
 """Older brokers count a nack as a failed delivery."""
@@ -173,7 +173,7 @@ class Consumer(Role, ABC):
             self._runner.submit(job)
 
     def settle(self, outcome: Outcome) -> None:
-        """Step 3: the handler has ended, so the message is acknowledged, retried or given up."""
+        """Step 3: the handler has ended, so ack, retry, requeue or dead-letter the message."""
         delivery, result, seconds, failure, handler = outcome
         self._metrics.count(handler, result, seconds)
 
@@ -200,7 +200,7 @@ class Consumer(Role, ABC):
 
     @property
     def in_flight(self) -> int:
-        """How many messages are with handlers, or wait for the confirm of their copies."""
+        """How many messages are with handlers, or await the confirm of a retry or dead letter."""
         return self._runner.in_flight + self._failures.in_flight
 
     def begin(self, session: Session) -> None:

@@ -68,7 +68,7 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
     }
 
     if spec := app.consumers.get(queue):
-        # This limit catches messages that crash the worker. Before 4.3, a nack counts too.
+        # This limit catches messages that crash the worker. Before 4.3, nacks count too.
         policy["delivery-limit"] = 5 if version >= (4, 3) else 10
         if seconds := spec.resolve().consumer_timeout:
             policy["consumer-timeout"] = seconds * 1000

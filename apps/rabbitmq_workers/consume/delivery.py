@@ -61,7 +61,7 @@ class Failure(NamedTuple):
 
     @property
     def detail(self) -> str:
-        """The type and the message."""
+        """The exception's type and message."""
         return f"{self.type}: {self.message}"
 
 
@@ -82,7 +82,7 @@ class Outcome(NamedTuple):
 def to_outcomes(
     job: list[Delivery], handler: str, failures: Failures, seconds: float
 ) -> list[Outcome]:
-    """Return the outcome of each delivery of one call. Those without a failure are handled."""
+    """Return the outcome of each delivery of one call. Those not in `failures` succeeded."""
     outcomes = []
     for delivery in job:
         if failure := failures.get(delivery.message):

@@ -31,7 +31,7 @@ from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 LONGEST_TRACEBACK = 16 * 1024
 """The most bytes of a traceback that a dead letter's header holds."""
 KEEP_SECONDS = 600
-"""How long a message of NAME.dead waits for another attempt, once its retries have ended."""
+"""The wait before another attempt, when a handler of NAME.dead rejects or has no retry left."""
 CONSUMER_TIMED_OUT = (
     "the broker took the message back, as it does after the queue's consumer timeout;"
     " give the handler a timeout and apply `workers values` or `workers definitions` again, which"
@@ -68,7 +68,7 @@ class FailurePath:
         return self._scheduler.in_flight + len(self._dead_letters.pending)
 
     def fail_unhandled(self, delivery: Delivery, unreadable: list[str | bytes]) -> Failure | None:
-        """Settle a message that must not reach the handler, and return why. Otherwise None."""
+        """If a message must not reach the handler, fail it and return the failure."""
         message = delivery.message
         error: BaseException
         if unreadable:
@@ -166,7 +166,7 @@ class FailurePath:
 def annotate(
     delivery: Delivery, failure: Failure, queue: str, frame_max: int
 ) -> VerbatimProperties:
-    """Return the properties of a dead letter. The traceback loses its start if it doesn't fit."""
+    """Return the properties of a dead letter. Of a traceback that is too long, keep the end."""
     copy = copy_for_new_attempt(delivery.method, delivery.properties)
     copy.drop_headers(headers.DUE_AT)
     copy.add_header(headers.ORIGINAL_EXCHANGE, delivery.method.exchange)

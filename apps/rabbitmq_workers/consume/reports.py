@@ -1,4 +1,4 @@
-"""Describes and logs a handler's errors where they happen, so that Sentry gets their context."""
+"""Logs a handler's errors in its own thread, task or process, so that Sentry gets their context."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class Reporter:
         self._package = re.split(r"[.:]", settings.handler)[0]
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
-        """Fail all messages of a call with its exception."""
+        """Log a call's exception, and return it as the failure of each of the call's messages."""
         failure = describe(error, self._package)._replace(handler=self._handler)
         if len(messages) > 1 and self._needs_split(messages, failure):
             self._log_batch(len(messages), failure)
@@ -172,7 +172,7 @@ def _type_name(kind: type) -> str:
 
 
 def _location(trace: TracebackType | None, package: str) -> str:
-    """Return the innermost line of the application, or else of a library."""
+    """Return the traceback's innermost `file:line` in the application, or else in a library."""
     place = loader.find_application_line(trace, package)
     if place is None:
         return ""

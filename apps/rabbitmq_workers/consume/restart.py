@@ -42,7 +42,7 @@ class RestartPlan:
         return [queue for queue, runner in self._runners.items() if runner.problem]
 
     def advance(self) -> None:
-        """Take the next step, if a handler is stuck. Call this periodically."""
+        """If a handler is stuck, drain the next queues. Call this periodically."""
         if not self.stuck_queues:
             return
 
@@ -80,7 +80,7 @@ class RestartState(NamedTuple):
 
 
 class Restart:
-    """Repeats this process's command line at exit, on request."""
+    """If requested, runs this process's command line again instead of exiting."""
 
     def __init__(self) -> None:
         self.inherited: RestartState | None = None

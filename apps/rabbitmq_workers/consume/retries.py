@@ -58,7 +58,7 @@ class RetryPolicy:
         return text
 
     def _total_after(self, attempt: int) -> float:
-        """Add up the delays that follow later attempts."""
+        """Add up the delays of the retries that remain after the next one."""
         listed = self._backoff[attempt : self._retries]
         repeats = self._retries - attempt - len(listed)
         return sum(listed) + repeats * self._backoff[-1]
@@ -76,8 +76,8 @@ class Split:
     """Runs the messages of a failed batch again, one after another, within the same attempt.
 
     After FAILURES_IN_A_ROW, the remaining messages fail with the batch's error, without running.
-    The exception is a message that this would dead-letter: it always runs alone first. With
-    `keeps_order`, only such messages run, since any other could overtake one that fails.
+    But a message is never dead-lettered without having run alone. With `keeps_order`, only the
+    messages about to be dead-lettered run, since any other could overtake one that fails.
     """
 
     def __init__(
@@ -95,7 +95,7 @@ class Split:
             self.waiting.rotate(-FAILURES_IN_A_ROW * (outcomes[0].delivery.attempt - 1))
 
     def count(self, result: Result) -> None:
-        """Note how a single message has ended."""
+        """Count consecutive failures, given the result of a message that ran alone."""
         self._failures = self._failures + 1 if result.failed else 0
 
     def give_up(self) -> list[Outcome]:

@@ -24,7 +24,7 @@ MAX_REMEMBERED = 10_000
 MAX_EXPORTED = 100
 """How many remembered attempts survive a restart. They must fit into an environment variable."""
 COPY_AGAIN_SECONDS = 30.0
-"""How often a message that waits in the worker tries its delay queue again."""
+"""How often to try again to move a message that waits in the worker to a delay queue."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
 """Limits on the messages that a worker holds beyond its prefetch while their copies are stalled."""
@@ -50,9 +50,9 @@ FIRST_ATTEMPT = ScheduledAttempt(number=1, due_at=0.0)
 class RetryScheduler:
     """Copies a message into a delay queue, and acknowledges the original after the confirm.
 
-    The copy's headers hold the attempt's number and due time. It returns at the tail of the queue,
-    so it holds up no other message. With `keeps_order`, a retry waits in the worker instead, and so
-    keeps its place.
+    The copy's headers hold the attempt's number and due time. The copy comes back at the tail of
+    the queue, so it holds up no other message. With `keeps_order`, a retry waits in the worker
+    instead, and so keeps its place.
     """
 
     def __init__(self, queue: str, acks: Acks, sender: Sender, keeps_order: bool) -> None:
@@ -144,7 +144,7 @@ class RetryScheduler:
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def needs_resubscribe(self) -> bool:
-        """Return True if more copies have stalled since the last call, within the limits.
+        """Return True if more copies have stalled since the last call, within MAX_STALLED(_BYTES).
 
         Their originals use up the prefetch, so the consumer needs a new subscription to get more
         messages.
@@ -157,7 +157,7 @@ class RetryScheduler:
         return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
 
     def release(self) -> list[Delivery]:
-        """Remove and return the messages that `held` counts."""
+        """Remove and return the messages that wait for their due time or for a stalled copy."""
         stalled = [copy.delivery for copy in self._copies.cancel_stalled()]
         waiting = list(self._waiting.values())
         self._waiting.clear()
@@ -245,7 +245,7 @@ class Copy(NamedTuple):
 
 
 class Copies:
-    """The unconfirmed copies of one session. Call its methods from the I/O thread."""
+    """Publishes copies of deliveries, and tracks their confirms. Use it only on the I/O thread."""
 
     def __init__(self, sender: Sender, acks: Acks) -> None:
         self.pending: dict[Confirm, Copy] = {}

@@ -31,7 +31,7 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, UserMetrics
 
 LIFESPAN_SHARE = 0.2
-"""The part of the shutdown timeout that handlers leave for the lifespan to close."""
+"""The fraction of the shutdown timeout that is reserved for closing the lifespan."""
 
 
 class Service:

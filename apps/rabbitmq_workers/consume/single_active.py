@@ -46,7 +46,7 @@ class SingleActiveConsumer(Consumer):
         """Close the connection, which requeues messages in order but counts a failed delivery.
 
         If a message is near the delivery limit, cancel and nack first. That may reorder messages,
-        but keeps the broker from dead-lettering it.
+        but keeps the broker from dead-lettering that message.
         """
         is_near_limit = any(may_be_poison(delivery.as_received()) for delivery in self._unwanted)
         if not is_near_limit or session.version < FREE_NACKS_SINCE:

@@ -30,7 +30,7 @@ CURRENT_ARGUMENT = re.compile(
 class Subscription:
     """Subscribes to a session's queue.
 
-    Don't renew it on a queue with a single active consumer: the broker would activate another one.
+    Don't renew it on a queue with a single active consumer: the broker would switch consumers.
     """
 
     def __init__(self, on_delivery: Callable[..., None], on_started: Callable[[], None]) -> None:
@@ -101,7 +101,7 @@ class Prefetch:
 
     @property
     def has_room(self) -> bool:
-        """True if deliveries may start again."""
+        """True if unsettled bodies take at most half of `max_bytes`, so deliveries may resume."""
         return self._acks.held_bytes <= self._max_bytes / 2
 
     def start(self, session: Session) -> None:
@@ -116,7 +116,7 @@ class Prefetch:
         self._average_size += (len(body) - self._average_size) / self._samples
 
     def adjust(self, session: Session) -> None:
-        """Stop the deliveries if too much is held, or widen the prefetch if more would fit."""
+        """Unsubscribe if unsettled bodies exceed `max_bytes`, or raise the prefetch if more fit."""
         if not self._subscription.is_active:
             return
 
@@ -154,9 +154,9 @@ def inspect_queue(session: Session) -> None:
     """Warn about a queue that loses messages, and refuse a stream.
 
     AMQP can't read a queue's arguments. So this declares the queue with different ones, and reads
-    the real ones from the broker's error, which names the dead-letter exchange before its routing
-    key. If the queue is gone, a declare with only one of those two doesn't create it. Without the
-    configure permission this check finds nothing.
+    the real ones from the broker's error, which reports a different dead-letter exchange before a
+    different routing key. Each declare sets only one of these two arguments, so that it can't
+    recreate a deleted queue. Without the configure permission this check finds nothing.
     """
     queue = session.queue
 

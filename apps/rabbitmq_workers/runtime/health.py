@@ -118,7 +118,7 @@ class Server(ThreadingHTTPServer):
         return int(self.socket.getsockname()[1])
 
     def pause(self) -> None:
-        """Finish the open requests. New ones wait in the socket for the next server."""
+        """Finish the open requests before a restart. New ones wait in the listening socket."""
         self.shutdown()
         deadline = monotonic() + PAUSE_SECONDS
         while self._open and monotonic() < deadline:

@@ -78,7 +78,7 @@ def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
 
 def _signature(function: Callable[..., Any]) -> inspect.Signature:
     if sys.version_info >= (3, 14):
-        # By default it evaluates all annotations, also names that only type checkers import.
+        # By default `signature` evaluates annotations, and fails on names for type checkers only.
         return inspect.signature(function, annotation_format=annotationlib.Format.FORWARDREF)
     return inspect.signature(function)
 
@@ -110,7 +110,7 @@ def name(function: Callable[..., Any]) -> str:
 
 
 def describe_mismatch(function: Callable[..., Any], arguments: int) -> str | None:
-    """Describe a function's parameters, unless it can be called with this many arguments."""
+    """Return "takes (a, b)" if a function can't be called with this many arguments, else None."""
     try:
         _signature(function).bind(*[None] * arguments)
     except TypeError:

@@ -38,7 +38,7 @@ SIGNALS = (signal.SIGTERM, signal.SIGINT)
 DUPLICATE_SIGNAL_SECONDS = 0.5
 """Seconds in which a second signal is ignored: `timeout` and supervisors send each one twice."""
 HAND_OVER_SECONDS = 2.0
-"""The end of the grace period, in which unfinished messages go back to their queues."""
+"""The last seconds of the grace period, in which unfinished messages go back to their queues."""
 HAND_OVER_SHARE = 0.25
 """The largest share of a short grace period that the hand-over may take."""
 
@@ -72,7 +72,7 @@ def begin_shutdown() -> None:
 
 
 class Drain:
-    """A request to finish within `grace` seconds, made by a signal or `after` seconds from now."""
+    """A shutdown within `grace` seconds, started by a signal, `request`, or `after` seconds."""
 
     def __init__(self, grace: float, after: float | None = None) -> None:
         self._grace = grace
@@ -154,7 +154,7 @@ _forked = False
 def guard_forks() -> None:
     """Give forks Python's default signal handlers and none of the worker's sockets.
 
-    Signals are blocked meanwhile, since a pool may terminate a child right after the fork.
+    Signals are blocked during the fork, since a process pool may terminate its child at once.
     """
     if hasattr(os, "register_at_fork"):  # not on Windows, which has no forks
         os.register_at_fork(

@@ -19,7 +19,7 @@ NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
 
 
 class Worker:
-    """Runs a role in one session after another. Retries refusals for MQ_REFUSAL_GRACE."""
+    """Runs a role in one session after another. If refused, it tries for MQ_REFUSAL_GRACE."""
 
     def __init__(
         self, settings: ConnectionSettings, role: Role, drain: Drain, metrics: Metrics

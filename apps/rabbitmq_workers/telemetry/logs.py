@@ -180,8 +180,8 @@ def _event_name(record: logging.LogRecord) -> str:
 
 
 def _collect_fields(record: logging.LogRecord) -> dict[str, Any]:
-    """Return an event's fields, or else those of the handler's call and the user's `extra`."""
-    fields = _trace_fields()  # Formatters run in the logging thread, which has the span.
+    """Return our event's fields, or for a user's record the call's fields and its `extra`."""
+    fields = _trace_fields()  # Formatters run in the thread that logs, which has the span.
     if _is_event(record):
         return fields | dict(vars(record)["fields"])
 
@@ -216,7 +216,7 @@ def _encode_json(line: dict[str, Any]) -> str:
 
     if encoded.isprintable():
         return encoded
-    # JSON allows raw C1 controls, which terminals obey.
+    # Escape the control characters that JSON allows (C1), since terminals act on them.
     return "".join(char if char.isprintable() else json.dumps(char)[1:-1] for char in encoded)
 
 
@@ -268,8 +268,8 @@ def _reporting_to_sentry(
 ) -> Iterator[None]:
     """Send one event for the error that the block logs, if the app has set Sentry up.
 
-    By default sentry-sdk 2 makes an event of a log record, and 3 doesn't. So we send our own, and
-    drop the record's.
+    By default sentry-sdk 2 turns a log record into an event, and version 3 doesn't. So we send the
+    event ourselves, and drop any that the SDK makes from the record.
     """
     sentry_sdk = sys.modules.get("sentry_sdk")
     if sentry_sdk is None:

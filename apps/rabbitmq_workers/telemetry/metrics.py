@@ -76,7 +76,7 @@ class ProcessStatus:
 
     @property
     def unready(self) -> str | None:
-        """Why messages can't flow on every queue, or None."""
+        """Why messages can't flow on one or more queues, or None."""
         reasons = {queue: status.unready for queue, status in self._running.items()}
         return self._join(reasons) if reasons else "draining"
 
@@ -184,7 +184,7 @@ class ConsumerMetrics(Metrics):
         self._durations: dict[str, Histogram] = {}
 
     def add_handlers(self, names: Iterable[str]) -> None:
-        """Start these handlers' series at 0, or a rate would miss their first failure."""
+        """Start these handlers' series at 0, or PromQL's `rate` would miss their first failure."""
         for name in names:
             self.retried.labels(name)
             self.dead_lettered.labels(name)

@@ -44,7 +44,7 @@ def trace_publish(message: Outgoing, exchange: str, routing_key: str) -> Outgoin
     span = _tracer.start_span(name, parent, SpanKind.PRODUCER, attributes)
     span.end()
 
-    # A new, sampled trace. The propagator replaces it, unless there is no SDK and no parent.
+    # Fall back to a new, sampled trace. The propagator overwrites it if there is an SDK or parent.
     headers = {"traceparent": f"00-{token_hex(16)}-{token_hex(8)}-01"}
     _propagator().inject(headers, set_span_in_context(span, parent))
     return message.with_headers(headers)

@@ -36,7 +36,7 @@ Model = TypeVar("Model")
 Work = Callable[[Caller], None]
 
 MAX_ROUNDS = 1000
-"""How often messages may cause further messages before that counts as a cycle."""
+"""How many rounds of handlers publishing to each other count as an endless cycle."""
 NEEDS_ASYNC = (
     "in async code, use `async with MemoryBroker(app) as broker:` on the same event loop, and await"
     " its methods that end in _async, such as join_async(), before you look at the results"
@@ -53,8 +53,8 @@ class MemoryBroker:
     are empty. Plain ones run in your thread, so they share your database transaction. Retries don't
     wait. A message with a `delay` waits until you call `advance`.
 
-    The first error of a handler is raised, even if a retry succeeds. Reject is no error, and Retry
-    is one only in the last attempt.
+    The first error of a handler is raised, even if a retry succeeds. Reject doesn't count as an
+    error, and Retry counts only in the last attempt.
 
     In async code, use `async with` and the methods that end in `_async`. Async handlers and an
     async lifespan then run on your event loop, and plain handlers in a thread.
@@ -63,14 +63,14 @@ class MemoryBroker:
 
     Args:
         app: An App, or plain functions by queue, such as `{"orders": handle}`. Without it the
-            broker only captures, and without `queues` too it accepts any route.
+            broker only captures. With neither `app` nor `queues`, it accepts any route.
         queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
             `{"audit": {"shop": ["order.*"]}}`.
         eager: True runs the handlers before `publish` or `send` returns, like Celery's
-            `task_always_eager`, except on an event loop. Their errors wait for the block's end.
+            `task_always_eager`, except on an event loop. Errors are raised when the block ends.
         raise_errors: False only keeps the errors in `consumed`, as a test of retries needs.
-        timeout: Seconds after which a handler that hangs ends the test with TimeoutError. One that
-            blocks your thread in C code has to return first.
+        timeout: Seconds after which a handler that hangs ends the test with TimeoutError. If it
+            blocks your thread in C code, the error comes only when that code returns.
 
     Raises:
         ConfigError: A handler is invalid.
@@ -242,7 +242,8 @@ class MemoryBroker:
         """Return what was published with this key and to this exchange; None matches all.
 
         With a `model`, return the payloads, as a handler with that annotation would get them.
-        A class leaves out messages of other types. Raises InvalidPayloadError if one doesn't fit.
+        If `model` is a model or dataclass, messages of other types are left out. Raises
+        InvalidPayloadError if a body doesn't fit.
         """
         if self._stack:
             self.join()

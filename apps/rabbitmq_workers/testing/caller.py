@@ -166,7 +166,7 @@ def find_running_loop() -> asyncio.AbstractEventLoop | None:
 
 
 def _find_django_bridge(loop: EventLoop) -> ModuleType | None:
-    """Return `asgiref.sync` if Django's ORM is in use. It picks the thread of async queries."""
+    """Return `asgiref.sync` if Django's ORM is in use. It picks the thread for async queries."""
     if loop.has_started and not isinstance(loop, BorrowedLoop):
         return None  # Handlers must share the loop of their lifespan, which asgiref can't use.
     return import_module("asgiref.sync") if "django.db" in sys.modules else None

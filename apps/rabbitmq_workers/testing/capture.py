@@ -53,7 +53,7 @@ class Capture:
         publishing.replacements.remove(self)
 
     def create_context(self) -> Context:
-        """Return a context that stays captured, even if its code outlives the block."""
+        """Return a context whose publishes are captured, even after the `with` block has ended."""
         context = copy_context()
         context.run(publishing.replacement.set, self)
         return context

@@ -59,8 +59,7 @@ def stopping(script: Script) -> Script:
 def refuser() -> Iterator[str]:
     """Provide a URL at which each connection is reset at once, as by a proxy with no backend.
 
-    A FaultProxy without a backend is too slow for this: pika has checked its socket before the
-    reset.
+    A FaultProxy without a backend is too slow: its reset comes after pika has checked the socket.
     """
 
     def reset_each() -> None:

@@ -163,7 +163,7 @@ def test_consumer_that_widens_its_prefetch_cancels_the_old_subscription_before_a
     """After an ack, the old subscription would get a message, which the cancel would requeue."""
     harness.publish(b"first")
     with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
-        proxy.from_broker.bytes_per_second = 2000  # The handler ends before the next reply.
+        proxy.from_broker.bytes_per_second = 2000  # The handler ends before the broker replies.
         proxy.to_broker.record = sent = bytearray()
         assert harness.start("run", url=proxy.url, **settings).exit_code() == 0
 

@@ -114,7 +114,8 @@ def test_long_outage_is_throttled_unless_it_raises_retry_without_a_limit(broker:
         consumer.until(lambda: len(consumer.find("finished")) >= 12, "a failure of each")
         return consumer
 
-    # The cases run side by side, since each takes ten seconds. The first has failed the longest.
+    # The cases run side by side, since each takes ten seconds. `polling` starts first, so it would
+    # be throttled before the others.
     with ExitStack() as stack:
         polling = begin_outage(b"pending", retries=-1)
         others = [
@@ -234,7 +235,7 @@ def test_message_is_rejected_if_its_copy_is_not_confirmed(harness: WorkerHarness
     proxy = FaultProxy(harness.broker.amqp_port)
     consumer = start(harness, url=proxy.url)
     consumer.wait_for("connected")
-    proxy.to_broker.cut_after = 5000  # Only the copy is that large.
+    proxy.to_broker.cut_after = 5000  # Only the dead letter's copy is that large.
     harness.publish(b"reject " + b"x" * 10_000)
     assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
     assert "not confirmed" in consumer.wait_for("given_up")["reason"]
@@ -264,12 +265,12 @@ def test_worker_counts_attempts_on_a_classic_queue(harness: WorkerHarness) -> No
 
 
 @pytest.mark.slow
-# Once the prefetch has widened, the broker closes the channel, which counts as a failed delivery.
+# With a prefetch above 1, the timeout closes the channel, which counts as one failed delivery.
 @pytest.mark.parametrize(("prefetch", "limit"), [(1, 0), (4, 1)])
 def test_message_that_outlasts_the_consumer_timeout_is_dead_lettered(
     harness: WorkerHarness, prefetch: int, limit: int
 ) -> None:
-    # The timeout also runs while the dead letter awaits its confirm: seconds, on a busy disk.
+    # Allow 5 s: the timeout also covers the dead letter's confirm, which is slow on a busy disk.
     harness.replace_queue(x_queue_type="quorum", x_consumer_timeout=5000, x_delivery_limit=limit)
     harness.publish(b"slow 60")
     # No retry: RabbitMQ 4.3.6 can lose the timer of a delivery that follows a settled one.

@@ -174,7 +174,7 @@ def test_memory_alarm_blocks_retries_but_not_consumption(harness: WorkerHarness)
     harness.produce(100)
     harness.broker.ctl("set_vm_memory_high_watermark", "0")
     try:
-        # The ten that fail would fill the prefetch five times.
+        # Ten messages fail and stay unacknowledged during the alarm: five times the prefetch.
         consumer = harness.start("run", handler="trial:fail_on_poison", prefetch=2, backoff=600)
         consumer.until(lambda: len(consumer.handled) == 90, "all but the ten that fail")
         consumer.wait_for("delays_stalled")

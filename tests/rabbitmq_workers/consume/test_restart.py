@@ -44,7 +44,7 @@ BATCH = """
             call_dependency()
         say("good")
 """
-# The good message has started, and its timeout passes while the loop is blocked.
+# "hang" blocks the event loop after a good message has started, which then exceeds its timeout.
 BLOCKED_LOOP = """
     async def block():
         await asyncio.sleep(0.1)

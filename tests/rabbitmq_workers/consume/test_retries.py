@@ -41,7 +41,7 @@ def test_forged_origin_header_does_not_replace_the_brokers_route() -> None:
 def store(
     bad: list[str], error: Exception, **options: Any
 ) -> tuple[Consumed, list[tuple[int, list[str]]]]:
-    """Deliver ROWS to a handler that fails on `bad`. Returns each call's attempt and rows too."""
+    """Deliver ROWS to a handler that fails on `bad`. Also returns each call's attempt and rows."""
     calls = []
 
     def handler(rows: list[str], messages: list[Message]) -> None:

@@ -83,7 +83,7 @@ class ConsumerMachine(RuleBasedStateMachine):
         self.variables = {"handler": f"scripted:{handler}", "timeout": 1, **variables}
         if handler == "handle_batch":
             self.variables["batch"] = 4
-        elif keeps_order:  # With batches, a crash may dead-letter good messages there.
+        elif keeps_order:  # Not with batches: a crash could then dead-letter good messages.
             self.variables |= {"single_active_consumer": True, "concurrency": 1}
             self.harness.replace_queue(
                 x_queue_type="quorum",
@@ -258,7 +258,7 @@ def test_random_sequences_lose_nothing_spare_good_messages_and_run_none_early(
     broker: Broker,
 ) -> None:
     examples = int(os.environ.get("SEQUENCES", "3"))
-    # A race doesn't replay, so shrinking would only take time.
+    # A race can't be reproduced, so Hypothesis's shrinking would only waste time.
     once = settings(
         max_examples=examples,
         stateful_step_count=10,

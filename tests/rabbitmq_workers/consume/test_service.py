@@ -178,7 +178,7 @@ def handle(body: str) -> None:
 def test_app_in_users_own_workers_package_runs(shop: AppHarness) -> None:
     package = shop.folder / "workers"
     package.mkdir()
-    # Its logger has the package's name, and must not be the worker's.
+    # The user's logger is named `workers`. Its filter must not see the worker's own records.
     (package / "__init__.py").write_text(
         "import logging\nlogging.getLogger(__name__).addFilter(lambda record: print('filtered'))"
     )

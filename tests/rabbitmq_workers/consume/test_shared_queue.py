@@ -201,7 +201,7 @@ def test_message_sent_straight_to_the_queue_contradicts_no_key_nor_do_its_retry_
 
 
 def count_threads_and_connections(shop: AppHarness, kinds: int) -> tuple[int, int]:
-    """Run a worker until each kind of job has reached its handler."""
+    """Count a worker's threads and connections, once each of its `kinds` handlers has run."""
     worker = shop.run(KINDS % kinds)
     for number in range(kinds):
         publish(shop, f"Job{number}", user=number)

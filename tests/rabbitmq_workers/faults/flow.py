@@ -16,9 +16,9 @@ from tests.support.waiting import wait_until
 RATE = 300
 """The producers' default rate, in messages per second."""
 PREFETCH = 100
-"""On a busy machine, a consumer at the default of 4 never catches up with that rate."""
+"""The consumers' prefetch. On a busy machine, the default of 4 can't keep up with RATE."""
 FIRST = 200
-"""Messages that are handled before anything is broken."""
+"""How many messages must be handled before a test injects its fault."""
 INTERNAL_ERROR = 541
 """The AMQP 0-9-1 reply code for an internal error of the broker."""
 
@@ -66,10 +66,10 @@ class Flow:
     def stop_and_verify(
         self, killed: tuple[WorkerProcess, ...] = (), poison: Set[str] = frozenset()
     ) -> None:
-        """Stop the workers, and assert that no message was lost or duplicated without a mark.
+        """Stop the workers, and assert that no confirmed message was lost.
 
-        `killed` are the workers that the test has ended itself. `poison` are the ids of the
-        expected dead letters.
+        Also assert that every duplicate had `Message.repeated` set. `killed` are the workers that
+        the test has ended itself. `poison` are the ids of the expected dead letters.
         """
         for producer in self.producers:
             # Exit code 0 means that the broker confirmed all of the producer's messages.
@@ -100,7 +100,7 @@ class Flow:
 
     def handled(self) -> Counter[str]:
         """Return how often each message was handled."""
-        # A copy is atomic, and the workers' lines keep arriving in other threads.
+        # Copy each counter, which is atomic, because other threads keep updating it.
         return sum((each.handled.copy() for each in self.consumers), Counter())
 
     def _dead_letters(self) -> Counter[str]:

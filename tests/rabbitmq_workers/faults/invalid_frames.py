@@ -15,7 +15,7 @@ from tests.rabbitmq_workers.fake_broker import Conversation, Script
 
 MEBIBYTE = b"x" * 1024 * 1024
 FLOOD = 200
-"""Mebibytes that are sent to a client that should not take them."""
+"""How many mebibytes `flood_login` sends. The client must not buffer them."""
 
 
 def raw(kind: int, channel: int, payload: bytes, end: int = spec.FRAME_END) -> bytes:

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.needs("broker", "namespaces"), pytest.mark.slow]
 ELECTED_WITHIN = 25.0
 """Seconds allowed after a broker is lost, for the others to notice and elect a new leader."""
 NOTICED_WITHIN = 28.0
-"""Seconds allowed after a silent partition, which Erlang notices only by missed ticks (TICK_S)."""
+"""Seconds allowed after a silent partition, which Erlang notices after about NET_TICK_SECONDS."""
 
 
 @pytest.fixture(scope="module")

@@ -42,7 +42,7 @@ def test_a_fake_broker_sends_invalid_frames(flow: Flow) -> None:
 
 
 def scripts(named: Mapping[str, Script]) -> list[Script]:
-    """Return the scripts. Those that a worker ignores hang up, and the others wait for it to."""
+    """Make each script hang up if workers ignore its data, or else wait for the worker to close."""
     return [
         hanging_up(script) if name in invalid_frames.UNNOTICED else staying(script)
         for name, script in named.items()

@@ -15,7 +15,7 @@ BACK_WITHIN = 10.0
 HELD_S = 13
 """Seconds that the alarm must last to outlast two of pika's heartbeat checks.
 
-With a heartbeat of 1 s, pika checks for traffic every 6 s. Without any, it would have closed the
+With a heartbeat of 1 s, pika checks for traffic every 6 s. Without traffic, it would close the
 connection by the second check.
 """
 

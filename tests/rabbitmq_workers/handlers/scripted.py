@@ -16,19 +16,19 @@ RETRY_AFTER = 0.3
 
 
 def handle(message: Message) -> None:
-    """Follow the script in a thread or process."""
+    """Do what the body says, in a thread or process."""
     with logged(message):
         sleep(message)
 
 
 async def handle_async(message: Message) -> None:
-    """Follow the script in a task."""
+    """Do what the body says, in an asyncio task."""
     with logged(message):
         await asyncio.sleep(seconds(message))
 
 
 def handle_batch(messages: list[Message]) -> None:
-    """Follow each script, and fail as a whole."""
+    """Do what each body says. One failure fails the whole batch."""
     bodies = [message.body.decode() for message in messages]
     attempts = [message.attempt for message in messages]
     logs.event("started", bodies=bodies, attempts=attempts, at=time.time())

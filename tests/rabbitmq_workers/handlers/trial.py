@@ -73,7 +73,7 @@ def add_up(messages: list[Message]) -> None:
 
 
 def fail_poison_of_many(messages: list[Message]) -> None:
-    """Refuse a batch with a body that ends in 3!, and fail one with a body that ends in 7!."""
+    """Reject a batch with a body that ends in 3!, and fail one with a body that ends in 7!."""
     for message in messages:
         if message.body.endswith(b"3!"):
             raise Reject("no threes")

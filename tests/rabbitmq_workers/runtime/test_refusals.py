@@ -97,7 +97,7 @@ def test_worker_waits_for_exclusive_queue_of_other_connection(harness: WorkerHar
         channel.queue_declare(own, exclusive=True)
         worker = harness.start("produce", queue=own, count=1, refusal_grace=0.1)
         assert "RESOURCE_LOCKED" in worker.wait_for("disconnected")["detail"]
-        channel.queue_delete(own)  # After a close, the broker would delete it only a moment later.
+        channel.queue_delete(own)  # The broker's own delete after a close would come too late.
     harness.broker.declare(own)
     assert worker.exit_code() == 0
     harness.broker.delete(own)

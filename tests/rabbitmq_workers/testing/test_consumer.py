@@ -152,8 +152,8 @@ def by_id(lines: list[dict[str, Any]], queue: str = "queue") -> dict[str, list[d
 
 
 def plain(headers: Any) -> dict[str, Any]:
-    """Return headers without the times in them."""
-    # A timeout can interrupt a loop in either of its lines.
+    """Return a dead letter's headers without what varies: times, traceback and line number."""
+    # The line varies because a timeout can interrupt the handler's loop anywhere.
     fields = {name: value for name, value in headers.items() if name != "x-exception-stacktrace"}
     fields["x-exception-location"] = fields["x-exception-location"].partition(":")[0]
     text = json.dumps(fields, default=lambda _time: "a time")
@@ -242,7 +242,7 @@ def test_batches_are_filled_to_batch_size(run: Callable[..., Consumed]) -> None:
     assert len(consumed.acked) == 7
 
 
-@pytest.mark.parametrize("prefetch", [1, 2])  # At 1, the first is acknowledged before the second.
+@pytest.mark.parametrize("prefetch", [1, 2])  # At 1, "a" is acked before "b" is delivered.
 def test_lost_connection_redelivers_every_message_handled_before_it(prefetch: int) -> None:
     consumed = consume(handle, ["a", "b"], lose_connection_after=2, prefetch=prefetch)
     assert [history.results for history in consumed.results] == [[HANDLED, HANDLED]] * 2

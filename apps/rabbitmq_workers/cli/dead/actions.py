@@ -44,8 +44,8 @@ class LetterReader:
     def batches(self, select: bool = True) -> Iterator[Batch]:
         """Yield the selected letters in batches.
 
-        After a signal it yields no more, but reads as far as the scan needs to keep the queue's
-        order.
+        After a stop signal it yields no more, but reads on until the scan can requeue the letters
+        in their order.
         """
         for batch in self.scan.batches():
             if self.drain.requested:
@@ -68,7 +68,7 @@ class LetterReader:
 
     @property
     def has_read_all(self) -> bool:
-        """True if the pass has seen every letter that the queue had at its start."""
+        """True if the pass has seen every letter that was in the queue when the pass began."""
         return self.scan.seen == self.scan.total
 
     def problems(self) -> list[str]:
@@ -157,7 +157,7 @@ def show(start_reading: Callable[[], LetterReader]) -> Exit:
     reader = start_reading()
     reader.scan.wanted = 1
     first = None
-    for pair in reader.letters():  # No break: the scan gives the letters back when it ends.
+    for pair in reader.letters():  # Don't break: the scan requeues the letters at its end.
         first = first or pair
         reader.scan.wanted = 0
 
@@ -190,7 +190,7 @@ def redrive(start_reading: Callable[[], LetterReader]) -> Exit:
 
 
 def _move(reader: LetterReader, letters: Batch) -> list[str]:
-    """Move letters or count them as skipped. Returns the target of each that moved."""
+    """Redrive letters, or count them as skipped. Returns the target queue of each moved letter."""
     copies = []
     for received, letter in letters:
         if copy := _copy(reader, received, letter):
@@ -208,7 +208,7 @@ def _move(reader: LetterReader, letters: Batch) -> list[str]:
 
 
 def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publication | None:
-    """Return a letter's copy for its target, or count it as skipped."""
+    """Return the copy to publish for a redrive, or count the letter as skipped and return None."""
     target = reader.arguments.to or letter.queue
     if not target or len(target.encode()) > LONGEST_SHORT_STRING:
         reader.skipped["original queue unknown; choose a target with --to"] += 1
@@ -217,7 +217,7 @@ def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publi
         reader.skipped[f"{target} is the dead-letter queue itself; choose a target with --to"] += 1
         return None
 
-    # The dead-letter exchange is not where the message came from.
+    # Keep the message's original route, not its route to the dead-letter queue.
     origin = spec.Basic.Deliver(exchange=letter.exchange, routing_key=letter.routing_key)
     copy = copy_for_new_attempt(origin, received.properties.encoded)
     copy.drop_headers(*headers.CAUSE)
@@ -257,8 +257,8 @@ def purge(start_reading: Callable[[], LetterReader]) -> Exit:
 def _has_failed(reader: LetterReader, letter: DeadLetter) -> bool:
     """Return True if a message may be purged, or else count it as skipped.
 
-    A message without a recorded failure may be live, and so may an expired one with --exact, since
-    retries expire from delay queues. They are purged only if --id or --cause selects them.
+    A message without a recorded failure may be no dead letter at all. With --exact, an expired
+    message may be a retry back from a delay queue. Only --id or --cause can select these.
     """
     if reader.arguments.id or reader.arguments.cause:
         return True
@@ -289,7 +289,7 @@ def _ask(reader: LetterReader, letters: Letters) -> Counter[Hashable] | None:
 
 
 def _find_again(reader: LetterReader, fingerprints: Counter[Hashable]) -> Letters:
-    """Yield the letters that the user has seen, whatever has arrived or aged since."""
+    """Yield exactly the letters that the user confirmed. The filters might select others by now."""
     for received, letter in reader.letters(select=False):
         key = fingerprint(received)
         if fingerprints[key]:

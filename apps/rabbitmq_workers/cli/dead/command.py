@@ -52,8 +52,7 @@ SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 RECHECK_SECONDS = 0.1
 """The pause between two counts of a queue's consumers.
 
-A classic queue doesn't count another scan while that scan settles a batch, so one count can miss
-it.
+On a classic queue, a single count misses another scan that has unsubscribed to settle a batch.
 """
 
 
@@ -116,7 +115,7 @@ def _act_on_one(queue: str, read: Read, arguments: argparse.Namespace) -> Exit:
 
 
 def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespace) -> Exit:
-    """List several queues. One that can't be read is a problem, and doesn't hide the others."""
+    """List several queues. If one can't be read, report that and go on with the others."""
     results: list[report.Row] = []
     lines: list[str] = []
     problems = list(queues.problems)
@@ -136,7 +135,7 @@ def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespac
         results.append({"queue": queue, **result})
         lines += queue_lines
         missing_ids &= reader.missing_ids
-        reader.missing_ids.clear()  # Another queue may have them.
+        reader.missing_ids.clear()  # Report an id only if no queue has it.
         problems += [f"{queue}: {problem}" for problem in reader.problems()]
         if reader.drain.requested:
             break
@@ -165,7 +164,7 @@ def _find_dead_letter_queues() -> DeadLetterQueues:
         elif key and not exchange:
             names.append(key)
         elif queue.endswith(DEAD_SUFFIX):
-            names.append(queue)  # A dead-letter queue has none of its own.
+            names.append(queue)  # A dead-letter queue has no dead-letter queue of its own.
         else:
             names.append(queue + DEAD_SUFFIX)
 
@@ -194,7 +193,7 @@ def _dead_letter_queue(arguments: argparse.Namespace) -> str:
 
 
 def _check_not_auto_delete(link: Link, queue: str) -> None:
-    """Raise UnreadableQueueError for an auto-delete queue. See `inspect_queue` for the method."""
+    """Raise UnreadableQueueError for an auto-delete queue. It probes like `inspect_queue`."""
     try:
         link.call(Channel.queue_declare, queue, durable=True, arguments={DEAD_LETTER_KEY: queue})
     except ChannelClosedByBroker as error:
@@ -223,7 +222,7 @@ def _scan_alone(link: Link, publisher: BackgroundPublisher, queue: str) -> Scan:
 def _explain_refusal(
     error: ChannelClosedByBroker, queue: str, arguments: argparse.Namespace
 ) -> str | None:
-    """Say why QUEUE.dead can't be read. None leaves the broker's own words."""
+    """Explain why QUEUE.dead can't be read, or return None to show the broker's error as it is."""
     reasons = {
         spec.NOT_FOUND: f"{queue} doesn't exist, or its broker is down",
         spec.ACCESS_REFUSED: f"this user may not read {queue}",

@@ -22,7 +22,7 @@ EXPLANATIONS = {
     "delivery_limit": "consumers kept losing or returning it, so it may crash them;"
     " look for its id in the workers' `isolating` lines"
 }
-"""What RabbitMQ's reasons mean."""
+"""An explanation of each reason for which RabbitMQ dead-letters a message."""
 
 Row = dict[str, Any]
 MAX_MESSAGE_CHARACTERS = 60
@@ -35,13 +35,13 @@ HIDDEN = (*headers.CAUSE, *headers.COUNTS, *headers.DEATHS)
 
 @dataclass(frozen=True)
 class DeadLetter:
-    """A failure, as a worker or else the broker recorded it. None means that it isn't known."""
+    """A failure, as a worker or the broker recorded it. Fields that aren't known are None."""
 
     id: str | None
     type: str
     """The exception's type; RabbitMQ's reason, such as delivery_limit or expired; or UNKNOWN."""
     queue: str | None
-    """Where it failed."""
+    """The queue in which the message failed."""
     time: datetime | None
     attempts: int | None
     redrives: int
@@ -52,7 +52,7 @@ class DeadLetter:
     worker: str | None = None
     traceback: str | None = None
     exchange: str | None = None
-    """With `routing_key`, how it first reached its queue."""
+    """The exchange that the message was first published to, with `routing_key`."""
     routing_key: str | None = None
 
     @property
@@ -61,12 +61,12 @@ class DeadLetter:
         return f"{self.type}@{self.location}" if self.location else self.type
 
     def has_cause(self, cause: str) -> bool:
-        """Return True for its cause or its type, with or without the module."""
+        """Return True if `cause` is this letter's cause, its type, or its type without a module."""
         return cause in (self.cause, self.type, self.type.rpartition(".")[2])
 
     @classmethod
     def from_message(cls, message: Message) -> DeadLetter:
-        """Read the headers, whatever a publisher has put there."""
+        """Read the failure from the headers, tolerating any value that a publisher has set."""
         table = message.headers
         redrives = read_count(table, headers.REDRIVES)
 
@@ -151,7 +151,7 @@ def group(letters: Iterable[DeadLetter]) -> list[Row]:
 
 
 def without_traceback(letter: DeadLetter) -> Row:
-    """Return a letter's row."""
+    """Return a letter's fields and its cause, for `list --each`."""
     row = asdict(letter) | {"cause": letter.cause}
     del row["traceback"]
     return row

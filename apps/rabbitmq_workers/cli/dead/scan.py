@@ -35,7 +35,7 @@ AT_RISK_DELIVERIES = 2
 Every rejected message has a count of 1, and keeping all of those would take too much memory.
 """
 RETURN_TIMEOUT_SECONDS = 3.0
-"""How long the queue may take to count returned messages again."""
+"""How long to wait for requeued messages to show in the queue's message count."""
 POLL_SECONDS = 0.02
 NACKS_AT_ONCE = 8
 """How many nacks to send before waiting for the queue to apply them.
@@ -65,8 +65,8 @@ class Scan:
         self.other_readers: int = counts.consumer_count
         """The number of other consumers. The messages that they hold are missing from `total`.
 
-        A quorum queue counts everybody who holds a message. A classic queue counts only
-        subscribers, so a scan stays subscribed to be visible.
+        A quorum queue counts every client that holds a message. A classic queue counts only
+        subscribers, so a scan stays subscribed for other scans to notice it.
         """
         self.wanted: float = inf
         """How many more messages the caller needs. At 0, `batches` stops as soon as it can."""
@@ -124,7 +124,7 @@ class Scan:
         self.link.session.call_threadsafe(lambda: None)
 
     def _can_stop_after(self, last: Received) -> bool:
-        """Return whether giving back now keeps the order.
+        """Return True if requeuing the held messages now would keep the queue's order.
 
         A quorum queue delivers requeued messages first, in the order in which they were requeued.
         So the scan must read past all that an earlier pass requeued. It has done so once a message
@@ -161,13 +161,13 @@ class Scan:
 
     @cached_property
     def _risky_count(self) -> float:
-        """The number of failed deliveries from which a message is at risk."""
+        """The delivery count from which requeuing a message may make the queue drop it."""
         if self.link.session.version < (4, 3):
             return 0  # Giving a message back is itself a failed delivery.
         return AT_RISK_DELIVERIES
 
     def _give_back(self) -> None:
-        """Return the messages that were read and not removed."""
+        """Requeue the messages that were read and not removed, and restore any that get dropped."""
         if not self.seen:
             return
 
@@ -213,7 +213,7 @@ class Scan:
         return ready
 
     def _find_dropped(self, at_risk: list[Received]) -> list[Received]:
-        """Read the queue again, and return those that are no longer in it."""
+        """Read the queue again, and return the messages of `at_risk` that are no longer in it."""
         self._held = []
         present = Counter(map(fingerprint, self._read(self._count_ready())))
         self._nack_all()
@@ -228,7 +228,7 @@ class Scan:
         return dropped
 
     def _restore(self, dropped: list[Received], missing: int) -> None:
-        """Publish again what a delivery limit dropped: a dead letter keeps its delivery count."""
+        """Republish the messages that the delivery limit dropped when they were requeued."""
         copies = []
         for _, properties, body in dropped:
             copy = copy_for_forwarding(properties.encoded)

@@ -1,4 +1,4 @@
-"""The RabbitMQ that `workers dev` starts: in Docker or Podman, or else this repository's own."""
+"""The RabbitMQ that `workers dev` starts: in Docker or Podman, or else from this repository."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Launch(NamedTuple):
 
     name: str
     command: list[str]
-    """Runs the broker until `remove` is run, or, if that is None, until standard input closes."""
+    """Runs the broker. To stop it, run `remove`, or without one close its standard input."""
     remove: list[str] | None = None
 
 
@@ -59,14 +59,14 @@ class DevBroker(NamedTuple):
 
 @contextmanager
 def dev_broker() -> Iterator[DevBroker]:
-    """Run an empty broker on loopback. Raises BrokerError, or ConfigError if there is no way to."""
+    """Run an empty local broker. Raises BrokerError, or ConfigError if nothing can run one."""
     amqp, management = _free_port(AMQP_PORT), _free_port(MANAGEMENT_PORT)
     launch = _container_launch(amqp, management) or _rootless_launch(amqp, management)
     print(f"Starting RabbitMQ {launch.name}. The first time, it is downloaded.", flush=True)
 
     broker = DevBroker(URL.format(port=amqp), f"http://127.0.0.1:{management}")
     with TemporaryFile() as log:
-        # In a session of its own, so that Ctrl-C lets the worker finish first.
+        # Use a new process session, so that Ctrl-C doesn't stop the broker before the worker.
         process = subprocess.Popen(
             launch.command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True
         )

@@ -114,7 +114,7 @@ def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
 def _with_url(environment: dict[str, str], url: str) -> dict[str, str]:
     """Return an environment in which nothing overrides this URL. Raises ValueError."""
     address = parse_address(url)
-    # Empty counts as unset, and keeps an app's .env file from setting it.
+    # An empty MQ_SECRETS_DIR counts as unset, and keeps an app's .env file from setting it.
     variables = {"MQ_URL": url, SECRETS_DIR: ""}
     if address.username:
         variables["MQ_USERNAME"] = address.username
@@ -132,7 +132,7 @@ def _reload_on_save(command: list[str], environment: dict[str, str]) -> None:
             if changed:
                 print(logs.printable(f"Reloading: {', '.join(changed)} changed."), flush=True)
 
-            if changed or not has_started:  # The watch comes first, so that no save is missed.
+            if changed or not has_started:  # Start only once watching, to miss no save.
                 _stop(worker)
                 worker = subprocess.Popen(command, env=environment)
                 has_started = True

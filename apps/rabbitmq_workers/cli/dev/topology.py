@@ -30,7 +30,7 @@ class ManagementError(WorkersError):
 
 
 class Management:
-    """RabbitMQ's HTTP API, since AMQP can't set a policy. Raises ConfigError for an invalid URL."""
+    """RabbitMQ's HTTP API, needed to set policies. Raises ConfigError for an invalid URL."""
 
     def __init__(self, url: str, settings: ConnectionSettings) -> None:
         self.url = url
@@ -74,7 +74,7 @@ class Management:
 
 
 def declare(link: Link, api: Management | None, definitions: Definitions, state: Path) -> None:
-    """Create what is missing, and follow the app's changes since the last reload.
+    """Declare what is missing, and apply the app's changes since the last reload.
 
     Importing the definitions would overwrite the policy of somebody else's queue, and keep a
     binding that the app has dropped. So the folder `state` records the queues and bindings that

@@ -47,7 +47,7 @@ def command(app: str, queues: Sequence[str], state: Path, management: str) -> li
 
 
 def main() -> None:
-    """Run what `command` describes."""
+    """Run the worker with the arguments that `command` put on the command line."""
     state, management, app, *queues = sys.argv[1:]
     Thread(target=_exit_with_parent, args=[os.getppid()], daemon=True).start()
     run_and_exit(lambda: work(app, queues, Path(state), management))
@@ -111,7 +111,7 @@ def _for_development(options: QueueOptions) -> QueueOptions:
 
 
 def _exit_with_parent(parent: int) -> None:
-    """Stop even if `workers dev` was killed."""
+    """Stop this worker once `workers dev` is gone, even if that was killed."""
     while os.getppid() == parent:
         time.sleep(POLL_SECONDS)
     os.kill(os.getpid(), signal.SIGTERM)

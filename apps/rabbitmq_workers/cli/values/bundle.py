@@ -27,9 +27,9 @@ from rabbitmq_workers.errors import ConfigError
 
 KIB = 1024
 MAX_CODE_BYTES = 400 * KIB
-"""What fits into Helm's release Secret. The chart's checks/_code.tpl counts in the same way."""
+"""The most code that fits into Helm's release Secret. checks/_code.tpl counts in the same way."""
 DENSE_TEXT = re.compile(r"\S{60,}|[A-Z0-9]|[^\x00-\x7f]", re.ASCII)
-"""What usually compresses badly, such as base64 and numbers. It counts four times."""
+"""Text that compresses badly, such as base64 and numbers. Its size counts four times."""
 BYTES_PER_FILE = 100
 HEADER = "# From: workers values "
 """The start of the command's output, by which a later run recognizes a saved copy."""
@@ -39,7 +39,7 @@ TOOL_MARKERS = ("pyvenv.cfg", "conda-meta", "CACHEDIR.TAG", "Chart.yaml")
 PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----(\s|\\[rn])+\w|client-key-data: \w"
 )
-"""As in a PEM file, a service account's JSON, or a kubeconfig."""
+"""Matches a private key in a PEM file, a service account's JSON, or a kubeconfig."""
 TEST_FILE = re.compile(r"(^|/)(tests/.*|tests|test_\w*|conftest)\.py$")
 IGNORED = "git ignores it"
 USE_AN_IMAGE = "include less, or build an image and pass --no-code"
@@ -47,7 +47,7 @@ USE_AN_IMAGE = "include less, or build an image and pass --no-code"
 
 @dataclass
 class Bundle:
-    """What a folder ships, by relative path."""
+    """The files of a folder that go into the values ("ship"), by relative path."""
 
     files: dict[str, str] = field(default_factory=dict)
     left_out: dict[str, str] = field(default_factory=dict)
@@ -151,7 +151,7 @@ def _add_pyproject(bundle: Bundle, folder: Path) -> None:
     if REQUIREMENTS in bundle.files:
         # An unreadable pyproject.toml is no error when requirements.txt exists.
         with suppress(ConfigError):
-            # uv's export doesn't say which index a package came from.
+            # Still warn about indexes: a requirements.txt that uv exported doesn't name them.
             bundle.warnings += [warning for warning, _ in pyproject.find_indexes(folder)]
         return
 
@@ -171,7 +171,7 @@ def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
     if os.path.isfile(folder / relative):  # noqa: PTH113 - never raises
         return {relative.as_posix()}
 
-    # Path.glob would match only folders with a final **.
+    # With Path.glob, a pattern that ends in ** would match only folders.
     matches = set(map(Path, glob.glob(str(relative), root_dir=folder, recursive=True)))  # noqa: PTH207
     return {path for path in candidates if matches & {Path(path), *Path(path).parents}}
 
@@ -320,7 +320,7 @@ def _counted_size(path: str, text: str) -> int:
     size = len(text.encode())
     dense = size - len(DENSE_TEXT.sub("", text))
     if not path.endswith(".py"):
-        size *= 2  # A list of words, for example, has little repetition.
+        size *= 2  # Data, such as a list of words, compresses worse than code.
     return BYTES_PER_FILE + size + 3 * dense
 
 

@@ -46,7 +46,7 @@ def values(arguments: argparse.Namespace) -> Exit:
     try:
         return _print_values(arguments)
     except BaseException:
-        # Helm would take an empty pipe for the default values, and replace the app.
+        # Make Helm fail too: given an empty pipe, it would replace the app with the defaults.
         if not sys.stdout.isatty():
             print(NOT_VALUES, flush=True)
         raise
@@ -107,7 +107,7 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
 
 
 def _find_missed_dependencies(code: bundle.Bundle, libraries: list[str]) -> Iterator[str]:
-    """Yield a warning if an app for which pods install nothing seems to need packages."""
+    """Yield a warning if the app seems to need packages, but pods would install none."""
     lists = sorted(filter(is_dependency_list, {*code.files, *code.left_out}))
     unread = [path for path in lists if path not in (PYPROJECT, REQUIREMENTS, *LOCK_FILES)]
     if Path.cwd().name == "src" and Path("..", PYPROJECT).is_file():
@@ -150,7 +150,8 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
 class Imports:
     """Compares what an app has imported here with what it can import in a pod.
 
-    Create it before the app's import, which may change `sys.path` in a pod just as here.
+    Create it before importing the app, so that it ignores the app's own changes to `sys.path`:
+    the app makes those in a pod too.
     """
 
     def __init__(self) -> None:

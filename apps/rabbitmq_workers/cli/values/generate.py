@@ -36,7 +36,8 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
         consumer = {**running, "queues": list(app.consumers)}
 
     queues = {queue: _queue_values(app, queue) for queue in app.queues}
-    # An empty entry has the chart declare a queue, and leaves it to the release that consumes it.
+    # A queue that the app only publishes to needs an entry, even an empty one, so that the chart
+    # declares it. Its settings are left to the release that consumes it.
     declared = [queue for queue in app.queues if queue not in app.consumers]
     declared = [queue for queue in declared if not is_dead_letter_queue(app, queue)]
     sections = {

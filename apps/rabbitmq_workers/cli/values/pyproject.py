@@ -1,7 +1,7 @@
 """Copies the dependencies of a pyproject.toml into the requirements.txt that pods install.
 
-pip reads no other tool's settings. If we ignored one that says where a package comes from, pods
-would install whatever has that name on PyPI. So such a project must export its own list.
+pip ignores the settings of tools such as uv. If such a setting says where a package comes from,
+pods would install whatever has that name on PyPI. So that project must export a requirements.txt.
 """
 
 from __future__ import annotations
@@ -130,7 +130,7 @@ def _read_names(folder: Path, key: str) -> set[NormalizedName]:
 
 
 def _read(folder: Path, key: str, default: Any = None, file: str = PYPROJECT) -> Any:
-    """Return the value at a dotted key of a TOML file. It must have the type of any default."""
+    """Return the value at a dotted key of a TOML file. Its type must match a given `default`."""
     try:
         value: Any = tomllib.loads((folder / file).read_text("utf-8-sig"))
     except FileNotFoundError:

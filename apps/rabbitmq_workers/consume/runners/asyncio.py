@@ -20,7 +20,7 @@ CANCEL_WITHIN = 1.0
 class AsyncRunner(Runner):
     """Runs each job in a task.
 
-    A job gets its task only when it starts, so a drain can remove it.
+    A job gets its task only when a slot is free, so a drain can still remove waiting jobs.
     """
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec, loop: EventLoop) -> None:
@@ -47,7 +47,7 @@ class AsyncRunner(Runner):
             self._loop.call_soon(self._cancel_tasks)
 
     def join(self, seconds: float) -> None:
-        """Wait for the cancelled handlers, which may hold what the lifespan is about to close."""
+        """Wait for the cancelled handlers, which may still use the lifespan's resources."""
         tasks = self._tasks.copy()
         if tasks and not self._loop.is_blocked():
             with suppress(TimeoutError):

@@ -36,7 +36,7 @@ MAX_OVERDUE_SECONDS = 240.0
 The queue's consumer timeout includes this time: see `options.SETTLE_SECONDS`.
 """
 LONG_JOB_SECONDS = 3.0
-"""The age from which a job counts as long. Other queues keep working while a restart awaits it."""
+"""The age from which a job counts as long. A restart drains queues with long jobs first."""
 MAX_RESTART_WAIT_SECONDS = 1800.0
 """How long a restart waits for a job beyond its timeout: RabbitMQ's default consumer timeout."""
 STUCK = (
@@ -59,7 +59,7 @@ class Runner(ABC):
         """Set from any thread before a restart. The consumer then drains, and stuck jobs fail."""
 
         self._context = copy_context()
-        """Each job runs in a copy of this."""
+        """Each job runs in a copy of these context variables."""
         self._settings = settings
         self._loop = loop
         self._longest_timeout = spec.longest_timeout
@@ -105,7 +105,8 @@ class Runner(ABC):
     def start(self, on_finished: Callable[[], None], enough: int = 1) -> None:
         """Set the callback that tells the consumer to call `collect`.
 
-        It runs when `enough` jobs have finished or no job is waiting, at most once per `collect`.
+        It runs when `enough` jobs have finished or no job is waiting, and then not again until
+        `collect` was called.
         """
         self._on_finished = on_finished
         self._enough = enough
@@ -232,7 +233,7 @@ class Runner(ABC):
         return [age for age in ages if age < max_wait]
 
     def _find_stranded_jobs(self) -> list[Job]:
-        """Return the jobs that wait for the event loop, if a stuck one blocks it."""
+        """Before a restart, return the jobs that wait for an event loop that a stuck job blocks."""
         if not (self.is_restarting and self._loop.is_blocked()):
             return []
 

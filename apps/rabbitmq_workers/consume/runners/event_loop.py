@@ -109,7 +109,7 @@ class EventLoop:
         self._ensure_running().call_soon_threadsafe(callback)
 
     def run(self, work: Awaitable[object], seconds: float | None = None) -> None:
-        """Await something on the loop and block. Raises its error, or TimeoutError."""
+        """Await `work` on the loop, blocking this thread. Raises its error, or TimeoutError."""
 
         async def outcome() -> BaseException | None:
             try:
@@ -131,7 +131,7 @@ class EventLoop:
                 detail = f"tasks did not end within {seconds:.1f} s of their cancellation"
                 logs.event("left_running", logging.WARNING, detail=detail)
             except (CancelledError, asyncio.CancelledError, RuntimeError):
-                pass  # User code has cancelled this too, or closed the loop.
+                pass  # User code has cancelled the clean-up task, or closed the loop.
 
         self._closed = True
         if self._loop:

@@ -31,7 +31,7 @@ NO_OP = nullcontext()
 
 
 class Route(NamedTuple):
-    """The handler of a job. There is only one, since a batch handler can't share its queue."""
+    """The handler of a job. Even a batch has just one: a batch handler can't share its queue."""
 
     invocation: Invocation
     messages: list[Message]
@@ -88,7 +88,7 @@ class Dispatcher:
 
 
 class Call(NamedTuple):
-    """The messages that fit the handler, and their payloads."""
+    """The messages whose bodies were decoded for the handler, and their payloads."""
 
     messages: list[Message]
     payloads: list[Any]
@@ -150,7 +150,7 @@ class Invocation:
         if watch := current_watch.get():
             watch.start()
 
-        # In a larger batch no attempt is the last: if the batch fails, its messages run alone.
+        # In a batch of several, no attempt is the last: if it fails, each message runs alone.
         if len(call.messages) == 1:
             [message] = call.messages
             message.is_last_attempt = self.reporter.policy.is_last(message.attempt)
@@ -166,7 +166,7 @@ class Invocation:
         return self._call_in_context(manager, call)
 
     def _scope(self, messages: list[Message]) -> AbstractContextManager[object]:
-        """Label a call's log lines, and return its Sentry scope. Report its errors inside that.
+        """Set a call's log fields, and return the Sentry scope in which to report its errors.
 
         Each call runs in its own copy of the context, so no context variable needs a reset.
         """
@@ -178,7 +178,7 @@ class Invocation:
         return logs.own_sentry_scope() if "sentry_sdk" in sys.modules else NO_OP
 
     def _decode(self, messages: list[Message]) -> tuple[Call, Failures]:
-        """Fail the messages whose bodies don't fit, so that the rest of a batch goes on."""
+        """Decode the bodies. An invalid body fails only its own message, not the whole batch."""
         # Check this just before the call, since the message may have waited in this worker.
         if self._is_periodic and is_stale(messages[0]):
             return Call([], []), self.reporter.report_skipped(messages[0])

@@ -38,7 +38,7 @@ class RunningLifespan:
         return self._ended.done() and self._ended.result() is not None
 
     def wait_until_started(self, seconds: float | None = None) -> bool:
-        """Return True once it is open, or False after `seconds`. Raises LifespanError."""
+        """Return True once the lifespan is open, or False after `seconds`. Raises LifespanError."""
         if not wait([self._started], seconds).done:
             return False
         self._started.result()

@@ -114,7 +114,7 @@ class ProcessRunner(ThreadRunner):
 
 
 class Process:
-    """One thread's child process. If it dies or times out, the next message replaces it."""
+    """One thread's child process. If it dies or times out, a new one starts for the next call."""
 
     def __init__(self, settings: ConsumerSettings, spec: ConsumerSpec) -> None:
         self._settings = settings
@@ -128,11 +128,11 @@ class Process:
 
     @property
     def has_lost_lifespan(self) -> bool:
-        """True if a child's lifespan has failed. The worker then exits, to spare the retries."""
+        """True if a child's lifespan has failed. The worker then exits, to use up no retries."""
         return self._has_lost_lifespan or self._child.poll() == LIFESPAN_FAILED
 
     def wait_until_ready(self) -> None:
-        """Wait for the handler and the lifespan. Raises ConfigError or LifespanError."""
+        """Wait until the child has opened its lifespan. Raises ConfigError or LifespanError."""
         try:
             error: WorkersError | None = self._connection.recv()
         except (EOFError, OSError):
@@ -232,7 +232,7 @@ class Process:
         with child_socket, child_inspection:
             descriptors = (child_socket.fileno(), child_inspection.fileno())
             # -P keeps files in the working directory from shadowing our modules. The child gets the
-            # worker's `sys.path` after it has imported them.
+            # worker's `sys.path` only after importing those modules.
             script = f"from {__name__} import serve; serve{descriptors}"
             self._child = subprocess.Popen(
                 [sys.executable, "-P", "-c", script], pass_fds=descriptors, process_group=0

@@ -41,7 +41,7 @@ class Inspector(Collector):
             self._unanswered = 0
 
     def disconnect(self) -> None:
-        """Keep the counts of a process that has ended, so that totals never fall."""
+        """Disconnect from a child that has ended. Keep its counters, so that totals never fall."""
         with self._lock:
             if self._connection is None:
                 return
@@ -56,7 +56,7 @@ class Inspector(Collector):
             self._metrics = []
 
     def collect(self) -> list[Metric]:
-        """Return the users' metrics, or the last known ones."""
+        """Return the child's user metrics, or the last known ones if it doesn't answer."""
         with self._lock:
             self._ask()
             return self._earlier_metrics + self._metrics

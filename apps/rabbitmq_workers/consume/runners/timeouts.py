@@ -89,7 +89,8 @@ class Deadline:
     def _finish(self) -> None:
         """Absorb a pending interrupt, so that it can't hit the runner's own code.
 
-        Cancelling it instead slows Python 3.11 down, and hangs it under a debugger or coverage.
+        Cancelling the interrupt instead makes Python 3.11 slow, or hang under a debugger or
+        coverage.
         """
         with self._lock:
             self._expires_at = None

@@ -72,7 +72,7 @@ class Terminal:
         return found
 
     def end(self, number: int, whole_group: bool) -> None:
-        """Send a signal, and wait until all its processes are gone."""
+        """Signal `workers dev`, and wait until it and its descendants are gone."""
         started = list(descendants(self.process.pid))
         (os.killpg if whole_group else os.kill)(self.process.pid, number)
         self.process.wait(60)

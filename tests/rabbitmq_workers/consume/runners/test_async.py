@@ -47,7 +47,6 @@ class Called:
     """An object with an async call."""
 
     async def __call__(self, message: Message) -> None:
-        """Handle the message."""
         await handle(message)
 
 
@@ -117,7 +116,6 @@ async def exits(_message: Message) -> None:
 
 
 async def leave() -> None:
-    """Exit."""
     sys.exit(2)
 
 
@@ -221,7 +219,7 @@ def test_handler_that_returns_unfinished_work_is_rolled_back_and_fails(handler: 
         assert not history.acked
     assert not commits
 
-    gc.collect()  # Python warns of a coroutine when it frees it.
+    gc.collect()  # Python warns of a never-awaited coroutine only when freeing it.
 
 
 @pytest.mark.parametrize("result", ["booked", [1, (2, None)], {"id": 1}, iter([1])])
