@@ -104,7 +104,7 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 - replicas: the number of brokers. If broker.replicas is unset, the release keeps its current
   number, so that an upgrade that forgets a values file removes no brokers.
 - hasReplicas: whether broker.replicas is set.
-- keptReplicas: a warning for the user, if the release keeps several brokers in that way.
+- keptReplicas: a warning for the user, if broker.replicas is unset and several brokers are kept.
 */}}
 {{- define "rabbitmq-workers.facts.replicas" -}}
 {{- $broker := .Values.broker -}}
@@ -148,7 +148,7 @@ Workers keep their nulls for now: worker.mergeValues uses them to cancel inherit
 
 {{/*
 clientService: the name and ports of the Service that broker.service configures. The release's own
-pods need every port, so if broker.service.ports selects some, this is a second Service.
+pods need every port, so if broker.service.ports is set, the chosen ports get a second Service.
 */}}
 {{- define "rabbitmq-workers.facts.clientService" -}}
 {{- $_ := set .facts "clientService" (dict "name" .facts.broker "ports" .facts.ports) -}}

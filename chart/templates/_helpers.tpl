@@ -16,8 +16,8 @@ The prefix of every object's name. <fullname>-broker must fit in 52 characters, 
 appends a hash to it in a label of at most 63.
 
 A parent chart may include this chart twice under different aliases, and the two prefixes must
-differ. So a truncated name ends in a hash, and an alias is left out only if it equals the release
-name.
+differ. So a truncated prefix ends in a hash, and the prefix includes the alias unless the alias
+equals the release name.
 */}}
 {{- define "rabbitmq-workers.fullname" -}}
 {{- $name := include "rabbitmq-workers.name" . -}}

@@ -105,7 +105,8 @@ Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe"
 A container's `env`, merged from several maps. A later map wins, even with false or an empty string,
 which `merge` would skip. Variables with `valueFrom` come first, because $(NAME) in a value expands
 only to an earlier variable.
-Usage: a list of maps of names to scalars, or to references with or without a `valueFrom` key
+Usage: list MAP..., each from variable names to values. A value is a scalar, or a reference such as
+{secretKeyRef: ...}, which may also be written as {valueFrom: {secretKeyRef: ...}}.
 */}}
 {{- define "rabbitmq-workers.env" -}}
 {{- $env := dict -}}
@@ -144,7 +145,7 @@ env:
 {{- end -}}
 
 {{/*
-An image reference. Quote it: a registry such as [fd00::1]:5000 is YAML syntax.
+An image reference. Callers must quote it: YAML would read [fd00::1]:5000 as the start of a list.
 Usage: dict "root" $ "image" .Values.broker.image "tag" DEFAULT_TAG
 */}}
 {{- define "rabbitmq-workers.image" -}}

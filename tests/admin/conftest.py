@@ -28,7 +28,7 @@ def deployment(reconciled_broker: Deployment) -> Iterator[Deployment]:
 
 @pytest.fixture
 def add_service(chart: Chart, deployment: Deployment) -> Iterator[Callable[..., Service]]:
-    """Provide a function that creates a release which uses that broker as an external one."""
+    """Provide a function that creates a release with `deployment`'s broker as its external one."""
     services: list[Service] = []
 
     def add(name: str, vhost: str = "apps") -> Service:

@@ -48,7 +48,7 @@ def _state(release: Release) -> dict[str, str]:
 
 
 def pod_spec(release: Release, name: str = "reconciler") -> dict[str, Any]:
-    """Return the spec of the reconciler's pod, or of a hook's, by its name without the hash."""
+    """Return the spec of the reconciler's pod, or of the hook `name`, given without its hash."""
     (found,) = (
         manifest.body["spec"]
         for manifest in release.manifests

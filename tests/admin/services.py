@@ -40,13 +40,13 @@ def add_deployer(
 
 
 def consuming(*queues: str, **entries: Values) -> Values:
-    """Return values for a service that consumes `queues`, with `entries` as its `queues` value."""
+    """Return values for a service that consumes `queues`. `entries` fills the key "queues"."""
     consumer = {"queues": list(queues)} if queues else {"enabled": False}
     return {"producer": {"enabled": False}, "consumer": consumer, "queues": entries}
 
 
 class Service:
-    """A release with the profile external-broker.yaml, in the namespace of its name."""
+    """A release with the profile external-broker.yaml, in a namespace named after the release."""
 
     def __init__(self, chart: Chart, broker: Broker, vhost: str, name: str) -> None:
         self._chart = chart

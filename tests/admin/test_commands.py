@@ -249,9 +249,8 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
 def test_doctor_fails_for_missing_brokers_or_plugins_and_gives_next_steps(
     running: Deployment, monkeypatch: pytest.MonkeyPatch, release: Values, expected: list[str]
 ) -> None:
-    wait_until(
-        lambda: doctor(running, monkeypatch).brokers[0].alarms is not None
-    )  # Needs statistics.
+    # `alarms` is None until the broker has statistics, which the check of plugins needs.
+    wait_until(lambda: doctor(running, monkeypatch).brokers[0].alarms is not None)
     report = doctor(running, monkeypatch, **release)
     assert (report.healthy, codes(report)) == (False, expected)
     assert all(finding.next_step for finding in report.findings if finding.severity == "error")

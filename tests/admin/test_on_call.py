@@ -238,7 +238,7 @@ def test_leaked_password_stays_locked_out_by_the_runbook(deployment: Deployment)
     deployment.pod.start()
     deployment.publish("test")
 
-    # The connection must be open during the commands, and is broken when it leaves the block.
+    # Connect first: the commands must close a connection that is already open.
     with pytest.raises(ConnectionClosedByBroker), broker.connection("worker", leaked) as thief:  # noqa: PT012
         assert thief.channel().basic_get("test")[2] == b"0"
         type_(pause)

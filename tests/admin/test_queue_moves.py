@@ -32,7 +32,7 @@ def billing(add_service: Callable[..., Service]) -> Service:
 
 
 def assert_works(deployment: Deployment, owner: Service) -> None:
-    """Check that an event arrives once, and that the owner's policy keeps it when it fails."""
+    """Check that an event arrives once, and that the owner's policy dead-letters it if rejected."""
     policies = [each for each in deployment.get("policies") if each["pattern"] == "^jobs$"]
     assert [each["name"].partition(":")[0] for each in policies] == [owner.owner]
 

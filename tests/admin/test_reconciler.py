@@ -20,7 +20,7 @@ pytestmark = pytest.mark.needs("broker")
 
 READER = {"/": {"read": "^test$"}}
 ONLY_LIMITS = {"deadLetter": {"enabled": False}}
-"""For a queue whose policy has nothing but the limits in its entry."""
+"""Turns dead-lettering off, so that a queue's policy has only the limits that a test adds."""
 BAD_POLICY = {"pattern": "^nothing$", "definition": {"bogus": 1}}
 
 
@@ -356,7 +356,7 @@ def test_renamed_user_whose_clients_stay_is_deleted_after_the_handover(
 ) -> None:
     monkeypatch.setattr(reconciler, "HANDOVER_SECONDS", 0)
     connected = deployment.broker.connection("worker", AUTH["workerPassword"])
-    # The connection must be open during the upgrade, and is broken when it leaves the block.
+    # The connection must be open during the upgrade, and be broken by the end of the block.
     with pytest.raises(AMQPError), connected as connection:  # noqa: PT012
         deployment.upgrade(auth(workerUsername="next"))
         connection.process_data_events(30)

@@ -128,8 +128,8 @@ def test_rabbitmq_3_13_with_a_catch_all_policy_needs_no_administrator(
     with OldBroker() as broker:
         add_deployer(broker, "guest:guest", VHOST)
         assert broker.ask(f"/api/policies/{VHOST}/default", "PUT", CATCH_ALL)[0] == 201
-        # On RabbitMQ 3 a dead-letter queue needs no setting. It still needs its own policy, or one
-        # like this would drop its oldest messages.
+        # On RabbitMQ 3 a dead-letter queue needs no setting. It still needs its own policy, or a
+        # broader policy such as `short` would drop its oldest messages.
         short = {"pattern": "dead$", "priority": 2, "definition": {"max-length": 5}}
         assert broker.ask(f"/api/policies/{VHOST}/short", "PUT", short)[0] == 201
         service = Service(chart, broker, VHOST, "billing")

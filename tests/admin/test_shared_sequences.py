@@ -41,7 +41,7 @@ ENTRIES: st.SearchStrategy[Values] = st.one_of(
         },
     ),
 )
-"""An empty entry only asks for the queue to exist."""
+"""Entries of the value `queues`. An empty one only asks for the queue to exist."""
 THEIR_POLICY = {"pattern": "^q", "priority": -5, "definition": {"max-length": 5000}}
 
 

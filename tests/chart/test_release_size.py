@@ -19,7 +19,7 @@ from rabbitmq_workers.cli.values.bundle import KIB, _check_size
 from rabbitmq_workers.errors import ConfigError
 from tests.chart.support.rendering import Render
 
-# Helm's Secrets are up to 4% above the estimate: see tests/cluster/test_api_server.py.
+# Leave 4%, by which a real Secret may exceed the size estimate: tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96
 CODE_BYTES = 445 * KIB
 """What the largest accepted code adds to the Secret, plus 10 KiB for other values."""

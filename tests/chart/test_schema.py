@@ -17,7 +17,7 @@ ROOT = Path(__file__).parents[2]
 # Schema keys that values.yaml doesn't have: a parent chart's condition, the library subchart, and
 # `role`, which is for the entries of `workers`.
 ONLY_IN_SCHEMA = {"enabled", "runtime", "workerDefaults.role"}
-# values.yaml lists their keys once, under workerDefaults.
+# values.yaml lists the keys that these sections inherit only under workerDefaults.
 INHERITING = ("producer.", "consumer.")
 MARKER_AND_TYPE = re.compile(r"^-- (\(\w+\) )?")
 

@@ -145,7 +145,7 @@ def test_registry_with_yaml_syntax_is_kept(render: Render, registry: str) -> Non
 
 EXISTING_TLS = ("broker.tls.enabled=true", "broker.tls.source=existingSecret")
 EXTERNAL = ("broker.enabled=false", "externalBroker.url=amqps://a@host")
-# Every value that names an object, and the values that it needs.
+# Every value that names an object, with the other values that must be set for it to be used.
 NAMES = {
     "broker.auth.existingSecret": (),
     "workerDefaults.packageIndex.existingSecret": (

@@ -38,9 +38,9 @@ Usage: the entry
 {{- $names := keys .Values.queues -}}
 {{- range .facts.workers -}}
 {{- /*
-Declare each worker's queues, with one exception. A shared broker may refuse a client that
-redeclares our quorum queue as a plain queue. So there, declare only the queues that our framework
-consumes; any other queue needs an entry in `queues`.
+Declare each worker's queues. On a shared broker, declare only those that our framework consumes,
+because that broker may refuse a client that redeclares our quorum queue without a type. There, any
+other queue needs an entry in `queues`.
 */ -}}
 {{- if or (not $.facts.isShared) (and .hasFramework (eq .role "consumer")) }}{{ $names = concat $names .queues }}{{ end -}}
 {{- end -}}

@@ -1,4 +1,7 @@
-{{/* The certificates that the chart or cert-manager issues. `suffix` ends the name of their Secret. Usage: root */}}
+{{/*
+The certificates that the chart or cert-manager issues. Each one's `suffix` ends its Secret's name.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.broker.certificates" -}}
 {{- $namespace := .Release.Namespace -}}
 {{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
@@ -19,7 +22,7 @@
 {{- end -}}
 
 {{/*
-Prints the generated CA as JSON: {Cert, Key}. An existing CA is reused. Even a renewed one keeps its
+Prints the generated CA as JSON: {Cert, Key}. An existing CA is reused. Even a renewed CA keeps its
 private key, or old and new brokers would reject each other during the rollout.
 Usage: root
 */}}

@@ -22,7 +22,7 @@ MiB, which has three copies of the code: in the values, in the workers' ConfigMa
 check's ConfigMap.
 
 A template can't compress, so this estimates. Text that usually compresses badly counts four times,
-and a file that isn't Python counts once more. `workers values` uses the same formula.
+and a file that isn't Python adds its length again. `workers values` uses the same formula.
 */}}
 {{- define "rabbitmq-workers.checks.codeSize" -}}
 {{- $limitKiB := 400 }}

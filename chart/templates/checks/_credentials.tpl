@@ -55,7 +55,7 @@ password and permissions.
 
 {{/*
 Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to
-the cluster. With `values`, each of KEYS is a key of values.secretKeys, which gives its name in the
+the cluster. If `values` is given, its `secretKeys` translates each of KEYS to the key's name in the
 Secret.
 Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" VALUES_AT_PATH] ["field" "existingClientSecret"]
 */}}
@@ -64,7 +64,7 @@ Usage: dict "root" $ "path" "broker.tls" "secret" NAME "needed" KEYS ["values" V
 {{- $present := .data | default dict }}
 {{- $names := dig "values" "secretKeys" dict $ }}
 {{- /*
-The error suggests only keys that nothing else uses, so never the password as the cookie.
+Suggest only keys that nothing else uses, so that the error never offers the password as the cookie.
 */}}
 {{- $unused := keys $present | sortAlpha }}
 {{- range $names }}{{ $unused = without $unused . }}{{ end }}
@@ -100,7 +100,7 @@ the others would reject a broker with a new cookie.
 {{- $isGeneratedSecret := and (eq $auth.existingSecret .facts.broker) (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) }}
 
 {{- if not $liveCookie }}
-{{- /* No brokers run, or this upgrade corrects the name of a missing Secret. */}}
+{{- /* Nothing to report: no brokers run, or this upgrade corrects a missing Secret's name. */}}
 {{- else if and $auth.existingSecret (not $secret) }}
 {{- /*
 Allow a missing Secret if extraObjects names it: an object there, such as an ExternalSecret, may
@@ -146,7 +146,7 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.checks.secondUrl" -}}
 {{- $env := .values.env }}
 {{- if or .values.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
-{{- /* The worker doesn't use the chart's URL. */}}
+{{- /* Nothing to report: the worker doesn't use the chart's URL. */}}
 {{- else if $env.MQ_URL }}
 - {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
 {{- else if and .values.envFrom (not (hasKey $env "MQ_URL")) }}

@@ -48,7 +48,7 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
 
 {{- range $name := include "rabbitmq-workers.clientDeclaredQueues" . | fromJsonArray }}
 {{- range $key, $value := omit (get $.Values.queues $name) "adopt" "vhost" }}
-{{- /* `type: classic` tells `doctor` that the queue needs no replicas. */}}
+{{- /* Allow `type: classic`: it tells `doctor` that the queue needs no replicas. */}}
 {{- if not (and (eq $key "type") (eq $value "classic")) }}
 - queues.{{ $name }}.{{ $key }} is set, but with adopt: false the chart leaves that queue to your programs: remove one of the two
 {{- end }}

@@ -30,7 +30,7 @@ Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
 {{- $liveSize := .live.spec.resources.requests.storage }}
 {{- range $key, $wanted := include "rabbitmq-workers.claimSettings" .wanted | fromYaml }}
 {{- if deepEqual $wanted (get $live $key) }}
-{{- /* Unchanged. */}}
+{{- /* Unchanged, so nothing to report. */}}
 {{- else if ne $key "size" }}
 - broker.persistence.{{ $key }} is {{ toJson $wanted }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/operations/runbooks.md#change-the-volumes
 {{- else if lt $wanted $live.size }}
@@ -53,8 +53,8 @@ Usage: as for claimTemplate
 {{- with lookup "v1" "PersistentVolumeClaim" $.root.Release.Namespace (printf "data-%s-%d" $.root.facts.broker $ordinal) }}
 {{- $found := include "rabbitmq-workers.claimSettings" . | fromYaml }}
 {{- /*
-If the values name no storage class, ignore the claim's: Kubernetes may have filled in the default.
-Compare it only if the live claim template shows that a class was asked for.
+Ignore the claim's storage class if neither the values nor the live claim template name one:
+Kubernetes may have filled in the default.
 */}}
 {{- if not (or $wanted.storageClass (($.live).spec).storageClassName) }}{{ $_ := set $found "storageClass" "" }}{{ end }}
 {{- $differs := not (deepEqual (omit $found "labels" "annotations") (omit $wanted "labels" "annotations")) }}

@@ -22,8 +22,8 @@
 {{- end }}
 
 {{- /*
-On a real cluster this warning is an error, because `helm install --wait` would time out before it
-prints any warning. `helm lint` and `helm template` still succeed.
+On a real cluster, an image that can't be pulled is an error: `helm install --wait` would time out
+before it prints any warning. `helm lint` and `helm template` still succeed.
 */}}
 {{- $missingImage := include "rabbitmq-workers.missingImage" . }}
 {{- if and $missingImage (include "rabbitmq-workers.lookup.hasCluster" .) }}
@@ -85,9 +85,9 @@ Usage: SCOPE
 {{- end }}
 
 {{- /*
-Entries of `workers` don't inherit from `producer` or `consumer`. Report a value that is set there,
-while this worker falls back to the built-in default. That default would acknowledge real messages,
-publish Hello World, or use a queue that no other worker uses.
+Entries of `workers` don't inherit from `producer` or `consumer`. Report a value set in those
+sections while this worker falls back to the built-in default. That default would log and discard
+real messages, publish Hello World, or use a queue that no other worker uses.
 */}}
 {{- $builtIn := dict "handler" "rabbitmq_workers.handlers:log_message" "queues" (list "test") "source" "counter" "queue" "test" }}
 {{- range $key, $value := pick .values "handler" "queues" "source" "queue" }}

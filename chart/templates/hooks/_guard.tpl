@@ -103,7 +103,10 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* Prints the paths of the values to set so that the chart generates no credentials, as a JSON array. Usage: root */}}
+{{/*
+Prints a JSON array of the values paths that a user must set, or the chart generates credentials.
+Usage: root
+*/}}
 {{- define "rabbitmq-workers.generatedCredentials" -}}
 {{- $paths := list -}}
 {{- with .Values.broker.auth -}}
@@ -159,8 +162,8 @@ What the previous revision recorded in the brokers' ConfigMap, see broker/config
 {{- end -}}
 
 {{/*
-Prints pod values as JSON, with each resource limit scaled to `percent`. Requests are not scaled,
-because a LimitRange may allow no less, and no limit falls below its request.
+Prints pod values as JSON, with each limit scaled to `percent`, but never below its request.
+Requests are not scaled, because they may already be at a LimitRange's minimum.
 Usage: dict "values" VALUES "percent" NUMBER
 */}}
 {{- define "rabbitmq-workers.guard.scaleLimits" -}}

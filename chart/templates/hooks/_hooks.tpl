@@ -1,7 +1,7 @@
 {{/*
-The annotations of a ConfigMap or Secret that a hook's Job mounts. Argo CD must delete it when a
-sync fails. If it stayed, Argo CD's retry could delete it without creating it again, and the Job
-would wait for it until its deadline.
+The annotations of a ConfigMap or Secret that a hook's Job mounts. They make Argo CD delete the
+object when a sync fails. Otherwise Argo CD's retry could delete the object without creating it
+again, and the Job would wait for its volume until the deadline.
 Usage: dict "hook" EVENTS "weight" ORDER
 */}}
 {{- define "rabbitmq-workers.hookFiles" -}}
@@ -13,8 +13,8 @@ argocd.argoproj.io/hook-delete-policy: HookFailed
 
 {{/*
 The annotations of a hook's Job. Flux's helm-controller 1.4 to 1.6 panics on hook-output-log-policy,
-which stops it for the whole cluster. So that annotation is added only under the `helm` command,
-which has a GitCommit in its version. Programs that embed Helm don't.
+and then serves no release in the cluster. So add that annotation only under the `helm` command,
+which has a GitCommit in its version. Programs that embed Helm have none.
 Usage: dict "root" $ "hook" EVENTS "logs" POLICY ["weight" ORDER]
 */}}
 {{- define "rabbitmq-workers.hookJob" -}}

@@ -2,8 +2,8 @@
 The await hook makes Helm wait until the brokers are updated and match the values. It prints what
 the brokers refused, and what is left over on them.
 
-Argo CD skips it. With a PostSync hook, a bad sync would keep running until the hook can start, and
-that would block the sync that reverts it.
+Argo CD skips this hook. As a PostSync hook, it would keep a bad sync running until the hook can
+start, and so block the next sync, which reverts the mistake.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}

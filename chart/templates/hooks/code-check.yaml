@@ -1,6 +1,7 @@
 {{- /*
-A worker whose code doesn't load never gets ready, and Helm only reports a timeout. So this hook checks the syntax first, and
-Helm prints its log. The release's Secrets, volumes and accounts may not exist yet, so it never runs the code.
+A worker whose code doesn't load never gets ready, and Helm only reports a timeout. So this hook
+checks the syntax first, and Helm prints the hook's log. The hook never runs the code, because the
+release's Secrets, volumes and ServiceAccounts may not exist yet.
 */ -}}
 {{- include "rabbitmq-workers.facts" . -}}
 {{- $modules := dict -}}

@@ -36,8 +36,8 @@ type: Opaque
 {{- $toolsVolumes := "" }}
 {{- if .mayShrink }}
 {{- /*
-The guard and its sidecar split the limits of one container. So under a ResourceQuota, this pod fits
-wherever a guard without the sidecar did, and a rollback isn't blocked.
+The guard gets 25% of one container's limits and its sidecar 75%, so that a ResourceQuota on limits
+is less likely to block a rollback. Requests aren't split: each container asks for the full amount.
 */}}
 {{- $values = include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 25) | fromJson }}
 {{- $toolsValues := include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 75) | fromJson }}

@@ -58,7 +58,7 @@ get delay queues.
 {{- $workers = append $workers $worker -}}
 {{- else if .values.user -}}
 {{- /*
-A worker with `framework: none` may declare its queues, but only as a user of its own. The shared
+A worker with `framework: none` may declare its queues only if it has its own user. The shared
 `worker` user never gets that permission, because it also allows deleting the queue.
 */ -}}
 {{- $workers = append $workers (set $worker "role" "own-image") -}}

@@ -1,6 +1,6 @@
 {{/*
-The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/brokers/tools.py. It reaches the brokers as they reach each
-other, so it has their image, settings and certificate.
+The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/brokers/tools.py. The
+tools connect as an Erlang node, so the sidecar has the brokers' image, settings and certificate.
 */}}
 
 {{/* The tools container. Usage: dict "root" $ "values" VALUES */}}

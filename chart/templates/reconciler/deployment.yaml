@@ -3,10 +3,9 @@
 {{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /*
-Readiness depends on the tool. Under Helm, the await hook reports what the broker refused, and
-`--wait` starts that hook only once this pod is ready. So the pod must not wait for a match. Argo CD
-skips the hook and sees only this pod's health, so there the pod is ready only once the broker has
-matched the values.
+Under Helm, this pod gets ready even if the broker doesn't match the values: the await hook reports
+what the broker refused, and `--wait` starts that hook only once this pod is ready. Argo CD skips
+the hook and sees only this pod's health, so there the pod is ready only once the broker matches.
 */ -}}
 {{- $isUnderHelm := include "rabbitmq-workers.lookup.hasCluster" . -}}
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}

@@ -18,13 +18,13 @@ Usage: SCOPE
 {{- end -}}
 {{- if not .hasImage -}}
 {{- $_ := set $env "PATH" "/opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" -}}
-{{- /* The Python image has no bytecode and is read-only. With this, a pod compiles each module once. */ -}}
+{{- /* The Python image has no bytecode and is read-only, so cache bytecode in the volume. */ -}}
 {{- $_ := set $env "PYTHONPYCACHEPREFIX" "/opt/packages/bytecode" -}}
 {{- end -}}
 
 {{- /*
-If the worker's env has a PATH or PYTHONPATH as a plain string, put it before the chart's. For any
-other value of these variables, the worker's replaces the chart's.
+If the worker's env sets PATH or PYTHONPATH to a non-empty string, put it before the chart's value.
+Anything else that it sets for these three variables replaces the chart's value.
 */ -}}
 {{- range $name, $own := pick .values.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
 {{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}

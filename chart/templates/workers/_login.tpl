@@ -1,6 +1,7 @@
 {{/*
-Workers read their URL and credentials from files, because Kubernetes updates mounted Secrets in running pods but never
-updates environment variables. Only with framework none is the URL a variable, and then it includes the password.
+Workers read their URL and credentials from files, because Kubernetes updates mounted Secrets in
+running pods, but never environment variables. The exception is a worker with `framework: none`,
+which gets the URL, with the password in it, as a variable.
 */}}
 
 {{/*

@@ -123,8 +123,8 @@ Usage: dict "root" $ "name" NAME
 
 {{- /*
 Publish straight to the queue NAME.dead, unless the exchange of that name has other bindings.
-Permissions go by name, so a user who may write to that exchange and read that queue could also
-unbind them.
+Using the exchange takes write permission on NAME.dead. The worker already has read permission on
+that name, and both together would let it unbind the queue from the exchange.
 */ -}}
 {{- $isDefault := and $hasDeadLetterQueue (eq $exchange $dead) -}}
 {{- range .root.facts.bindings }}{{ if eq .source $exchange }}{{ $isDefault = false }}{{ end }}{{ end -}}
@@ -133,7 +133,7 @@ unbind them.
 {{- if and $exchange (not $isDefault) -}}
 {{- $target = dict "exchange" $exchange "routingKey" $routingKey -}}
 {{- else if not (or $exchange (has $routingKey (list "" $dead .name))) -}}
-{{- /* The worker refuses to copy dead letters into the queue that it consumes. */ -}}
+{{- /* The condition excludes the queue itself, which the worker would refuse as a target. */ -}}
 {{- $target = dict "routingKey" $routingKey -}}
 {{- end -}}
 {{- toJson $target -}}

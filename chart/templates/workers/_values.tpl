@@ -23,7 +23,7 @@ Usage: {root, role, own}
 {{- $_ := unset $own . -}}
 {{- end -}}
 
-{{- /* values.yaml shows these as null, which means "inherit". */ -}}
+{{- /* For these keys, null means "inherit", as in values.yaml. */ -}}
 {{- range $key := list "enabled" "replicas" "existingSecret" -}}
 {{- if kindIs "invalid" (index $own $key) }}{{ $_ := unset $own $key }}{{ end -}}
 {{- end -}}

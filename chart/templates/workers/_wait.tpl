@@ -1,6 +1,7 @@
 {{/*
-The init container that keeps a worker with framework none from crashing while the release's broker starts. The worker's
-own image may have no shell, so it runs on the Python image. Usage: SCOPE
+The init container that keeps a worker with `framework: none` from crashing while the release's
+broker starts. It uses the Python image, because the worker's own image may have no shell.
+Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.waitContainer" -}}
 {{- $facts := .root.facts -}}

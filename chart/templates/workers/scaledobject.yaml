@@ -35,7 +35,7 @@ spec:
         host: {{ $keda.managementUrl | quote }}
         {{- else if $.facts.isShared }}
         {{- /*
-        Without this value, KEDA gets the URL from the Secret, through the TriggerAuthentication.
+        If management.url is unset, the TriggerAuthentication gives KEDA the URL from the Secret.
         */}}
         {{- with $.Values.externalBroker.management.url }}
         host: {{ trimSuffix "/" . | trimSuffix "/api" | printf "%s/" | quote }}

@@ -71,7 +71,7 @@ def broker(installed: Release) -> Iterator[ChartBroker]:
 
 
 def may(broker: ChartBroker, user: str, method: str, *arguments: object) -> bool:
-    """Call a channel's method as `user`, whose password equals the username."""
+    """Return whether the broker lets `user` call a channel method. The password is the username."""
     with broker.connection(user, user) as connection:
         channel = connection.channel()
         channel.confirm_delivery()

@@ -49,7 +49,7 @@ def test_workers_log_in_with_the_password_of_the_brokers_secret(
 
 
 def test_generated_password_is_in_one_secret_that_the_reconciler_mounts(render: Render) -> None:
-    # `secretKeys` only describe an existing Secret.
+    # `secretKeys` applies only to an existing Secret, so this renaming must have no effect.
     renamed = {"secretKeys": {"password": "other"}}
     release = render({"broker": {"auth": renamed}, "users": {"shop": {}}})
     files = mounted(release)

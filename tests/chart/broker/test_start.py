@@ -19,7 +19,7 @@ from tests.support.tools import install_busybox
 
 @pytest.fixture
 def script(release: Release, tmp_path: Path) -> Path:
-    """Write the broker's files, which take the cookie from `tmp_path`, and return start.sh."""
+    """Write the broker's files, patched to read the cookie from `tmp_path`. Return start.sh."""
     (tmp_path / "conf.d").mkdir()
     for name, text in release.get("ConfigMap", "broker").body["data"].items():
         (tmp_path / "conf.d" / name).write_text(
@@ -107,7 +107,8 @@ def test_open_files_limit_rises_to_at_most_65536_and_never_falls(
 def test_broker_with_busybox_starts_and_its_peers_can_ask_it(
     release: Release, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    install_newest()  # This needs Debian's own programs.
+    # Install before BusyBox comes first on PATH: unpacking RabbitMQ needs Debian's dpkg-deb.
+    install_newest()
     monkeypatch.setenv("PATH", str(install_busybox(tmp_path / "bin")), prepend=os.pathsep)
     with ChartBroker(release) as broker:
         assert broker.accepts("worker", broker.password("worker"))
@@ -189,7 +190,7 @@ def test_empty_broker_starts_only_with_all_peers_or_a_majority_with_data(
         (4, "rreee", 5, "see docs/operations/runbooks.md#lost-majority"),
         (0, "eer", 0, "waits for a majority to start"),
         (2, "ree", 2, "rabbit@mq-0"),  # The cluster grows.
-        (2, "rreee", 3, "rabbit@mq-0"),  # It grows, and one of three lost its volume.
+        (2, "rreee", 3, "rabbit@mq-0"),  # It grows, and an old member lost its volume.
     ],
 )
 def test_empty_member_stays_out_of_a_cluster_without_a_majority(

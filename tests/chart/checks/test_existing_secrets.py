@@ -1,4 +1,4 @@
-"""What the chart says about a Secret that lacks keys, or that names a second broker."""
+"""The chart refuses an existing Secret that lacks keys, and a competing MQ_URL."""
 
 from __future__ import annotations
 

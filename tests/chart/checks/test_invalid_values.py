@@ -1,4 +1,4 @@
-"""Invalid values fail the render. It lists all errors at once, and each names its values."""
+"""Invalid values fail the render, with all errors at once. Each error names the values at fault."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""NOTES.txt has one warning for each risky value, which names that value, and no others."""
+"""Each risky value gets exactly one warning in NOTES.txt, and safe values get none."""
 
 from __future__ import annotations
 

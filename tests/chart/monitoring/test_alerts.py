@@ -83,7 +83,7 @@ def worker(metric: str, values: str, name: str = "producer", **labels: str) -> S
 
 
 def cron_job(**metrics: str) -> Series:
-    """What kube-state-metrics says about the schedule's CronJob. The alerts start at time 0."""
+    """Return kube-state-metrics' series for the CronJob. promtool's clock starts at Unix time 0."""
     labels = {"namespace": "default", "cronjob": "release-name-rabbitmq-workers-digest"}
     return {series(f"kube_cronjob_{name}", **labels): values for name, values in metrics.items()}
 

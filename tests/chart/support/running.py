@@ -108,7 +108,7 @@ class ChartBroker(Broker):
         self.command = ("bash", str(settings / "start.sh"))
         (settings / "start.sh").write_text(files["start.sh"].replace(SECRETS, str(settings)))
         (settings / "join.sh").write_text(f"POD_NAME=broker-0\n{files['join.sh']}")
-        (settings / "replicas").write_text("1")  # It has no peers, whatever the values.
+        (settings / "replicas").write_text("1")  # Run one broker, whatever broker.replicas is.
         (settings / "erlang-cookie").write_text(cookie)
 
     def _configuration(self) -> str:

@@ -16,7 +16,7 @@ def pod(release: Release, worker: str) -> dict[str, Any]:
 
 
 def settings(release: Release, worker: str) -> dict[str, str]:
-    """Return a worker's ConfigMap."""
+    """Return the data of a worker's ConfigMap."""
     data: dict[str, str] = release.get("ConfigMap", worker).body["data"]
     return data
 

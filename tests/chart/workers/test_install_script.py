@@ -67,7 +67,7 @@ class Index(ThreadingHTTPServer):
 
 @pytest.fixture(scope="module")
 def index(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Index]:
-    """Serve the pinned packages, a few of a user's, and impostors with our names."""
+    """Serve the pinned packages, some sample requirements, and impostors of our own packages."""
     folder = tmp_path_factory.mktemp("index") / "root"
     shutil.copytree(index_folder(sysconfig.get_python_version()), folder)
     with Index(folder) as server:
@@ -129,7 +129,7 @@ def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) ->
     complete = subprocess.check_output(
         [sys.executable, "-m", "rabbitmq_workers", "--help"], text=True, env={}
     )
-    assert usage == re.sub(r"    values .*\n", "", complete)  # No pod runs that command.
+    assert usage == re.sub(r"    values .*\n", "", complete)  # Pods don't get `workers values`.
     printed = subprocess.check_output([image / "bin/workers", "--version"], text=True, env={})
     assert printed == f"workers {read_project()['version']}\n"
     for name, version in pinned_versions().items():
@@ -289,7 +289,7 @@ def test_source_package_is_built_only_if_a_url_names_it(
     assert "has no wheel of source" in failure(install(index, tmp_path, "source", image))
     assert not (tmp_path / "built").exists()
 
-    # SECURITY.md and `workers values` warn about this.
+    # pip does build a requirement given by URL. SECURITY.md and `workers values` warn about that.
     install(index, tmp_path, f"source @ {index.url}/source/source-1.0.tar.gz", image)
     assert (tmp_path / "built").exists()
 

@@ -43,7 +43,7 @@ def test_every_kind_of_worker_pod_installs_once_on_the_python_image(render: Rend
     job = {"role": "producer", "kind": "Job", "source": "orders:read"}
     release = render({"workers": {"once": job}})
     specs = [spec for _, spec in pod_specs(release) if "wait-for-broker" in init_names(spec)]
-    assert len(specs) == 4  # with `helm test`
+    assert len(specs) == 4  # The producer, the consumer, the Job and the pod of `helm test`.
     python = pod(release, "reconciler")["containers"][0]["image"]
     for spec in specs:
         assert init_names(spec)[:2] == ["install", "wait-for-broker"]

@@ -19,7 +19,7 @@ each_worker = pytest.mark.parametrize("worker", ["producer", "consumer", "mails"
 
 
 def layered(worker: str, defaults: dict[str, Any], own: dict[str, Any]) -> dict[str, Any]:
-    """Return values with three workers, one of which sets `own`."""
+    """Return values with three workers, in which `worker` has the values `own`."""
     if worker == "mails":
         return {"workerDefaults": defaults, "workers": {"mails": {"role": "consumer", **own}}}
     return {"workerDefaults": defaults, worker: own, **MAILS}

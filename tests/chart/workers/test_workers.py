@@ -35,13 +35,13 @@ LEFT_OUT = {
     "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
     "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",
 }
-"""Variables that users can set only through `env`, each with the reason why it has no value."""
+"""Variables without a key in values.yaml, each with the reason. Users set them through `env`."""
 
 
 def worker_environments(release: Release) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each worker of a release with its environment variables.
 
-    A variable that Kubernetes fills in, or that comes from a login file, has no text.
+    A variable that Kubernetes fills in, or that comes from a login file, is None.
     """
     for deployment in release.of_kind("Deployment"):
         spec = deployment.body["spec"]["template"]["spec"]
@@ -235,7 +235,7 @@ def test_disabled_tests_leave_no_pod_queue_or_note(render: Render) -> None:
 
 
 def test_worker_connects_to_the_vhost_of_its_queue(render: Render) -> None:
-    """That virtual host has the queue, the worker's permissions and KEDA's trigger."""
+    """The worker's permissions and KEDA's trigger use the queue's virtual host too."""
     release = render(
         {
             "vhosts": ["shop/eu"],

@@ -25,7 +25,7 @@ one_scheduler="+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
 RABBITMQ_CTL_ERL_ARGS="$distribution $one_scheduler $RABBITMQ_CTL_ERL_ARGS"
 # By default, all brokers on a node would pin their schedulers to the same cores.
 RABBITMQ_SCHEDULER_BIND_TYPE=${RABBITMQ_SCHEDULER_BIND_TYPE:-u}
-# A delay queue offers a message again this long after its full queue refused it. The default is
-# three minutes, and rabbitmq.conf has no such setting.
+# If a full queue refuses a message from a delay queue, RabbitMQ tries again after this many
+# milliseconds. The default is three minutes, and rabbitmq.conf has no such setting.
 delays="-rabbit dead_letter_worker_publisher_confirm_timeout 5000"
 RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$distribution $streams $delays $RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"

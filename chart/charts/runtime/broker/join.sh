@@ -1,8 +1,8 @@
 # Decides which cluster a broker joins. start.sh sources this file.
 #
-# RabbitMQ asks a seed node only if it has no data, and founds a new cluster if it is its own seed.
-# So a broker that lost its volume must not guess. Until it has data it registers the name "empty"
-# in its epmd, and it reads the names in each peer's:
+# Only a broker without data asks its seed node, and it founds a new cluster if it is its own seed.
+# So a broker that lost its volume must not guess the seed. Until it has data, it registers the name
+# "empty" in its epmd, and it reads each peer's epmd to see which peers have data:
 # https://www.erlang.org/doc/apps/erts/erl_dist_protocol.html#epmd-protocol
 
 epmd_port=${ERL_EPMD_PORT:-4369}
@@ -18,7 +18,7 @@ node_name() { # ordinal
   echo "${RABBITMQ_NODENAME/"$POD_NAME"/"${POD_NAME%-*}-$1"}"
 }
 
-# RabbitMQ creates a folder for each virtual host once it is a member, and before it takes messages.
+# A broker creates a folder for each virtual host after it has joined, and before it takes messages.
 has_data() {
   local vhosts=("$data"/msg_stores/vhosts/*/)
   ((${#vhosts[@]} > 0))
@@ -91,9 +91,9 @@ streams_have_writers() { # ordinals of the peers with data
   ((SECONDS > election_deadline)) || [[ $(ask "$(node_name "${started[0]}")" eval "$check") == true ]]
 }
 
-# An empty broker boots as a cluster of one before it joins. If the leader of the real metadata store
-# calls it meanwhile, their logs conflict, and it never starts. So leave that store first, as joining
-# would do anyway. Queues keep their members.
+# An empty broker boots as a cluster of one before it joins. If the real cluster's metadata leader
+# contacts it meanwhile, their logs conflict, and the broker never starts. So first remove this
+# broker from the metadata store, as joining would do anyway. Queues keep their members.
 leave_metadata_store() { # ordinal of a peer in a majority with data
   local leave="case ra:remove_member({rabbitmq_metadata, node()}, {rabbitmq_metadata, '$RABBITMQ_NODENAME'})
     of {ok, _, _} -> true; {error, Why} -> lists:member(Why, [not_member, noproc]); _ -> false end."

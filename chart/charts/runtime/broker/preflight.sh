@@ -1,8 +1,8 @@
 #!/bin/bash
 # Lets RabbitMQ read its new configuration before any broker restarts with it.
 #
-# It never boots a node, whose static shovels would empty live queues. It runs only the first phase
-# of the boot, which is no public API. So only errors that we recognize refuse an upgrade.
+# A full boot would start static shovels, which would empty live queues, so this runs only the first
+# phase of the boot. That phase is no public API, so only known errors refuse an upgrade.
 settings=$(dirname "$0")
 cd "$(mktemp -d)" || exit
 export HOME=$PWD

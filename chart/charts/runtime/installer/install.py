@@ -74,7 +74,7 @@ class Index:
         return parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl().rstrip("/")
 
     def pip_variables(self) -> dict[str, str]:
-        """Return the variables that point pip at this index. Arguments would show up in `ps`."""
+        """Return the variables that point pip at this index. `ps` would show a login in argv."""
         has_login = bool(self.username or self.password)
         if not (self._given.netloc or has_login):
             return {}
@@ -168,7 +168,7 @@ class Environment:
         if ours is None:
             raise InstallError(f"the image has no {NAME}: build it from the worker image")
         # Keep pip from fetching `rabbitmq-workers` or `workers` from an index, where anybody could
-        # publish them. Only the installed version satisfies the first line, and none the second.
+        # publish them. The constraints allow the installed `rabbitmq-workers`, and no `workers`.
         constraints = self.folder / "constraints.txt"
         constraints.write_text(f"{NAME}==={ours.version}\nworkers<0,>0\n")
         self._pip(REQUIREMENTS, "-c", constraints, "-r", file, NAME)

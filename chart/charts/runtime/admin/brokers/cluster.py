@@ -16,7 +16,7 @@ COLUMNS = ",".join(["name,running,uptime,applications.name,applications.version"
 
 @dataclass(frozen=True)
 class Version:
-    """A RabbitMQ version. Without a `patch`, any release of the series."""
+    """A RabbitMQ version. If `patch` is None, it stands for any release of the series."""
 
     series: Series
     patch: int | None = None

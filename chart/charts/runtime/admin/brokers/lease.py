@@ -16,9 +16,9 @@ from admin.common.findings import show
 from admin.common.management import Management, path
 
 LEASE = path("global-parameters", "rabbitmq-workers.scale-down")
-"""The holder's id, and the Unix time at which the lease expires, in case the holder is killed."""
+"""The holder's id and the expiry, as Unix time. The expiry frees the lease of a killed holder."""
 STOP = path("global-parameters", "rabbitmq-workers.stop-scale-down")
-"""The id of the holder that is asked to stop, so that a late request can't stop a later Job."""
+"""A request to stop. It names the holder, so that a stale request can't stop a later Job."""
 LEASE_SECONDS = 180
 POLL_INTERVAL = 1.0
 
@@ -47,7 +47,7 @@ def stop_holder(api: Management) -> None:
 
 
 class Lease:
-    """The lease, as the scale-down that holds it uses it. Methods raise AdminError."""
+    """Holds the lease for one scale-down. Methods raise AdminError."""
 
     def __init__(self, api: Management) -> None:
         self._api = api
@@ -55,7 +55,7 @@ class Lease:
         self._renew_at = monotonic()
 
     def renew(self) -> None:
-        """Take or extend the lease, if that is due."""
+        """Take the lease, or extend it once a third of its time has passed."""
         if monotonic() < self._renew_at:
             return
 

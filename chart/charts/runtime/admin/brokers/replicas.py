@@ -24,7 +24,7 @@ class Placement:
     type: str
     nodes: tuple[str, ...]
     is_healthy: bool = True
-    """True if it runs, and so does each of its nodes."""
+    """True if the queue and all its nodes are running."""
     wanted: int = DEFAULT_REPLICAS
     """How many replicas it should have, given enough brokers."""
 
@@ -70,9 +70,9 @@ def _wanted_replicas(row: Body) -> int:
 def missing_replicas(
     placements: Sequence[Placement], nodes: Collection[str], ignored: Collection[str] = ()
 ) -> Iterator[tuple[Placement, str]]:
-    """Yield each queue that lacks a replica, with the least loaded of `nodes` that has none.
+    """Yield each queue that lacks a replica, with the least loaded of `nodes` to add it on.
 
-    Replicas on `ignored` nodes don't count. A queue that lacks several is yielded that often.
+    Replicas on `ignored` nodes don't count. A queue is yielded once per missing replica.
     """
     load = Counter(node for placement in placements for node in placement.nodes)
     for placement in placements:
@@ -113,7 +113,7 @@ class Replicas:
             self._api.request("DELETE", f"{_quorum_path(queue)}/replicas/delete", {"node": node})
 
     def have_caught_up(self, queue: Placement) -> bool:
-        """Return whether every replica of a queue can stand in for another."""
+        """Return whether every replica of a queue has caught up with the others."""
         if queue.type != "stream":
             rows = self._api.get(f"{_quorum_path(queue)}/status")
             return all(

@@ -28,7 +28,8 @@ def run_tool(folder: Path, node: str, tool: str, *arguments: str) -> str:
         (request / "command").write_bytes("".join(f"{word}\0" for word in command).encode())
         _send(folder / "requests", request.name)
 
-        # An earlier command may still run, if this container has restarted.
+        # Wait long enough for two commands. The sidecar runs one at a time, and may still be busy
+        # with one sent before this container restarted.
         deadline = monotonic() + 2 * TIMEOUT
         while not (request / "status").exists():
             if monotonic() > deadline:

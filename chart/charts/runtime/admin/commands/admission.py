@@ -18,7 +18,7 @@ from admin.topology.plan import make_plan
 
 
 def admit(settings: Settings) -> bool:
-    """Print what keeps the values from being applied, and return whether nothing does."""
+    """Print what keeps the values from being applied. Return False to refuse the revision."""
     try:
         release = settings.release()
         with closing(connect(settings, release)) as api:

@@ -41,7 +41,7 @@ class Queue:
     ready: int | None
     unacknowledged: int | None
     delayed: int
-    """Messages that wait, in its delay queues or for RabbitMQ's own delayed retry."""
+    """Messages in its delay queues, or held back by RabbitMQ's own delayed retry."""
     dead: int
     """Messages in the queues that it dead-letters to."""
     consumers: int
@@ -52,7 +52,7 @@ class Queue:
     dead_letter_queues: tuple[str, ...] = ()
     """The queues that hold the `dead` messages."""
     delays_for: str = ""
-    """For a delay queue, the queue that counts its messages as `delayed`."""
+    """For a delay queue, the queue that it serves, whose `delayed` includes these messages."""
     expires: bool = False
     """Whether a policy deletes it once it has had no consumer for some time."""
     max_length: int | None = None
@@ -84,7 +84,7 @@ def read_queues(api: Management, release: Release) -> list[Queue]:
 
 
 def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
-    """On an external broker, leave out other releases' queues: their errors are not ours."""
+    """On an external broker, keep only this release's queues, to report only their errors."""
     if not release.is_external:
         return list(queues)
 

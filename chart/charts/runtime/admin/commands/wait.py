@@ -27,7 +27,7 @@ from admin.reconciler.status import Status, fetch_status
 
 POLL_INTERVAL = 0.5
 CONFIRMATIONS = 3
-"""How many passes in a row must report a refusal. A restarting broker can cause a false one."""
+"""How many passes in a row must report a refusal. A restart can cause a false refusal."""
 MAX_WARNINGS = 3
 """How many warnings to print. Few, because Helm 4 prints a hook's whole log as one line."""
 MATCH_GRACE = 30.0
@@ -35,7 +35,7 @@ MATCH_GRACE = 30.0
 
 
 def report_release(settings: Settings, rollout: Rollout, timeout: float) -> None:
-    """Like `wait_for_release`, but never fail: that would leave Helm in `pending-rollback`."""
+    """Like `wait_for_release`, but never fail: a failed hook leaves `pending-rollback`."""
     try:
         if wait_for_release(settings, rollout, timeout):
             return

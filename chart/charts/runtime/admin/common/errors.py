@@ -38,5 +38,5 @@ class ToolError(AdminError):
 
 
 def describe_error(error: Exception) -> str:
-    """Return an AdminError's message. Of other errors, which may quote a secret, only the type."""
+    """Return an AdminError's message. Other errors may quote a secret, so name only the type."""
     return str(error) if isinstance(error, AdminError) else f"unexpected {type(error).__name__}"

@@ -66,7 +66,7 @@ class Release:
         return shlex.join(["kubectl", verb, "--namespace", self.namespace, *arguments])
 
     def on_broker(self, *arguments: str) -> str:
-        """Format a command for the first broker's pod, or for the owner of an external one."""
+        """Format a command to run in the first broker's pod, or by an external broker's owner."""
         if self.is_external:
             return shlex.join(arguments)
         return self.kubectl("exec", f"{self.broker}-0", "--", *arguments)
@@ -155,7 +155,7 @@ class Settings:
     def recorded(self, key: str) -> str:
         """Return what the last revision wrote into the brokers' ConfigMap, or nothing.
 
-        The brokers may not match it: if that revision failed, they may never have been updated.
+        If that revision failed, the brokers may still run with an older value.
         """
         return self.read(key).decode()
 

@@ -28,7 +28,7 @@ UPGRADE_SOURCES: Mapping[Series, tuple[Series, ...]] = {
 NO_PATH = "there is no known upgrade path"
 ENABLE_FLAGS = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 KHEPRI = "khepri_db"
-"""The flag of the Khepri store. Enabled in 3.13 it blocks upgrades; 4.3 requires it."""
+"""The flag of the Khepri store. If enabled on 3.13, it blocks upgrades. 4.3 requires it."""
 POLL_INTERVAL = 2.0
 
 
@@ -154,8 +154,8 @@ def upgrade_refusals(
 ) -> Iterator[str]:
     """Yield each reason against an upgrade, with its fix. Patch upgrades always pass.
 
-    `previous` is the last revision's version. Once the rollout of a series has begun, the brokers
-    needn't be healthy: this upgrade may be what repairs it.
+    `previous` is the last revision's version. If it or any broker is already on the target series,
+    the brokers needn't be healthy: this upgrade may be what repairs that rollout.
     """
     others = [version for version in cluster.versions if version.series != target.series]
     if not others:

@@ -1,4 +1,4 @@
-"""What this reconciler has deleted, for Helm's hook and `doctor`. A restart forgets it."""
+"""Records the reconciler's deletions, for Helm's hook and `doctor`. A restart clears the log."""
 
 from __future__ import annotations
 

@@ -22,9 +22,9 @@ from admin.common.management import Management
 
 COORDINATOR_INTERVAL = 5.0
 """Seconds between two checks of the stream coordinator. Each takes a second of CPU."""
-# A broker serves streams only if it runs a member of the stream coordinator. RabbitMQ starts one on
-# a new broker within a minute. But a broker that lost its volume still counts as a member, and gets
-# none until the coordinator forgets it. This script makes the coordinator forget such brokers.
+# A broker serves streams only if it runs a stream coordinator process. RabbitMQ starts one on a new
+# broker within a minute. But a broker that lost its volume still counts as a member, so it gets no
+# process until the coordinator forgets it. This script makes the coordinator forget such brokers.
 REPAIR_COORDINATOR = """
     HasIt = fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [rabbit_stream_coordinator])) end,
     {With, Without} = lists:partition(HasIt, rabbit_nodes:list_running()),
@@ -88,7 +88,7 @@ class Growth:
         except ToolError as error:
             return f"their coordinator can't be checked: {error}"
 
-        # The script prints the number of brokers without a member.
+        # The script prints the number of brokers without a coordinator process.
         if output.split()[-1:] == ["0"]:
             return ""
         return "a broker has not joined their coordinator yet, which takes up to a minute"

@@ -30,7 +30,7 @@ ALARM_REMEDIES = {
     "memory": ("broker.resources.limits.memory", ""),
     "disk": ("broker.persistence.size", FULL_DISK),
 }
-"""The value to raise for each alarm, and its runbook."""
+"""For each alarm, the chart value to increase, and the runbook, if any."""
 
 
 @dataclass(frozen=True)

@@ -20,7 +20,7 @@ from admin.reconciler.reconciler import Reconciler
 from admin.reconciler.status import PASS_TIMEOUT, Status
 
 MIN_INTERVAL = 0.5
-"""Seconds between two passes, however often someone asks for one."""
+"""The fewest seconds between two passes, however often someone asks for a pass."""
 RETRY_INTERVAL = 1.0
 DEFAULT_INTERVAL = 5.0
 MAX_INTERVAL = 30.0
@@ -84,7 +84,7 @@ class Loop:
         return min(max(DEFAULT_INTERVAL, interval), MAX_INTERVAL)
 
     def fresh_status(self) -> Status:
-        """Start a new pass and return its result. An older one could predate a broker's restart."""
+        """Start a pass and return its result. The last result could predate a broker's restart."""
         with self._pass_finished:
             wanted = self._started + 1
             self._wake.set()
@@ -145,5 +145,5 @@ class Loop:
 
 
 def _identity(finding: Finding) -> tuple[str, str]:
-    """Return what makes a finding new. For a leftover, a changed message count doesn't."""
+    """Return the key that tells if a finding is new. It ignores a leftover's message count."""
     return finding.subject, finding.severity if finding.code == LEFTOVER else finding.message

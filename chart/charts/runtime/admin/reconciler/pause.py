@@ -58,7 +58,7 @@ def resume(settings: Settings) -> bool:
 
 
 def paused_finding(since: str, plan: Plan, release: Release) -> Finding:
-    """Say that the reconciler is paused, and what it would do otherwise."""
+    """Say that the reconciler is paused, and what it would change if resumed."""
     message = f"paused since {since}, so it applies no values"
 
     changes = [f"{change.verb} {change.key}" for change in plan.changes]

@@ -126,7 +126,7 @@ class Reconciler:
     ) -> None:
         """Spread the queue leaders over the brokers, once the cluster has settled.
 
-        They get uneven because one broker declares all queues, and a restarted broker leads none.
+        Leaders pile up because one broker declares all queues, and a restarted broker leads none.
         """
         is_complete = len(nodes) >= len(release.hosts)
         is_settled = is_complete and all(node.uptime >= SETTLED_SECONDS for node in nodes)
@@ -314,8 +314,8 @@ def _up_to_claims(untried: list[Change]) -> list[Change]:
 def _is_blocked_by_conflict(change: Change, vhost: str) -> bool:
     """Return whether a conflict in `vhost` blocks a change.
 
-    Any user of the virtual host can cause a conflict, so permissions are still revoked. Claims are
-    still dropped too, or two releases could wait for each other forever.
+    Revoking a permission is never blocked, because any user of the virtual host can cause a
+    conflict. Nor is dropping a claim, or two releases could wait for each other forever.
     """
     if change.key.vhost != vhost:
         return change.key.kind == "import"

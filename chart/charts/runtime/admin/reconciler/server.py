@@ -22,7 +22,7 @@ QUEUE_METRICS = {
     "messages_unacked": ("messages_unacknowledged", "Those that a consumer holds."),
     "consumers": ("consumers", "The queue's consumers."),
 }
-"""By metric, the management API's field and the help text. RabbitMQ's metrics have these names."""
+"""Maps each metric, named as in RabbitMQ's exporter, to its management API field and help text."""
 LABEL_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n"})
 
 

@@ -90,8 +90,8 @@ class _OwnershipResolver:
     def _may_become_successor(self, group: QueueGroup) -> bool:
         """Return whether this release may wait for a queue that another release has claimed.
 
-        That takes `adopt: true`, unless this release declared one of the group's queues. After such
-        a queue has moved away, a rollback brings back values that have no `adopt`.
+        That takes `adopt: true`, unless this release declared one of the group's queues. The
+        exception lets a rollback, whose old values have no `adopt`, get a moved queue back.
         """
         if not (group.wants_claim and self._is_claimed(group.main)):
             return False
@@ -167,7 +167,7 @@ class _OwnershipResolver:
             self._state.objects.pop(queue._replace(kind="exchange"), None)
 
     def _drop_unwanted_bindings(self) -> None:
-        """Don't bind a skipped queue, or duplicate a binding on a plugin's type of exchange."""
+        """Drop new bindings to skipped queues, and duplicates on plugin (x-*) exchanges."""
         objects = self._actual.objects
         routes = {self._marked_key(binding) for _, binding in of_kind(objects, "binding")}
 

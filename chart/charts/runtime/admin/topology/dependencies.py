@@ -16,8 +16,8 @@ def find_blocker(
 ) -> Change | None:
     """Return the unapplied change that `change` must wait for, if any.
 
-    That is one that creates an object which `change` refers to, or one that provides the
-    replacement for what `change` removes.
+    Such a blocker creates an object that `change` refers to, or provides the replacement for what
+    `change` removes.
     """
     for key in _references(change):
         if key in unapplied and unapplied[key].action == "create":
@@ -95,7 +95,7 @@ def _replaces(other: Change, change: Change, actual: Definitions) -> bool:
 
 
 def _switches_to(update: Change, other: Change) -> bool:
-    """Return whether an update moves workers or dead letters to something that isn't there yet."""
+    """Return whether `update` moves workers or dead letters to `other`'s queue or binding."""
     kinds = (update.key.kind, other.key.kind)
     if kinds == ("permission", "queue"):
         queue = other.key.name

@@ -47,7 +47,7 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
 
     desired = _build_desired(values, release.owner)
 
-    # The administrator comes first, so it keeps its name if another user has the same.
+    # The administrator comes first, so that it wins if another user has the same username.
     for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
         permissions = build_permissions(user, values)
         _add_user(desired, {**user, "permissions": permissions}, settings)

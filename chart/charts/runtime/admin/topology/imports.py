@@ -16,7 +16,7 @@ from admin.topology.policies import name_without_limits
 
 TOPOLOGY, USERS = Key("import", "", "topology"), Key("import", "", "users")
 IMPORTED_LAST = ("users", "permissions", "topic_permissions", "parameters")
-"""Sections that wait for the chart's users. Parameters start shovels, which publish."""
+"""Sections imported after the chart's users. Parameters too, since they start shovels."""
 PARAMETER_PREFIX = "rabbitmq-workers."
 
 

@@ -22,9 +22,9 @@ from admin.topology.actual import Actual
 from admin.topology.marks import queue_policy
 
 LIMIT_KEYS = ("message-ttl", "expires", "max-age", "max-length", "max-length-bytes")
-"""Policy keys that drop or refuse messages. The others protect them."""
+"""Policy keys that drop or refuse messages. A leftover keeps all other keys."""
 COMMON_KEYS = ("dead-letter-exchange", "dead-letter-routing-key", "overflow", "consumer-timeout")
-"""Keys that both classic and quorum queues support. A queue ignores a policy with a wrong key."""
+"""Keys that classic and quorum queues share. A queue ignores a policy with an unsupported key."""
 PLACEHOLDER: dict[str, object] = {"overflow": "reject-publish"}
 STREAM_PLACEHOLDER: dict[str, object] = {"queue-leader-locator": "client-local"}
 """Harmless definitions for a policy that has nothing else to set, since a policy can't be empty."""
@@ -110,7 +110,7 @@ def _policy_for_other_type(
 ) -> Iterator[tuple[Key, Body]]:
     """Yield the policy for a queue whose type differs from the type in the values.
 
-    The policy in the values wouldn't apply to it, so copy only that policy's limits into `policy`.
+    The policy in the values wouldn't apply to that queue, so give `policy` its limits instead.
     """
     wanted = desired.get(key, {}).get("definition", {})
     limits = {name: value for name, value in wanted.items() if name in LIMIT_KEYS}

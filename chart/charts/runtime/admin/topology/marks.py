@@ -1,10 +1,10 @@
 """Ownership marks, by which a release recognizes its objects on a broker that others use too.
 
     binding    the argument x-owner: OWNER
-    policy     the name OWNER:NAME, to which policies.py adds its limits on the broker
+    policy     the name OWNER:NAME; on the broker, the policy's limits follow (policies.py)
     user       the tag owner:OWNER:ROLE
     queue      a binding from the exchange owner:OWNER, which is its claim;
-               without any claim, its policy; without that, the argument x-declared-by: OWNER
+               if unclaimed, its policy's mark; failing that, the argument x-declared-by: OWNER
 
 Only an administrator can tag a user. The other marks prevent accidents, not attacks: anyone who can
 forge one in a virtual host can also delete the object there.
@@ -30,7 +30,7 @@ HOLDER, SUCCESSOR = "claim", "next"
 
 
 def mark(kind: str, body: Body, owner: str) -> Body:
-    """Return an object with the owner's mark. Objects of other kinds are returned unchanged."""
+    """Return an object with the owner's mark. A kind that has no mark is returned unchanged."""
     if kind == "binding":
         return {**body, "arguments": {**(body.get("arguments") or {}), OWNER: owner}}
     if kind == "queue":
@@ -118,7 +118,8 @@ def find_queue_policies(objects: Definitions) -> Iterator[tuple[Key, Key, str]]:
 def find_claimants(objects: Definitions, rank: str = HOLDER) -> dict[Key, list[str]]:
     """Return the owners that claim each queue.
 
-    If two releases raced, the first in the list wins. Both sort it alike, so they agree.
+    If two releases claimed a queue at once, the first in its list wins. The queue's creator sorts
+    first and the rest by name, so every release picks the same winner.
     """
     claimants = defaultdict(list)
     for key, binding in of_kind(objects, "binding"):

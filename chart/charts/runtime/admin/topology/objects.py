@@ -236,7 +236,7 @@ def _delivery_limit(queue: Body, series: Series, is_consumed: bool) -> int | Non
     if queue["type"] != "quorum":
         return None
 
-    # Given both, RabbitMQ applies the lower number, so the policy repeats the argument.
+    # RabbitMQ applies the lower of the argument and the policy, so the policy repeats the argument.
     limit: int | None = queue.get("arguments", {}).get("x-delivery-limit")
     if limit is None:
         limit = queue.get("deliveryLimit")
@@ -301,7 +301,8 @@ def _queue_policy(queue: Body, definition: Body, priority: int) -> Body:
 
 
 def _policy(policy: Body) -> Body:
-    # RabbitMQ breaks ties arbitrarily, so priorities of 0 or less move below the queues' policies.
+    # RabbitMQ breaks ties arbitrarily. Shift a priority of 0 or less down by one, so that such a
+    # policy always loses to a queue's own.
     priority = policy.get("priority", 0)
     if priority <= 0:
         priority -= 1

@@ -28,7 +28,7 @@ def override_findings(api: Management, release: Release) -> Iterator[Finding]:
         if not own or not obeyed:
             continue
 
-        # The chart warns about its own `policies` when it renders them.
+        # Skip entries of the value `policies`: the chart already warns about those.
         if not obeyed["name"].startswith(f"{release.owner}:"):
             cause = f"the policy {obeyed['name']} displaces its own"
             yield from _compare(queue, cause, own["definition"], obeyed["definition"])

@@ -38,7 +38,7 @@ def build_permissions(user: Body, values: Body) -> dict[str, Body]:
         readable = _readable([worker for worker in workers if worker["role"] != OWN_IMAGE])
         writable = _writable(workers, readable)
 
-        # Only the shared user gets every exchange. Others list theirs in `users`.
+        # Only the shared user may write to every exchange. Other users list exchanges in `users`.
         if user["role"] == SHARED_ROLE:
             writable |= _exchanges(values, vhost)
 

@@ -41,7 +41,7 @@ ADD_ORDER = (
     "import users",
 )
 DELETE_ORDER = ("binding", "policy", "permission", "user", "import")
-"""Never deleted: queues and virtual hosts hold messages, and others may publish to an exchange."""
+"""Omits queues and virtual hosts, which hold messages, and exchanges, which others may use."""
 HASHES = {f"rabbit_password_hashing_{name}": name for name in ("sha256", "sha512", "md5")}
 SALT_BYTES = 4
 
@@ -102,7 +102,7 @@ class Plan:
 def make_plan(desired: Desired, actual: Actual) -> Plan:
     """Compare the desired state with the actual one, and return the plan.
 
-    The plan deletes only objects with the release's mark, and policies that its own supersede.
+    The plan deletes only objects with the release's mark, and policies that the release's replace.
     """
     owned = resolve_ownership(desired, actual)
     wanted = {**owned.objects, **find_retained(owned.objects, actual, desired.owner)}

@@ -36,7 +36,7 @@ def name_without_limits(stored_name: str) -> str:
 def group_by_name(stored_policies: Iterable[Body]) -> list[Body]:
     """Return the broker's policies under their names without limits.
 
-    Each has the originals in `stored`: one, or two if a rename was interrupted.
+    Each result's `stored` lists the broker's originals: one, or two if a rename was interrupted.
     """
     groups: dict[tuple[str, str], list[Body]] = {}
     for policy in stored_policies:
