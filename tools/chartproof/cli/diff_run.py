@@ -26,12 +26,12 @@ from chartproof.terminal import echo, pluralize
 from chartproof.workspace import Workspace, is_chart
 
 _MIN_MARKDOWN_LENGTH = 5000
-"""The least room that a chart's report gets, in characters, however many charts share a comment."""
+"""The lowest length limit for one chart's report, however many charts share a PR comment."""
 
 
 @dataclass(frozen=True)
 class _Upgrade:
-    """What a child process reports about one chart."""
+    """One chart's formatted report and verdict, which a child process can send back."""
 
     text: str
     level: Level

@@ -63,7 +63,7 @@ class LintRun:
 
         document = FORMATS[output]([*broken, *shown], self.waived)
         if output == "github":
-            # `echo` would escape these workflow commands. Their texts are already escaped.
+            # Our `echo` would disarm these workflow commands. `as_github` has escaped their text.
             typer.echo(document)
         else:
             echo(document)
@@ -82,7 +82,7 @@ class LintRun:
             yield chart, cases, self._record(report._replace(kept=[*failures, *report.kept]))
 
         if self.request.has_values:
-            return  # One case can't tell which waivers are unused.
+            return  # Only a run of all cases shows which waivers are unused.
 
         for repository in repositories.values():
             unused = [*repository.unused_waivers()]

@@ -1,6 +1,6 @@
 """Registers the commands and turns errors into exit codes.
 
-Commands only parse options and print. They import the rest lazily, to keep `--help` fast.
+Each command imports the code that does its work only when it runs, to keep `--help` fast.
 """
 
 import sys

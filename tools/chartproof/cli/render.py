@@ -36,7 +36,7 @@ def render(
     manifests = str(release)
     command = find_workflow_command(manifests)
     if command and _may_reach_a_job_log():
-        # Refuse to print a CI workflow command, because escaping it would change the manifests.
+        # The CI runner would obey this text, and escaping it would change the manifests.
         raise InputError(
             f"{chart}: this CI runner would obey {command!r} in the manifests;"
             " redirect the output to a file"

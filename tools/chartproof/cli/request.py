@@ -53,7 +53,7 @@ Namespace = Annotated[
 class Request:
     """The values and render options of the command line, which apply to any chart.
 
-    `render_options` override those of any case.
+    `render_options`, such as the namespace, override the options that a case sets.
     """
 
     case_name: str | None

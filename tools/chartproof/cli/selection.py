@@ -31,7 +31,7 @@ class Selection:
     errors: dict[Path, ChartproofError] = field(default_factory=dict)
 
     def run(self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
-        """Yield each chart with its result. Errors go to `report`."""
+        """Yield each chart with its result. A chart's error goes to `self.report` instead."""
         for chart, result in map_charts(work, self.charts, self.jobs):
             if isinstance(result, ChartproofError):
                 self.report(chart, result)
@@ -39,7 +39,7 @@ class Selection:
                 yield chart, result
 
     def report(self, chart: Path, error: ChartproofError) -> None:
-        """Print a chart's error, or raise it if that is the only chart."""
+        """Print and record a chart's error. If the user named only this chart, raise it."""
         if self.is_single:
             raise error
 
@@ -78,8 +78,8 @@ def select(paths: Sequence[Path] | None, changed_since: str | None, jobs: int | 
             )
 
     if changed_since:
-        # A changed library selects all the charts that use it. Drop an unchanged library: only some
-        # of those charts may be selected, so its coverage would look too low.
+        # Drop unchanged libraries: only some of the charts that use one may be selected, so its
+        # coverage would look too low. A changed library selects every chart that uses it.
         changed = repository.changed_since(changed_since, [*charts, *libraries], _expected_results)
         charts = [chart for chart in charts if chart in changed]
         libraries = [library for library in libraries if library in changed]

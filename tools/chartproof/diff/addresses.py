@@ -83,7 +83,7 @@ def _selector_mismatch(pair: Pair, upgrade: Upgrade) -> Iterator[Change]:
 
 
 def _removed_hosts(pair: Pair) -> Iterator[Change]:
-    """Yield removed hosts and paths. `*` means any host."""
+    """Yield removed hosts and paths. A rule without a host is reported under the host `*`."""
     before, after = (_routes(side.body) for side in pair)
     for host in sorted(before):
         if host not in after:

@@ -40,7 +40,7 @@ def split_upgrade(
 
 
 def _with_routine_changes(old: Any, baseline: Any, new: Any) -> Any:
-    """Return `old` with the changes that `baseline` and `new` share. Any of them may be MISSING."""
+    """Return `old` with the changes that `baseline` and `new` share. Any side may be MISSING."""
     if old == baseline:
         return old
     if baseline == new:

@@ -14,7 +14,8 @@ from chartproof.errors import InputError, nearest
 class CaseSelection:
     """Which cases to compare, and values that override theirs.
 
-    If there are `files` or `sets` but no `names`, those values are compared as a single case.
+    `names` selects cases, `files` is `--values`, and `sets` is `--set`. Without `names`, the given
+    values are compared as a single case.
     """
 
     names: Sequence[str] = ()
@@ -58,7 +59,7 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
 
 
 def is_readable(case: Case) -> bool:
-    """Return whether a case's values load. If they don't, no running release can have them."""
+    """Return whether a case's values load. No release can run with values that don't load."""
     try:
         _ = case.values
     except InputError:

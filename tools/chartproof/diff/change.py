@@ -81,7 +81,7 @@ class Change:
     def as_routine(self) -> "Change":
         """Mark the change as routine, so that it needs no version bump.
 
-        Keep only the names of its fields, because their values vary between upgrades.
+        Its changed fields are listed by name only, because their values vary between upgrades.
         """
         notes = (*(field.name for field in self.fields), *self.notes)
         return replace(self, level=Level.NONE, fields=(), notes=notes, is_routine=True)
@@ -125,7 +125,7 @@ def merge_key(change: Change) -> tuple[str, ...]:
 
 
 def differences_of(change: Change) -> Iterator[str]:
-    """Yield a change's fields for comparison, without checksums, which differ in every case."""
+    """Yield each changed field as text to compare. Skip checksums, which differ in every case."""
     for field in change.fields:
         if not is_digest(field.new):
             yield f"{field.name} {_without_common_items(field.old, field.new)!r}"

@@ -28,7 +28,7 @@ class Lines(NamedTuple):
     is_removed: bool
 
     def starts_like(self, other: "Lines") -> bool:
-        """Return whether two ranges begin at the same line of the same chart."""
+        """Return whether two ranges begin at the same line of the same file and chart version."""
         return self._replace(last=other.last) == other
 
     def __str__(self) -> str:
@@ -135,7 +135,7 @@ def _without_comments(file: str, text: str) -> list[str]:
         return re.sub(r"[^\n]", " ", action) if _COMMENT.match(action) else action
 
     lines = [line.rstrip() for line in with_actions(text, blank).split("\n")]
-    # A helper may render a script, in which a `#` line is content.
+    # Keep a helper's `#` lines: it may render a script, in which they aren't YAML comments.
     is_helper = file.rpartition("/")[2].startswith("_")
     return lines if is_helper else [*_without_yaml_comments(lines)]
 

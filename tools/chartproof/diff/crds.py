@@ -89,7 +89,7 @@ def _narrowed_version(label: str, name: str, old: Any, new: Any) -> Iterator[Cha
 
 def _version_schema(version: Any) -> Schema:
     schema = _as_json_schema(fields(version, "schema", "openAPIV3Schema"))
-    for key in ("apiVersion", "kind", "metadata"):  # Every object has these, listed or not.
+    for key in ("apiVersion", "kind", "metadata"):  # Always accepted, even if not in the schema.
         schema["properties"].pop(key, None)
     return schema
 
@@ -112,7 +112,7 @@ def _as_json_schema(structural: Schema) -> dict[str, Any]:
         schema["type"] = ["integer", "string"]
         schema.pop("anyOf", None)
 
-    # The API server fills in defaults before it validates.
+    # A field with a default may be left out: the API server fills it in before validating.
     required = schema.get("required") or ()
     schema["required"] = [key for key in required if "default" not in fields(properties, key)]
     return schema

@@ -28,8 +28,8 @@ Differences = Mapping[tuple[Key, FieldPath], FieldChange]
 def find_replaced_secrets(upgrade: Upgrade) -> Iterator[Change]:
     """Yield each secret that is replaced, in a Secret or in a field named like `password`.
 
-    This includes hooks that stay in the cluster. A replacement is routine if an upgrade to the old
-    chart makes it too.
+    Hooks that stay in the cluster are checked too. A replacement is routine if upgrading to the old
+    chart again also makes it.
     """
     comparison = _Comparison(upgrade)
     for (key, path), change in comparison.upgrade_changes.items():
@@ -122,7 +122,7 @@ class _Comparison:
         }
 
     def _changes_in(self, release: Release) -> Differences:
-        """Return the installed secrets that a release changes."""
+        """Return the secret fields that differ between the installed release and `release`."""
         objects = _objects_by_key(release)
         added = [resource for key, resource in objects.items() if key not in self.installed]
 
@@ -158,7 +158,7 @@ def _secret_changes(old: Resource, new: Resource) -> Iterator[FieldChange]:
 
 
 def _changes_secret_line(kind: str, change: FieldChange) -> bool:
-    """Return whether a line with a secret changes or disappears. Ignore lines with `$VARIABLE`."""
+    """Return whether a line with a secret changes or disappears, unless it has a `$VARIABLE`."""
     hidden = set(change.old.splitlines()) - set(redacted(kind, change).old.splitlines())
     gone = hidden - set(str(change.new).splitlines())
     return any(not _VARIABLE.search(line) for line in gone)

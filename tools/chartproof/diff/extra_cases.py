@@ -25,11 +25,11 @@ from chartproof.errors import ChartproofError, InputError
 from chartproof.paths import name_of
 
 _FAILURE = ""
-"""Takes the place of the kind in `_Difference.place` when the new chart fails to render."""
+"""Stands for the object's kind in `_Difference.place` when the new chart fails to render."""
 _MAX_SHRUNK = 5
 """How many generated cases to shrink to their fewest values.
 
-From later cases, only the made-up object names are removed.
+Any further case keeps its values, except for made-up object names that it doesn't need.
 """
 _MAX_NAME = 300
 
@@ -43,7 +43,7 @@ class ExtraCase(NamedTuple):
 
 
 class _Difference(NamedTuple):
-    """A value that only one of the charts renders. `place` is its kind, template and path."""
+    """A field value that only one chart renders. `place` is (kind, template, *field path)."""
 
     place: tuple[str, ...]
     value: str
@@ -111,7 +111,7 @@ class ExtraCases:
         return [*changed, *(name for name in new if changed & self.new.includes.partials(name))]
 
     def _generated(self) -> Iterator[ExtraCase]:
-        """Yield generated cases. They are based on the old chart's values, which releases have."""
+        """Yield cases generated from the old chart, since running releases use its values."""
         before = generate(self.old, self.written, Reach(self.old, self._old_lines.branches))
         after = Search(self.new, before.case(()))
         if isinstance(after.result(()), ChartproofError):
@@ -135,7 +135,7 @@ class ExtraCases:
             yield before.fit(changes_for(goal))
 
     def _smallest_cases(self, search: Search, changes: Changes) -> Iterator[ExtraCase]:
-        """For each new difference that the value `changes` cause, yield a minimal case."""
+        """Yield a minimal case for each new difference that these changed values reveal."""
         whole = search.case(changes)
         differences = self._differences(whole)
         if differences is None:
@@ -184,8 +184,8 @@ class ExtraCases:
     def _new_differences(self, differences: set[_Difference]) -> list[_Difference]:
         """Return the differences that no earlier case has shown.
 
-        A difference is known if its field is, or if another object had the same key and value, as
-        when several workloads get the same new image.
+        A difference counts as shown if the same field differed before. It also counts if the same
+        key and value differed elsewhere, as when several workloads get the same new image.
         """
         return [
             found
@@ -240,5 +240,5 @@ def _leaves(body: Any, place: tuple[str, ...]) -> Iterator[_Difference]:
         for index, item in enumerate(body):
             name = name_of(item) if is_named else None
             yield from _leaves(item, (*place, name or str(index)))
-    elif not is_digest(body):  # Skip checksums: their input shows the same difference.
+    elif not is_digest(body):  # Skip checksums: the hashed content shows the difference itself.
         yield _Difference(place, repr(body))

@@ -49,7 +49,7 @@ def find_reuse_values_failure(upgrade: Upgrade) -> Iterator[Change]:
     """Yield the error of `helm upgrade --reuse-values`, unless the old chart has it too.
 
     Helm replaces the new chart's defaults with the old release's coalesced values (`reuseValues`
-    in pkg/action/upgrade.go). Subcharts keep their own defaults below those.
+    in pkg/action/upgrade.go). The new subcharts' defaults still fill in what those values lack.
     """
     installed, new = upgrade.old, upgrade.new.chart
     if new.values == installed.chart.values:

@@ -25,7 +25,8 @@ def find_invalid_objects(upgrade: Upgrade) -> Iterator[Change]:
 def new_violations(before: Release, after: Release) -> Iterator[tuple[str, str, str]]:
     """Yield `Kind/name`, the field and the problem of each violation that only `after` has.
 
-    Names are ignored, so that renaming an invalid object isn't reported.
+    A violation isn't new if any object of that kind in `before` has one in the same field. So
+    renaming an invalid object isn't reported.
     """
     unchanged = set(before.manifests)
     for manifest in after.manifests:

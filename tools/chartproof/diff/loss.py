@@ -128,7 +128,7 @@ def _differs_only_in_suffix(old: Resource, new: Resource) -> bool:
 
 
 def _rate_deletion(resource: Resource) -> Loss:
-    """Rate the deletion of an object, including a StatefulSet's claims."""
+    """Rate the deletion of an object. For a StatefulSet, also say what happens to its PVCs."""
     group = resource.key.group
     if resource.kind in LOSSES:
         level, effect = LOSSES[resource.kind]

@@ -21,10 +21,10 @@ from chartproof.diff.wording import (
 COMMENT_LIMIT = 60_000
 """The longest comment, in characters. GitHub allows 65,536."""
 _TEXT_LIMIT = 500
-"""The longest name or message, so that a single one can't fill the comment."""
+"""Names and messages are cut to this many characters, so that none can fill the comment."""
 _TRUNCATED = "The remaining differences do not fit in a comment.\n"
 _MARKUP = re.compile(r"[\\`*_\[\]<>|#&~$!]")
-# GitHub and GitLab link mentions, issues, URLs and emoji after parsing, so escaping isn't enough.
+# GitHub and GitLab turn even escaped text into mentions, issue links, URLs and emoji.
 _AUTOLINK = re.compile(r"@|[#!](?=\w)|:(?=//|[\w+-]+:)|\bwww(?=\.)|\bGH(?=-\d)", re.IGNORECASE)
 _ZERO_WIDTH_SPACE = "\u200b"
 
@@ -120,7 +120,7 @@ def _summary(title: str) -> str:
 def _code(text: str) -> str:
     """Format text as code, which may be in a table cell."""
     text = _without_marker(_inline(text)).replace("`", "'")
-    # Parsers disagree on whether a backslash before `\|` cancels it.
+    # Put a space in `\|` first: parsers disagree on whether `\\|` ends a table cell.
     text = text.replace("\\|", "\\ |").replace("|", "\\|")
     return f"`{text or ' '}`"
 

@@ -10,7 +10,7 @@ from chartproof.comparison import FieldChange
 from chartproof.diff.change import CHART_YAML, Change, Level, bump_between
 
 _OLDEST_MINOR, _NEWEST_MINOR = 16, 60
-"""The Kubernetes minor versions to test ranges against, including future ones."""
+"""The span of Kubernetes 1.x versions that a `kubeVersion` is tested on, including future ones."""
 
 
 def metadata_changes(old: Chart, new: Chart) -> Iterator[Change]:
@@ -47,7 +47,7 @@ def _kube_version_changes(old: Chart, new: Chart) -> Iterator[Change]:
 
 
 def _allowed_minors(constraint: str) -> set[int]:
-    """Return the Kubernetes minor versions that a range allows, by trying a few patches of each."""
+    """Return the Kubernetes minor versions that a range allows, sampling three patch versions."""
     return {
         minor
         for minor in range(_OLDEST_MINOR, _NEWEST_MINOR)

@@ -22,7 +22,7 @@ def find_immutable_changes(upgrade: Upgrade) -> Iterator[Change]:
 
 
 def immutable_fields(pair: Pair) -> Iterator[Change]:
-    """Yield the changes to an object that Kubernetes rejects, or may reject: a growing volume."""
+    """Yield the changes that Kubernetes rejects, and a PVC's growth, which it may reject."""
     if deletes_itself(pair.old.manifest):
         return
 
@@ -52,7 +52,7 @@ def _refused(pair: Pair, change: FieldChange, message: str) -> Change:
 
 
 def _is_locked(pair: Pair, change: FieldChange) -> bool:
-    """Return whether the object's other fields make this one immutable."""
+    """Return whether a change hits the data of an immutable Secret or ConfigMap, or a clusterIP."""
     old, new = pair.old.body, pair.new.body
     if pair.old.kind in ("Secret", "ConfigMap") and old.get("immutable") is True:
         return change.path[0] in ("immutable", "data", "binaryData")

@@ -108,7 +108,7 @@ class Pairing:
 
 
 def is_version_label(change: FieldChange) -> bool:
-    """Return whether a field is a label that changes with every release."""
+    """Return whether a field is a label that holds the chart's version or appVersion."""
     return change.path[-2:-1] == ("labels",) and change.path[-1] in _VERSION_LABELS
 
 
@@ -175,7 +175,7 @@ def _similarity(one: Resource, other: Resource) -> float:
 
 
 def _without_name(resource: Resource) -> str:
-    """Dump an object without its name, which also appears in selectors and claims."""
+    """Dump an object without metadata, and mask its name elsewhere, such as in selectors."""
     body = {key: value for key, value in resource.manifest.body.items() if key != "metadata"}
     if resource.kind == "Secret":  # A renamed Secret often has newly generated values.
         body.pop("stringData", None)

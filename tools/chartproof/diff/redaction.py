@@ -36,7 +36,7 @@ def is_secret_name(name: str) -> bool:
 
 
 def _describing_key(path: FieldPath) -> str:
-    """Return the key that describes a value. For `env[NAME].value`, that is NAME."""
+    """Return the name that tells whether a field is secret: NAME for `env[NAME].value`."""
     name = str(path[-1]) if path else ""
     if "checksum" in name:  # such as checksum/secret
         return ""
@@ -70,7 +70,7 @@ def _hide_secrets(body: Any, key: str) -> Any:
 def _may_be_secret(name: str, value: str) -> bool:
     """Return whether a value may be a secret.
 
-    Unlike lint, this includes what looks like a placeholder: a leak is worse than hiding too much.
+    Unlike in lint, an apparent placeholder counts too: a leak is worse than hiding too much.
     """
     if is_secret_name(name):
         return value.lower() not in ("", "true", "false")

@@ -77,7 +77,7 @@ def _load(reference: str, other: str, target: Path, source: Source) -> Chart:
 
 
 def _unpack(archive: Path, target: Path) -> Chart:
-    """Unpack and load an archive. Cases can only be read from a folder."""
+    """Load an archive, and also unpack it, because cases can only be read from a folder."""
     try:
         helm_sdk.expand(archive, target)
     except helm_sdk.SdkError as error:
@@ -106,7 +106,7 @@ def _pull(reference: str, target: Path, source: Source) -> Chart:
 
 
 def _split_version(reference: str, source: Source) -> tuple[str, str | None]:
-    """Split a reference into what Helm calls chart and version."""
+    """Split a reference into the chart argument and the `--version` of `helm pull`."""
     if tagged := _TAGGED.fullmatch(reference):
         return tagged["name"], tagged["version"].replace("_", "+")
     if source.repo:
@@ -118,7 +118,7 @@ def _split_version(reference: str, source: Source) -> tuple[str, str | None]:
 def _path_in_repository(reference: str) -> str:
     """Return a chart's path in its git repository. Raises InputError if it has none.
 
-    `git:REVISION` names no path, so it uses that of the chart that it is compared with.
+    `git:REVISION` names no path, so it borrows the path of the other chart, `reference`.
     """
     folder = Path(reference)
     if folder.is_dir():
@@ -148,8 +148,8 @@ def _load_revision(revision: str, path: str, target: Path, cwd: Path) -> Chart:
 def check_out(revision: str, target: Path, cwd: Path) -> Path:
     """Write a revision of the repository that contains `cwd` below `target`, and return its root.
 
-    The whole tree is written, so that links work. The work tree and index don't change. Raises
-    InputError.
+    The whole tree is written, so that symbolic links resolve. The user's work tree and index don't
+    change. Raises InputError.
     """
     top = Git(cwd).top
     if top is None or Git(top).find_object(revision) is None:

@@ -75,7 +75,7 @@ def _rollout_changes(pair: Pair, notes: tuple[str, ...]) -> Iterator[Change]:
             IMAGE_CHANGES, level, label, f"runs a new image{bump}", "", (field,), (rollout,)
         )
 
-    # Any other change replaces the pods anyway, so version labels matter only on their own.
+    # Show version labels only if nothing else changes: then they are why the pods are replaced.
     shown = [change for change in changes if not is_version_label(change)] or [*changes]
     if images:
         shown = [
@@ -104,7 +104,7 @@ def _changed_configuration(upgrade: Upgrade) -> dict[Target, bool]:
 
 
 def _describe_rollout(workload: Resource) -> tuple[str, str]:
-    """Return the rule and message for how a workload's pods are replaced."""
+    """Return the `Change.rule` and the message that say how a workload's pods are replaced."""
     kind = workload.kind
     field = "strategy" if kind == "Deployment" else "updateStrategy"
     strategy = dig(workload.body, "spec", field, "type")

@@ -55,7 +55,7 @@ _MAX_TEXT_LENGTH = 60
 
 @dataclass(frozen=True)
 class Narrowing:
-    """A keyword that is stricter in the `narrow` schema than in the `wide` one, with both values.
+    """A keyword that is stricter in one schema. `wide` and `narrow` are its two values, as text.
 
     In `path`, `*` is any key and `[]` any list item. `witness` is an example that only the narrow
     schema rejects, as JSON. If not `is_certain`, the keyword changed but may reject nothing new.
@@ -163,7 +163,7 @@ class _Comparison:
             yield from self.narrowings(child, ancestors | {both})
 
     def _compare_by_samples(self, node: _Node) -> Iterator[Narrowing]:
-        """Compare complex keywords by searching for a value that only one side accepts."""
+        """Compare keywords such as `pattern` and `anyOf` by looking for a newly rejected value."""
         for keyword, kind in _SAMPLED_KEYWORDS.items():
             before, after = node.wide.get(keyword), node.narrow.get(keyword)
             if after in (None, False, before) or not node.both_accept(kind):

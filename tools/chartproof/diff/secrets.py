@@ -36,7 +36,7 @@ _LOOSE_NAME = re.compile(
     r"(?:passwords|tokens|erlang[_-]?cookie|encryption[_-]?key|(?:^|[_-])(?:pass|pwd))$",
     re.IGNORECASE,
 )
-"""Names that suggest a secret, but too weakly to rate its change as major."""
+"""Names that may mean a secret: enough to hide the value, but not to rate its change as major."""
 _TOO_COMMON_TO_HIDE = re.compile(r"[a-z-]*|.{0,5}")
 """Secrets that aren't hidden inside other text: plain words, and very short ones.
 

@@ -1,4 +1,4 @@
-"""Renders both charts with a removed value, to see whether it still has an effect."""
+"""Sets a value that the new values.yaml no longer has, to see whether it still has an effect."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -15,7 +15,7 @@ _MARKER = "chartproof-trial"
 
 
 class Outcome(IntEnum):
-    """What the new chart does with a removed value. If cases disagree, the lowest member wins."""
+    """What the new chart does with a removed value. If cases disagree, the lowest number wins."""
 
     REFUSED = 1
     READ = 2

@@ -25,9 +25,9 @@ UPGRADE_EVENTS = {"pre-upgrade", INSTALL, "post-upgrade"}
 class Upgrade:
     """One case's releases before and after an upgrade, and their paired objects.
 
-    `baseline` is `old`, upgraded to the same chart again. `routine` has the changes that both this
-    upgrade and the upgrade to `new` make, and `objects` has the rest. `hooks` compares `baseline`
-    with `new`, because some hooks are rendered only in an upgrade.
+    `baseline` is `old`, upgraded to the same chart again. `routine` has the changes to `old` that
+    `baseline` and `new` share, and `objects` has the other changes in `new`. `hooks` compares
+    `baseline` with `new`, because some hooks are rendered only in an upgrade.
     """
 
     case: Case
@@ -40,7 +40,7 @@ class Upgrade:
 
 
 def simulate_install(chart: Chart, case: Case, variant: int = 0) -> Release:
-    """Render a case as an install in the past. Raises the same errors as `render`."""
+    """Render a case as an install, with `now` in the past. Raises the same errors as `render`."""
     return render_parsed(chart, case.values, replace(case.options, is_upgrade=False), variant)
 
 

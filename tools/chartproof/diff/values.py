@@ -35,7 +35,7 @@ _COMMON_KEYS = {
 
 
 def value_changes(old: Chart, new: Chart, upgrades: Sequence[Upgrade]) -> Iterator[Change]:
-    """Compare the defaults of two charts and subcharts, testing removed values in `upgrades`."""
+    """Compare two charts' defaults, with subcharts. Try each removed value in the `upgrades`."""
     differences = list(changes(_defaults(old), _defaults(new), maps))
     added = tuple(change for change in differences if change.old is MISSING)
     candidates = [item for change in added for item in _with_descendants(change.path, change.new)]

@@ -69,7 +69,7 @@ class Verdict:
 
     `unreached` are the changed template lines that no case reaches. `without_effect` are the
     changed lines that a case does reach, and is filled only if no case shows any difference. Both
-    are empty unless all cases were selected.
+    are empty if the user chose cases or gave values.
     """
 
     old: Chart
@@ -82,7 +82,7 @@ class Verdict:
 
     @property
     def level(self) -> Level:
-        """The highest level of any change. Any changed file is at least a patch."""
+        """The highest level of any change, and at least a patch if any file differs."""
         level = max((change.level for change in self.changes), default=Level.NONE)
         has_changed_files = self.old.files != self.new.files
         return max(level, Level.PATCH) if has_changed_files else level
@@ -192,8 +192,8 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
 def _worth_showing(changes: list[Change], extra: ExtraCase, known: list[Change]) -> list[Change]:
     """Return the changes of an extra case that are worth reporting.
 
-    Drop those that repeat a `known` change on an object with a made-up name. Return [] if all the
-    others are known too.
+    Drop those that repeat a `known` change on an object with a made-up name. Return [] if the
+    remaining changes are all `known` too.
     """
     known_keys = set(map(_nameless_key, known))
 

@@ -38,7 +38,7 @@ def _format_abridged(items: Sequence[object]) -> str:
 
 
 def conclusion(verdict: Verdict) -> Iterator[str]:
-    """Yield the level, any failing cases, and whether the version bump is large enough."""
+    """Yield a report's last lines: the level, failing cases, and whether the bump is enough."""
     counts = Counter(change.level for change in entries(verdict))
     levels = (Level.MAJOR, Level.MINOR, Level.PATCH)
     summary = ", ".join(f"{counts[level]} {level}" for level in levels if counts[level])

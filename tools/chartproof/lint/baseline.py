@@ -38,8 +38,8 @@ class Entry(NamedTuple):
     scope: str
     """Which cases have the finding.
 
-    This is `defaults` if the default values have it. If only a generated case has it, this is
-    `generated`, or that case's options for invalid YAML. Otherwise it is empty.
+    `defaults` if the default values have it, and empty if only other written cases do. For a
+    generated case it is `generated`, or the case's `--set` options if the YAML is invalid.
     """
 
 
@@ -112,8 +112,8 @@ def _scope(finding: Finding) -> str:
     if not any(map(is_generated, finding.cases)):
         return ""
 
-    # Findings about invalid YAML in one file have much the same message, so only the case's options
-    # tell them apart.
+    # Findings about invalid YAML in one file have much the same message, so only the case's name,
+    # which lists its `--set` options, tells them apart.
     return finding.cases[0] if finding.kind is ProblemKind.INVALID_YAML else _GENERATED
 
 

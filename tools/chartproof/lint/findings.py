@@ -17,7 +17,7 @@ from chartproof.paths import FieldPath, dig
 
 
 class Severity(StrEnum):
-    """How much a finding matters; only errors make lint fail."""
+    """How much a finding matters. Errors fail lint, and with `--strict` so do warnings."""
 
     ERROR = "error"
     WARNING = "warning"

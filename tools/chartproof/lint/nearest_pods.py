@@ -24,8 +24,8 @@ class Miss:
 def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) -> Miss:
     """Explain why the closest pod in `namespace` doesn't match a selector.
 
-    This is an error, unless the release or an operator may create the pods at runtime and no label
-    looks misspelled. Then it is a note.
+    The miss is an error, unless the release or an operator may create the pods at runtime and no
+    label looks misspelled. Then it is a note.
     """
     labels = fields(selector, "matchLabels")
     severity = Severity.NOTE if may_create_pods(release) else Severity.ERROR
@@ -51,8 +51,8 @@ def nearest_miss(release: Release, namespace: str, selector: Mapping[str, Any]) 
 
     reason = f"it requires {label}={labels[label]}, but the pods of {workload} have {actual}"
     miss = Miss(reason, Severity.ERROR if similar and len(missing) == 1 else severity)
-    # A value that resembles a pod's label is a typo, even if it starts with the name of a custom
-    # resource.
+    # A selector's value that resembles a pod's is a typo. Don't attribute it to an operator, even
+    # if it starts with the name of a custom resource.
     if similar and label in closest.labels:
         return miss
     return _operator_miss(release, labels, missing) or miss

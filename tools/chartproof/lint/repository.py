@@ -34,7 +34,7 @@ class Repository:
         check_rules(self._waivers, EXPLAINED, self._file)
         self.baseline = Baseline(root)
         self.fixed = 0
-        """How many baseline entries of the filtered charts matched no finding."""
+        """How many baseline entries matched no finding, in the charts given to `filter`."""
         self._used: set[Waiver] = set()
         self._findings: dict[Path, Sequence[Finding]] = {}
 
@@ -54,7 +54,7 @@ class Repository:
         return report._replace(kept=new, waived=[*report.waived, *waived])
 
     def unused_waivers(self) -> Iterator[Finding]:
-        """Report the shared waivers that matched nothing, if every chart has been filtered."""
+        """Report the shared waivers that matched nothing, but only if every chart was linted."""
         unused = [waiver for waiver in self._waivers if waiver not in self._used]
         if not unused:
             return

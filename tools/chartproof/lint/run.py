@@ -35,7 +35,7 @@ from chartproof.threads import parallel_map
 from chartproof.workspace import SETTINGS_FILE
 
 _DEPRECATED = " is deprecated in v"
-"""Marks `helm lint`'s warnings about deprecated APIs, which are dropped.
+"""The text that identifies `helm lint`'s warnings about deprecated APIs. We drop those warnings.
 
 The rule api-is-served reports those APIs instead, and accounts for `.Capabilities` checks.
 """

@@ -9,7 +9,7 @@ from chartproof.lint.explanations import CHART_LOADS
 from chartproof.lint.findings import Finding, Severity
 
 _LARGE_BYTES = 256 * 1024
-"""Git-ignored files above this total size get a warning instead of a note.
+"""If the git-ignored files total more than this, they get a warning instead of a note.
 
 They could overflow the release's Secret, which holds 1 MiB after two rounds of base64.
 """
@@ -62,7 +62,7 @@ def unchecked_environments(chart: Chart) -> Iterator[Finding]:
         yield Finding(message, Severity.NOTE, CHART_LOADS.id, template=str(file))
 
     for node in environments.unmatched():
-        # A shared pattern also applies to the charts that have no environments.
+        # A repository-wide pattern gets only a note: some charts may have no environments.
         is_own = node.file.parent.resolve() == chart.path.resolve()
         yield Finding(
             f"{node.string()} matches no file; expected a path from {chart.path} to environments",

@@ -20,7 +20,7 @@ _FIELDS = ("rule", *_PATTERNS, "reason")
 
 @dataclass(frozen=True)
 class Waiver:
-    """A pattern for one rule's findings, defined at `line` of chartproof.yaml.
+    """Accepts the findings of one rule that match its patterns. `line` is in chartproof.yaml.
 
     `object` (`Kind/name`), `field` and `case` support the wildcards `*` and `?`.
     """
@@ -68,7 +68,7 @@ class Triage(NamedTuple):
 
 
 def waivers_of(folder: Path) -> tuple[Waiver, ...]:
-    """Read the waivers of the chart in `folder`. Raises InputError with file, line and keys."""
+    """Read the waivers of the chart in `folder`. An InputError names file, line and YAML path."""
     section = sections(folder).get("waivers")
     return tuple(map(_read_waiver, section.items())) if section else ()
 
@@ -124,8 +124,8 @@ def report_unused(
 ) -> Iterator[Finding]:
     """Report unused waivers, with suggestions.
 
-    A rule says that it skipped some checks with a finding that has no file. That rule's waivers may
-    be for the skipped checks, so they aren't reported.
+    A finding without a file can mean that its rule skipped some checks. That rule's waivers may be
+    for the skipped checks, so they aren't reported.
     """
     for waiver in unused:
         rule_findings = [finding for finding in findings if finding.rule == waiver.rule]

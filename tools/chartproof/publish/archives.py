@@ -73,7 +73,7 @@ class Archive:
         )
 
     def check_signature(self, where: Path | str, published: bytes | None) -> None:
-        """Raise ChartproofError if this archive is signed, but the published one not by its key.
+        """Raise ChartproofError if this archive is signed and the published one lacks that signer.
 
         A published version never changes, so the new signature would be lost. Signing again gives
         different bytes, so any signature by the same key is accepted.
@@ -126,7 +126,7 @@ def read_archives(paths: Iterable[Path]) -> Sequence[Archive]:
     """
     archives: dict[str, Archive] = {}
     for path in paths:
-        # `dist/*` also names the provenance files.
+        # A glob such as `dist/*` also matches .prov files. Read their archives instead.
         archive = _read(path.with_suffix("") if path.suffix == ".prov" else path)
         other = archives.setdefault(archive.file, archive)
         if other.digest != archive.digest:

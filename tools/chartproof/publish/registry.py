@@ -1,4 +1,4 @@
-"""Publishes to an OCI registry, checking first because Helm's push would overwrite a version."""
+"""Publishes to an OCI registry. Looks each version up first, as Helm's push would overwrite it."""
 
 import re
 from collections.abc import Sequence
@@ -66,7 +66,8 @@ class _Registry:
     def push(self, archive: Archive) -> Outcome:
         """Push an archive, and read it back to verify it.
 
-        Another publisher may overwrite the tag meanwhile, and the caller must not sign that digest.
+        If another publisher has overwritten the tag, this raises ChartproofError. Otherwise the
+        user might sign the digest of that publisher's chart.
         """
         helm_sdk.push(archive.path, self.address, registry_config(), plain_http=self.plain_http)
 

@@ -22,7 +22,7 @@ from chartproof.lint.findings import Finding, Severity
 
 SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
-# When each group's beta APIs were removed, for versions older than our oldest schemas. Source:
+# The version that removed each group's beta APIs. Our schemas don't go back that far. Source:
 # kubernetes.io/docs/reference/using-api/deprecation-guide
 _BETA_REMOVED_IN = {
     "apps": (1, 16),

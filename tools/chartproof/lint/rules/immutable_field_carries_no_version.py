@@ -51,7 +51,7 @@ def check(release: Release) -> Iterator[Finding]:
         upgrade = upgrade.sharing({document: document for document in release.documents})
         if _fingerprints(upgrade) != fields and any(_changes(release, upgrade)):
             # `release` may have real keys and certificates, while `upgrade` has fake ones. Render
-            # it again with fake ones, so that they don't count as a change.
+            # `release` again with fake ones, so that they don't count as a change.
             yield from _explain_changes(render(chart, release.values, release.options), upgrade)
         else:
             stable.update(text for text in fields if not _has_version(text, release.chart))
@@ -75,14 +75,15 @@ def _stable_fingerprints(_chart: Chart, _options: RenderOptions) -> set[str]:
 def _has_version(text: str, chart: Chart) -> bool:
     """Return whether a fingerprint contains the chart's version or appVersion.
 
-    Such a fingerprint isn't cached: one case may pin that version while another follows the chart.
+    Such a fingerprint isn't cached: the same text may be a fixed value in one case, and come from
+    Chart.yaml in another.
     """
     versions = (chart.version, chart.metadata.get("appVersion"))
     return any(version in text for version in versions if version)
 
 
 def _explain_changes(release: Release, upgrade: Release) -> Iterator[Finding]:
-    """Find each change's cause, by varying one thing at a time with the same random values."""
+    """Find each change's cause: pin the random values, then vary only the version or revision."""
     installed = render_pinned(release.chart, release.values, release.options, FIXED)
     same_version = render_pinned(release.chart, release.values, upgrade.options, FIXED)
     next_version = render_pinned(upgrade.chart, release.values, upgrade.options, FIXED)

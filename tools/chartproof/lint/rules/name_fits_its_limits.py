@@ -37,7 +37,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def check_chart(context: LintContext) -> Iterator[Finding]:
-    """Note what a long release name breaks."""
+    """Yield one note if a long release name makes names invalid or equal."""
     largest = sorted(context.cases, key=lambda case: -context.sizes.get(case.name, 0))[:1]
     for case in {case.name: case for case in (*largest, *context.cases[:1])}.values():
         if findings := _with_long_name(context, case):

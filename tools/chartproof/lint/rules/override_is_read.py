@@ -68,7 +68,7 @@ def _sources(chart: Chart, case: Case) -> Iterator[_Source]:
 
 
 def _belongs_to(chart: Chart, file: Path) -> bool:
-    """Return whether a file is in the chart's folder, or named after it."""
+    """Return whether the chart folder's name is a folder in the file's path, or in its name."""
     name, real = chart.path.resolve().name, file.resolve()
     return name in real.parts or name in real.stem
 

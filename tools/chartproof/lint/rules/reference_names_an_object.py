@@ -104,7 +104,7 @@ def _severity(release: Release, reference: Reference, known: list[str]) -> Sever
 
 
 def _has_fixed_names(release: Release) -> bool:
-    """Return whether most objects' names lack the release name, and enough to be a convention."""
+    """Return whether most objects, and at least `_MIN_FIXED_NAMES`, lack the release name."""
     fixed = [
         manifest for manifest in release.manifests if release.options.release not in manifest.name
     ]

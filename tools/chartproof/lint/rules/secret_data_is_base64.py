@@ -54,7 +54,7 @@ def _is_still_encoded(key: object, value: object) -> bool:
 
 
 def _decode(value: object) -> str | None:
-    """Decode base64 like Kubernetes, into Latin-1. Return None if it is invalid."""
+    """Decode base64 as Kubernetes does, or return None. Each byte becomes one character."""
     if not isinstance(value, str):
         return None
     try:

@@ -67,7 +67,7 @@ def check(release: Release) -> Iterator[Finding]:
 
 
 def _belongs_to_release(release: Release, name: str) -> bool:
-    """Return whether there is evidence that this release should render the Service."""
+    """Return whether a name has the release's prefix, or resembles a rendered Service's name."""
     services = release.of_kind("Service")
     names = [service.name for service in services]
     unprefixed = [other.removeprefix(f"{release.options.release}-") for other in names]

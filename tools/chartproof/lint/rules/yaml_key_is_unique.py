@@ -35,7 +35,7 @@ def check(release: Release) -> Iterator[Finding]:
 def check_chart(context: LintContext) -> Iterator[Finding]:
     """Find duplicate keys in Chart.yaml and values files."""
     chart = context.chart
-    # Helm rewrites Chart.yaml in the archive, dropping duplicates.
+    # Read the source files: in the archive, Helm has rewritten Chart.yaml without duplicates.
     unmodified = chart.source.files if chart.source else {}
     texts = {
         chart.path / name: decode(content, chart.path / name)

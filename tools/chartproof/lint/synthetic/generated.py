@@ -48,7 +48,7 @@ _SKIPPED_RULES = (
     "spread-counts-its-own-pods",
     "stateful-set-service-is-headless",
 )
-"""These rules would warn about the made-up values themselves, or about examples in values.yaml."""
+"""Rules that skip generated cases, where they would only blame made-up or example values."""
 _REFERENCE_RULES = MISSING_OBJECT_RULES | {
     "backend-port-is-a-service-port",
     "probe-port-is-a-container-port",
@@ -75,7 +75,7 @@ def check_generated(
     """Return the problems that only generated cases show, and the template coverage of all cases.
 
     `outcomes` are the written cases, and `known` their findings. Each new problem is reported once.
-    Its case is named by the fewest `--set` options that reproduce it.
+    The name of its case lists the fewest `--set` options that reproduce it.
     """
     reach = Reach(chart, branches_of(chart))
     templates: set[str] = set()
@@ -187,7 +187,7 @@ def _findings(rule: Rule, release: Release) -> Iterator[Finding]:
 
 
 def _needs_companion_value(finding: Finding, changes: Changes) -> bool:
-    """Return whether a finding only means that a sample lacks a value that users set with it."""
+    """Return whether a finding only means that a generated value needs a second one set too."""
     if finding.rule in ("mount-names-a-volume", "path-names-a-mounted-file"):
         # Users who add a mount also add its volume.
         return any(map(MARKER.search, finding.names))
@@ -244,9 +244,8 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
 def _is_chart_at_fault(finding: Finding, change: Change) -> bool:
     """Return whether a finding is the chart's mistake although `change` is needed to cause it.
 
-    After renaming a name or a port, that is only so if a reference still has the old one. If the
-    reference has the new one, the value only sets the reference, and the user must supply the
-    target.
+    If `change` sets another name or port, the chart is at fault only if a reference keeps the old
+    one. A reference that follows the change points to a target that the user must supply.
     """
     if change.kind is not Kind.RENAME:
         return True
@@ -268,8 +267,8 @@ def _is_in_subchart(chart: Chart, places: Sequence[Place]) -> bool:
 def _keys(finding: Finding) -> set[_Key]:
     """Return the keys of a finding. Two findings that share a key are the same problem.
 
-    One key has the template's line, and one has the exact field, because different values can
-    change either.
+    One key has the template's line, and one has the exact field. Under other values, the same
+    problem may move to another line or to another list item.
     """
     is_duplicate = finding.rule == "yaml-key-is-unique" and finding.path
     if is_duplicate and (sample := MARKER.search(str(finding.path[-1]))):

@@ -1,7 +1,7 @@
 """Findings under made-up values: those of generated cases and of helm-unittest's tests.
 
-Nobody may ever install these values. So only a crash or an unknown field is an error, and the rest
-are warnings. A problem that only means that the values are incomplete isn't reported.
+Perhaps nobody installs with these values. So only a crash or an unknown field is an error, and the
+rest are warnings. A problem that only means that the values are incomplete isn't reported.
 """
 
 import re

@@ -35,10 +35,10 @@ _SKIPPED_RULES = frozenset(
 )
 """The rules that don't check the cases of suites.
 
-Tests set old Kubernetes versions and insecure pods on purpose, and hardly change a release's size.
+Tests set old Kubernetes versions and insecure pods on purpose, and barely affect release size.
 """
 _SHORTEST_PLACEHOLDER = 3
-"""A test's string needs this many characters to count as part of a field, rather than chance."""
+"""A shorter string from a test's values could appear inside a field's text by chance."""
 
 Documents = MutableMapping[Manifest, Manifest]
 
@@ -123,7 +123,7 @@ def _is_worth_reporting(finding: Finding) -> bool:
 def _render_case(chart: Chart, case: Case) -> tuple[Release, ChartproofError | None]:
     """Render the whole chart or, if that fails, only the templates that the suite selects.
 
-    Also return the error of the whole chart, or None.
+    Return the release, and the error from rendering the whole chart, if there was one.
     """
     try:
         return render_pinned(chart, case.values, case.options, FIXED), None

@@ -26,7 +26,7 @@ def find_partly_honored(search: Search) -> Iterator[Finding]:
 
 
 def _only_tested(search: Search) -> Iterator[Finding]:
-    """Find settings that a template tests but never renders, as after copying another's block."""
+    """Find settings that templates use in a condition but never render: often a paste error."""
     usage = search.choices.usage
     for keys, default in paths(search.chart.own_values):
         path = tuple(map(str, keys))
@@ -47,7 +47,7 @@ def _may_be_rendered(usage: Usage, path: Path) -> bool:
 
 
 def _never_reached_output(search: Search, sample: Change) -> bool:
-    """Return whether generated cases set a sample, but none of them rendered its marker."""
+    """Return whether generated cases set this made-up value, but none has it in its output."""
     releases = [release for changes, release in search.accepted.items() if sample in changes]
     marker = marker_of(sample.path)
     return bool(releases) and not any(marker in str(release).lower() for release in releases)
@@ -129,7 +129,7 @@ def _fields(search: Search, changes: Changes, key: str) -> list[tuple[_Field, st
 
 
 def _warning(search: Search, changes: Changes, found: _Field, message: str) -> Finding:
-    """Create a warning for a field. Its case has the fewest switches that render the field."""
+    """Create a warning for a field. Its case turns on only the features that render it."""
     manifest, path = found
 
     def same_object(switches: Changes) -> Manifest | None:

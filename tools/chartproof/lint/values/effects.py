@@ -57,8 +57,8 @@ class Trial:
         """Return the groups of changes that have no effect on the output.
 
         A group has an effect if it breaks the render or alters a line that isn't random. All groups
-        are applied at once, and then bisected if the output changes but shows none of their
-        markers.
+        are applied at once, and those whose marker appears in the output are ruled out. If the
+        output changes without showing a marker, the groups are bisected.
         """
         if not groups or self.lines is None:
             return list(groups)
@@ -92,7 +92,7 @@ class Trial:
             return [] if value else ["changed"]
         if isinstance(value, Mapping):
             # A template may read only certain keys of the map, as in `dig "options" "timeout"`. So
-            # set every possible key from the templates that mention the map.
+            # set every word that could be a key in the templates that mention the map.
             sources = (text for text in self.chart.templates.values() if str(path[-1]) in text)
             return dict.fromkeys(_KEY.findall("\n".join(sources)), "changed")
         return "" if value else "changed"

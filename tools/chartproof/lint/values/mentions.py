@@ -81,7 +81,7 @@ class Mentions:
         return False
 
     def has_parent(self, path: FieldPath) -> bool:
-        """Return whether a template takes a whole map that contains a value."""
+        """Return whether a template names a map around `path`, as `.Values.a` is around `a.b`."""
         return any(_named_depths(local, mentioned) for local, mentioned in self._scopes(path))
 
     def paths(self) -> Iterator[FieldPath]:
@@ -143,7 +143,7 @@ def _sources(chart: Chart, folder: str) -> Iterator[str]:
             yield text
         elif ".Values" in text and not name.endswith((".md", ".gotmpl", ".json")):
             text = _COMMENT_LINE.sub("", text)
-            # A template in a subchart's block of values runs in that subchart.
+            # Drop each subchart's block of values: `.Values` in there means the subchart's values.
             for key, _ in _dependencies(chart, folder):
                 text = re.sub(rf"^{re.escape(key)}:.*(?:\n+ .*)*", "", text, flags=re.MULTILINE)
             yield text

@@ -18,14 +18,14 @@ _ANCHOR = re.compile(r"[^#]*:\s+&([\w.-]+)")
 class StrayKey(NamedTuple):
     """A value or a whole map that no template reads.
 
-    `parent` is the part of `path` that is correct. The key after it is the wrong one.
+    `parent` is the start of `path` that the chart knows. The next key in `path` is the wrong one.
     """
 
     path: FieldPath
     parent: FieldPath
 
     def in_subcharts(self, context: LintContext, known: Collection[FieldPath]) -> list[FieldPath]:
-        """Return the paths that this key would have in the subcharts that know it.
+        """Return the paths to move this key to, one for each subchart that knows the key.
 
         If a subchart knows the key, its own subcharts aren't searched.
         """

@@ -55,10 +55,10 @@ def find_unread(
 
 
 def _switched_off(trial: Trial, suspects: list[FieldPath], mentions: Mentions) -> set[FieldPath]:
-    """Return the suspects that this case can't judge, because it doesn't use their map at all.
+    """Return the seemingly unread values that this case can't judge, as it ignores their map.
 
-    A template takes the whole map, but no value in it has an effect. Another case may turn on the
-    feature that uses the map.
+    A template names the map, but none of its values has an effect in this case. Another case may
+    turn on the feature that uses the map.
     """
     maps = {path[:-1] for path in suspects if mentions.has_parent(path)}
     siblings = [path for path in leaf_paths(trial.all_values) if path[:-1] in maps]
@@ -68,7 +68,7 @@ def _switched_off(trial: Trial, suspects: list[FieldPath], mentions: Mentions) -
 def _without_effect(trial: Trial, changes: Changes, mentions: Mentions) -> list[FieldPath]:
     """Return the paths whose change has no effect.
 
-    A template that takes a whole map may read any key without naming it. So the keys of such a map
+    A template that names a map may read its keys without naming them. So the keys of such a map
     are changed as one group: if one has an effect, all count as read.
     """
     groups: dict[FieldPath, dict[FieldPath, Any]] = {}
@@ -85,12 +85,12 @@ def _present_in(trial: Trial, suspects: Sequence[FieldPath]) -> list[FieldPath]:
 def _read_behind_flags(
     trial: Trial, suspects: Sequence[FieldPath], mentions: Mentions
 ) -> set[FieldPath]:
-    """Return the values that may have an effect once the flags around them are on."""
+    """Return the values that may have an effect once nearby `false` values are set to true."""
     by_flags: dict[tuple[FieldPath, ...], list[FieldPath]] = {}
     for path in suspects:
         nearby = tuple(_flags_off(trial.all_values, path))
-        # Also try the feature switches without the other flags, because an unrelated flag may make
-        # the chart refuse the values.
+        # Also try with only flags such as `enabled` and `create` on, because an unrelated flag may
+        # make the chart refuse the values.
         switches = tuple(flag for flag in nearby if flag[-1] in FEATURE_SWITCHES)
         for flags in filter(None, dict.fromkeys([switches, nearby])):
             by_flags.setdefault(flags, []).append(path)

@@ -32,7 +32,7 @@ def origins_of(release: Release, *mentions: Mention) -> dict[Mention, str]:
 
 
 def _trace(release: Release, mentions: list[Mention]) -> dict[Mention, FieldPath | None]:
-    """Mark the values that may supply each name, render, and return the one that reaches it."""
+    """Add a marker to each value that may supply a name, and see which shows in the field."""
     marked: dict[FieldPath, str] = {}
     for _, _, name in mentions:
         for path, text in _strings(_possible_sources(release, name)):

@@ -56,7 +56,7 @@ def _is_skipped(chart: Chart, case: Case, cases: Sequence[Case]) -> bool:
         render_files(chart.without_schema, case.values, case.options)
     except ValuesError:
         return True
-    # If the error isn't due to missing values, a case with values reports it too.
+    # Skipping hides no real template bug: a case with values would fail on it too.
     except TemplateError:
         return not case.home and any(other.values and not other.is_partial for other in cases)
     return False

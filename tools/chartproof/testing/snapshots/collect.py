@@ -36,7 +36,7 @@ class CaseFile(pytest.File):
         self.folder = folder
 
     def collect(self) -> Iterable[pytest.Item]:
-        """Collect a test per case. Under Chart.yaml, add one per deleted case with snapshots."""
+        """Collect a test per case. Chart.yaml also gets the deleted cases that left snapshots."""
         suite = _load_suite(self, self.folder)
         for case in suite.cases.values():
             if _file_of(case, suite) == self.path:

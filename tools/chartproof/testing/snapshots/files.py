@@ -12,7 +12,7 @@ NOTES = "notes.txt"
 CRDS = "crds.txt"
 """The file that lists the objects in crds/ folders, with a name and a digest on each line."""
 SHARED = "same-as-default.txt"
-"""The file that lists the snapshots that a case shares with the default case, one per line."""
+"""The file that names a case's snapshots that equal the default case's, so aren't stored again."""
 
 
 @dataclass(frozen=True)

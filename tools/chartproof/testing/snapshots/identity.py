@@ -26,7 +26,7 @@ class Identity(NamedTuple):
 
     @classmethod
     def from_manifest(cls, manifest: Manifest, masks: Sequence[Mask] = ()) -> Identity:
-        """Identify a manifest. If its name is masked, use the mask's pattern instead."""
+        """Identify a manifest. If its name is masked, use the fixed part of the mask's pattern."""
         short_name, name = manifest.short_name, manifest.name
         for mask in masks:
             if NAME in mask.paths and covers(mask, manifest):

@@ -56,7 +56,7 @@ class SnapshotTest(pytest.Item):
         return self.path, None, self._selector(self.config.rootpath)
 
     def _selector(self, start: Path) -> str:
-        """Return the pytest argument that selects this test from a folder."""
+        """Return the pytest argument that selects this test when pytest runs in `start`."""
         file = os.path.relpath(self.path, start)
         return file if self.name == TEST else f"{file}::{self.name}"
 

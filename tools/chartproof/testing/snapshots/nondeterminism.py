@@ -20,8 +20,8 @@ def random_fields(chart: Chart, case: Case, draw: Draw | None = None) -> list[Ma
     """Return masks for the random fields of a case that its own masks don't cover.
 
     This renders twice, forcing different results from every random function, the clock and the
-    order of maps, so the answer doesn't depend on luck. With a `draw`, both renders use its fixed
-    results, so only randomness that it can't pin is found.
+    order of maps, so the answer doesn't depend on luck. A `draw` gives both renders the same
+    results instead, so only the randomness that a draw can't pin is found.
 
     An object with a random name can be masked only by a stable prefix that ends in a dash. If it
     has none, its mask has no paths. Raises the same errors as `render`.

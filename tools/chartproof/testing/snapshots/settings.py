@@ -9,7 +9,7 @@ from chartproof.workspace import SETTINGS_FILE, is_chart
 CHARTS = "chartproof_charts"
 CASES = "ci"
 CASE_FILES = (SETTINGS_FILE, "Chart.yaml")
-"""The files outside ci/ that define cases. Chart.yaml represents defaults and environments."""
+"""The files outside ci/ that define cases. Defaults and environments go under Chart.yaml."""
 
 
 def add_options(parser: pytest.Parser) -> None:

@@ -112,14 +112,14 @@ class Suite:
         return replace(result, failure=failure, changes=changes)
 
     def _needs_values(self, name: str) -> bool:
-        """Return whether a case is the chart's bare defaults, and fails while another renders."""
+        """Return whether this is the implicit defaults case, and fails while another renders."""
         is_implicit = name in self.cases and not self.cases[name].home
         return is_implicit and not self._try_render(name) and any(map(self._try_render, self.cases))
 
     def _fixed_draw(self, name: str) -> Draw | None:
         """Return fixed results for a case's random functions, or None to leave them random.
 
-        The bare defaults always get fixed results: no file defines that case, so it has no place
+        The implicit defaults case always gets fixed results: no file defines it, so it has no place
         for fixed values or masks.
         """
         return FIXED if self._pins.random or not self.cases[name].home else None

@@ -50,9 +50,9 @@ def render_snapshots(
 ) -> Texts:
     """Render a chart and return its snapshots by file name.
 
-    Objects with the same file name become documents in that file. Labels that repeat
-    `app_version` are hidden, and a `draw` fixes the random functions. Raises the same errors as
-    `render`, or ManifestError.
+    Objects with the same file name become documents in that file. A version label that equals
+    `app_version` becomes a placeholder, and a `draw` gives random functions fixed results. Raises
+    the same errors as `render`, or ManifestError.
     """
     values, options = values or {}, options or RenderOptions()
     if draw:
@@ -88,7 +88,7 @@ class _Serialized(NamedTuple):
 
 
 def _digests(crds: Sequence[_Serialized]) -> Text:
-    """List the CRDs in crds/ by digest. They aren't templates, so their text would be a copy."""
+    """List the CRDs in crds/ by digest. A full snapshot would only copy these static files."""
     lines = {f"{crd.identity.name} {sha256(crd.text.encode()).hexdigest()}\n" for crd in crds}
     return Text("".join(sorted(lines)), [crd.template for crd in crds])
 

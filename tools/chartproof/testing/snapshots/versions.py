@@ -1,4 +1,4 @@
-"""Keeping version numbers out of snapshots, so that a release changes none of them."""
+"""Keeping version numbers out of snapshots, so that a version bump changes no snapshot."""
 
 from collections.abc import Mapping
 from dataclasses import replace

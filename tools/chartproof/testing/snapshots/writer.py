@@ -1,8 +1,8 @@
 """A YAML serializer that produces stable output and small diffs.
 
-Identifying keys come first and the rest are sorted, so reordering a template changes nothing.
+Identifying keys come first and the rest are sorted, so a template's key order has no effect.
 Multiline strings use block style, whereas PyYAML quotes a whole config file on one line if it
-contains a tab or a trailing space. There is no folding, and there are no aliases.
+contains a tab or a trailing space. Long lines are never wrapped, and YAML aliases are never used.
 """
 
 import re
@@ -14,7 +14,7 @@ _KEY_ORDER = {key: rank for rank, key in enumerate(("apiVersion", "kind", "metad
 _INDENT = "  "
 _PLAIN = re.compile(r"(?:--?[a-z]|[\w./])[\w./@+=~%$,()-]*(?:(?: +|:+)[\w./@+=~%$,()-]+)*")
 _RESERVED_WORDS = frozenset({"null", "true", "false", "yes", "no", "on", "off", "y", "n"})
-# Whatever any version of YAML reads as a number, a date or a time, and version numbers too.
+# Strings to quote: version numbers, and what any YAML version reads as a number, date or time.
 _NUMERIC = re.compile(
     r"[-+]?\.?[0-9][0-9_.]*(?:e[-+]?[0-9]+)?"
     r"|[-+]?0[xob][0-9a-f_]+"
