@@ -20,7 +20,7 @@ COMMAND = re.compile(r"^\s*::stop-commands|##(vso)?\[", re.MULTILINE)
 
 @pytest.fixture
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Run `chartproof` in a clone whose chart `c` has changed since main."""
+    """Provide a function that runs `chartproof` in a clone whose chart `c` differs from main."""
     monkeypatch.chdir(tmp_path)
     write_chart(Path("c"), {"templates/a.yaml": OLD})
     commit(Path())

@@ -12,7 +12,7 @@ def main() -> None:
     """Run the command line.
 
     Some commands re-execute the process to tune Go's garbage collector. Do that before the slow
-    imports, so that they happen only once.
+    imports, so that only the new process pays for them.
     """
     if sys.platform == "win32":
         sys.exit(f"this is Windows: {SUPPORTED_SYSTEMS}; use WSL")

@@ -42,8 +42,8 @@ def _decrypted_by_git(files: Sequence[Path]) -> set[Path]:
 
     found: set[Path] = set()
     for clone, names in by_clone.items():
-        with suppress(ChartproofError):  # without git, nothing was decrypted
-            # With GIT_DIR, git also answers in a clone that another user owns.
+        with suppress(ChartproofError):  # If git is missing, no filter has decrypted a file.
+            # Set GIT_DIR, or git would refuse to work in a clone that another user owns.
             env = {"GIT_DIR": str(clone / ".git")}
             output = Git(clone).read("check-attr", "-z", "filter", "--", *names, env=env)
             listed = output.split(b"\0")

@@ -12,6 +12,6 @@ def write(file: Path, content: bytes) -> None:
     with part.open("xb") as opened:
         opened.write(content)
         opened.flush()
-        os.fsync(opened.fileno())  # or a power failure could leave an empty file
+        os.fsync(opened.fileno())  # Otherwise a power failure could leave an empty file.
 
     part.replace(file)

@@ -46,7 +46,7 @@ def find_superproject(folder: Path) -> Path | None:
 
 
 def path_in(clone: Path, path: Path) -> str:
-    """Return a path relative to its clone's real root.
+    """Return `path` relative to `clone`, which must be a resolved path.
 
     Links in the clone stay unresolved, because another revision may have something else there.
     """
@@ -62,8 +62,8 @@ def path_in(clone: Path, path: Path) -> str:
 class Git:
     """Runs git in a folder. Paths are relative to it.
 
-    The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. A partial
-    clone fetches nothing on demand, because its settings can name any program for that.
+    The repository may be untrusted, so its filters, fsmonitor and hooks are disabled. So is a
+    partial clone's fetching of missing objects, because its settings can make that run any program.
     """
 
     folder: Path
@@ -139,7 +139,7 @@ class Git:
         return self.read(*args, env=env).decode("utf-8", "replace")
 
     def try_output(self, *args: str) -> str | None:
-        """Run git and return its stripped output, or None if it finds nothing: exit code 1.
+        """Run git and return its stripped output, or None for exit code 1 (nothing found).
 
         Raises InputError with git's message if git fails, as in a clone that another user owns.
         """

@@ -19,7 +19,7 @@ from chartproof.errors import ChartproofError, user_errors
 Result = TypeVar("Result")
 
 MAX_DEFAULT_JOBS = 3
-"""Each job takes up to 300 MB."""
+"""The default is low because each child process takes up to 300 MB of memory."""
 
 
 class Child:
@@ -47,7 +47,6 @@ class Child:
         return result
 
     def close(self) -> None:
-        """End the process."""
         self._process.kill()
         self._process.wait()
         self._connection.close()

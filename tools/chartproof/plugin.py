@@ -69,9 +69,9 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile |
     return CaseFile.from_parent(parent, path=file_path, folder=chart)
 
 
-@pytest.hookimpl(trylast=True)  # below syrupy's own summary
+@pytest.hookimpl(trylast=True)  # Print below the summary of syrupy, the snapshot plugin.
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Report matching and unused snapshots, which syrupy doesn't see."""
+    """Report the charts' matching and unused snapshots, which syrupy's summary doesn't count."""
     if not settings.charts(terminalreporter.config):
         return
     from chartproof.testing.snapshots.items import recorded_results

@@ -1,6 +1,6 @@
-"""Locates the credentials that `helm registry login` stores.
+"""Locates the file in which `helm registry login` stores credentials.
 
-If they have no entry for a registry, Helm itself falls back on Docker's credentials.
+If that file has no entry for a registry, Helm itself falls back on Docker's credentials.
 """
 
 import os

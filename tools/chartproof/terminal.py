@@ -3,11 +3,14 @@
 import re
 import sys
 
-# Control characters other than tab and newline, and bidirectional overrides.
+# Bidirectional overrides, and all control characters except tab and newline.
 _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _COMMAND_START = re.compile(r"^[^\S\n]*::(?=[a-z])|##(?:vso)?\[", re.I | re.M)
-"""GitHub Actions obeys `::name` after any indentation, and `##[` anywhere (ActionCommand.cs in
-its runner). Azure Pipelines obeys `##vso[`."""
+"""Matches the start of a workflow command: text in a job's log that the CI runner obeys.
+
+GitHub Actions obeys `::name` after any indentation, and `##[` anywhere (ActionCommand.cs in its
+runner). Azure Pipelines obeys `##vso[`.
+"""
 
 
 def sanitize(text: str) -> str:
@@ -17,12 +20,16 @@ def sanitize(text: str) -> str:
 
 
 def _escape_last_character(match: re.Match[str]) -> str:
-    # JSON reads this escape as the same text.
+    # Use JSON's escape syntax, so that JSON output still parses to the original text.
     return f"{match[0][:-1]}\\u{ord(match[0][-1]):04x}"
 
 
 def find_workflow_command(text: str) -> str | None:
-    """Return the start of the first workflow command in whole lines of text, or None."""
+    """Find the first command in `text` that a CI runner would obey, such as `::error::`.
+
+    Return its first word, shortened for an error message, or None. `text` must consist of whole
+    lines, because a `::` command counts only at the start of a line.
+    """
     for line in re.split("[\r\n]", text):
         for match in _COMMAND_START.finditer(line):
             if match[0].endswith("[") or "::" in line[match.end() :]:

@@ -61,7 +61,7 @@ def common_path(paths: Sequence[FieldPath]) -> FieldPath:
 
 
 def paths_of_lines(text: str) -> list[FieldPath]:
-    """Return the field path of each line. Paths are empty for release notes.
+    """Return the field path of each line, or empty paths for plain text such as NOTES.txt.
 
     List items are identified by `name`, or else by index.
     """

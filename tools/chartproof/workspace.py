@@ -57,8 +57,8 @@ class Workspace:
             return None
 
         real = self._real_path(file)
-        # A regular file with such a name in the chart's folder is safe to read even if git ignores
-        # it, so skip `resolve`, which runs git.
+        # chartproof chose the name, so a regular file in the chart's folder is safe to read even
+        # if git ignores it. Skip `resolve`, which runs git.
         is_plain = real.name == file.name and not file.is_symlink()
         if not (is_plain and real.is_relative_to(self.folder)):
             self.resolve(file)
@@ -122,7 +122,7 @@ class Workspace:
         folder = clone
         for name in real.relative_to(clone).parts:
             if folder not in self._ignored:
-                is_clone = os.path.lexists(folder / ".git")  # or a submodule
+                is_clone = os.path.lexists(folder / ".git")  # A submodule counts too.
                 inherited = self._ignored.get(folder.parent, set())
                 self._ignored[folder] = _list_ignored(folder) if is_clone else inherited
 

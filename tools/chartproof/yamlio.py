@@ -29,7 +29,7 @@ _UNLIMITED = -1
 _SECRET_VALUE = re.compile(rf"""((?:{SECRET_NAME}|pass)["']?:) .+""", re.IGNORECASE)
 """Matches a password, to hide it when an error quotes its line.
 
-Such errors are common, because an unquoted password may start with `*` or `@`.
+Syntax errors on such lines are common, because an unquoted password may start with `*` or `@`.
 """
 TOO_DEEP = "is nested too deeply"
 _REPLACED = {*_PLAIN, "tag:yaml.org,2002:timestamp", "tag:yaml.org,2002:value"}
@@ -104,7 +104,7 @@ def _with_loader(read: Callable[[Any], _Result]) -> _Result:
 
 def load(text: str) -> Any:
     """Parse one document. Raises yaml.YAMLError."""
-    return _with_loader(lambda loader: yaml.load(text, Loader=loader))  # noqa: S506 - ours are safe
+    return _with_loader(lambda loader: yaml.load(text, Loader=loader))  # noqa: S506 - safe loaders
 
 
 def load_all(text: str) -> list[Any]:
@@ -115,8 +115,8 @@ def load_all(text: str) -> list[Any]:
 def has_excessive_aliasing(body: Any) -> bool:
     """Check for excessive aliasing (a YAML bomb), using the limits of Helm's parser.
 
-    Aliases may produce 99% of up to 400,000 nodes, falling to 10% of 4 million. See decode.go in
-    gopkg.in/yaml.v3. Cycles always exceed the limit.
+    In a document of up to 400,000 nodes, 99% may come from aliases. That share falls to 10% at
+    4 million nodes. See decode.go in gopkg.in/yaml.v3. Cycles always exceed the limit.
     """
     sizes: dict[int, int] = {}
     written_nodes = 0

@@ -1,4 +1,4 @@
-"""Loading a chart, and reporting unreadable files by line."""
+"""Loading a chart, and the errors for invalid files, which name the line."""
 
 import shutil
 import sys
@@ -117,7 +117,7 @@ def test_load_error_names_the_unreadable_file(
 @pytest.mark.parametrize(
     ("file", "depth"),
     [
-        # Helm reads 10,000 levels. Python 3.11 gives up earlier, but newer versions need not.
+        # Python 3.11 fails at 5,000 levels. Newer versions may not, so exceed Helm's 10,000.
         ("values.yaml", 5000 if sys.version_info < (3, 12) else 20_000),
         ("values.schema.json", 5000),
     ],

@@ -1,4 +1,4 @@
-"""A values file per environment is a case, without being declared."""
+"""Each environment's values file, such as values-prod.yaml, is a case without being declared."""
 
 from pathlib import Path
 
@@ -16,7 +16,7 @@ CHART = Path("charts/shop")
 
 @pytest.fixture(autouse=True)
 def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Run `chartproof` in a clone whose chart has the environment `prod`."""
+    """Provide a function that runs `chartproof` in a clone whose chart has values-prod.yaml."""
     monkeypatch.chdir(tmp_path)
     files = {"templates/a.yaml": TEMPLATE, "values.yaml": "size: 1", "values-prod.yaml": "size: 3"}
     write_chart(CHART, files)

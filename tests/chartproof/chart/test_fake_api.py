@@ -13,7 +13,6 @@ from tests.support.inline import write_chart
 
 
 def secret(name: str, namespace: str | None = None, **data: str) -> dict[str, Any]:
-    """Return the manifest of a Secret."""
     metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
     return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data}
 

@@ -1,4 +1,4 @@
-"""Only commands that render a lot restart with Go's settings."""
+"""Only commands that render a lot restart with tuned settings for Go's garbage collector."""
 
 import os
 import sys

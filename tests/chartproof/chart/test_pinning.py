@@ -1,4 +1,4 @@
-"""A pinned render is repeatable, and otherwise behaves like the original chart."""
+"""`render_pinned` makes random functions repeatable, and otherwise behaves like `render`."""
 
 import re
 from pathlib import Path

@@ -70,7 +70,7 @@ def cases_in(folder: Path, files: dict[str, str]) -> list[Case]:
 
 
 def pod_suite(*sets: dict[str, Any], **suite: Any) -> str:
-    """Return a suite of pod.yaml with a test for each `set` block."""
+    """Return a helm-unittest suite for the template pod.yaml, with a test for each `set` block."""
     tests = "".join(f"  - it: test\n    set: {json.dumps(block)}\n" for block in sets)
     head = "".join(f"{key}: {json.dumps(value)}\n" for key, value in suite.items())
     return f"templates: [pod.yaml]\n{head}tests:\n{tests}"

@@ -92,7 +92,7 @@ class CiRunner:
             "PATH": f"{programs}{os.pathsep}{os.environ['PATH']}",
             "PYTHONPATH": os.pathsep.join(dict.fromkeys(packages)),
             "PIP_NO_INDEX": "1",
-            "PIP_NO_BUILD_ISOLATION": "0",  # For pip, 0 turns isolation off.
+            "PIP_NO_BUILD_ISOLATION": "0",  # Despite the name, 0 turns isolation off.
             "PIP_DISABLE_PIP_VERSION_CHECK": "1",
             "NO_COLOR": "1",
             "GITHUB_ACTION_PATH": str(self.clone / "tools/ci/github"),

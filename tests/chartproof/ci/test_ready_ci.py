@@ -94,7 +94,7 @@ def test_ci_templates_pass_a_new_chart_and_fail_a_broken_one(runner: CiRunner, s
 def test_comment_is_posted_once_and_then_updated(
     tmp_path: Path, earlier: str, request_: str
 ) -> None:
-    # GitHub can't be reached from a test, so this checks the requests only.
+    # A test can't reach GitHub, so a fake `gh` prints the requests instead.
     gh = tmp_path / "gh"
     gh.write_text(f'#!/bin/sh\nif [ "$2" = --paginate ]; then echo {earlier}; else echo "$@"; fi\n')
     gh.chmod(0o755)

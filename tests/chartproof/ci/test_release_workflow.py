@@ -39,7 +39,7 @@ def published(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def worker_images(chart: Path, image: dict[str, str]) -> set[str]:
-    """Render with `workerDefaults.image`, and return the images that aren't official ones."""
+    """Render with `workerDefaults.image`, and return the images outside docker.io/library."""
     manifests = str(render(Chart.load(chart), {"workerDefaults": {"image": image}}))
     images = re.findall(r' image: "(.*)"', manifests)
     return {image for image in images if not image.startswith("docker.io/library/")}

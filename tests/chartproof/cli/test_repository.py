@@ -1,4 +1,4 @@
-"""Commands work on a whole repository: here, two charts that share a library and a third chart."""
+"""Commands work on a whole repository: here, three charts, two of which share a library."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""`diff` names what a CRD stops accepting, and is brief about the rest."""
+"""`diff` names what a CRD stops accepting, and reports a harmless change in one line."""
 
 import json
 from pathlib import Path

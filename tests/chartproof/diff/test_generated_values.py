@@ -1,4 +1,4 @@
-"""An upgrade's effect on generated values: replaced, kept, or replaced by every upgrade."""
+"""`diff` tells whether a generated value is kept, replaced once, or replaced by every upgrade."""
 
 from pathlib import Path
 
@@ -29,7 +29,7 @@ def secret(value: str, annotation: str = "", key: str = "cookie", name: str = "l
 
 
 def url(password: str, host: str) -> str:
-    """Return a Secret with a password, and one with a URL that contains it."""
+    """Return a template of two Secrets: one holds a password, the other a URL with it."""
     address = f'printf "db://me:%s@{host}" (b64dec $password) | b64enc'
     derived = secret(address, key="url", name="address")
     return f"{{{{ $password := {password} }}}}\n{secret('$password')}{derived}"

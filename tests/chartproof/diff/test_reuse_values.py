@@ -12,7 +12,7 @@ WITH_ALIAS = CHART_YAML + "dependencies: [{name: db, version: 1.0.0, alias: stor
 
 
 def failures(folder: Path, old: Mapping[str, str], new: Mapping[str, str]) -> list[tuple[str, ...]]:
-    """Return the cases of each failure. The new chart inherits the old one's files."""
+    """Return the case names of each `--reuse-values` failure. `new` overrides files of `old`."""
     before, after = write_chart(folder / "old", old), write_chart(folder / "new", {**old, **new})
     verdict = compare_charts(before, after)
     assert not verdict.is_refused

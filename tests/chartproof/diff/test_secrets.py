@@ -1,4 +1,4 @@
-"""No report prints a secret, whichever way it gets there."""
+"""No report prints a secret, wherever in the chart the secret appears."""
 
 import json
 from pathlib import Path

@@ -14,7 +14,7 @@ Schema = dict[str, Any]
 
 
 def describe(wide: Schema, narrow: Schema, old: Any = None, new: Any = None) -> list[str]:
-    """Format each narrowing as its path, its keyword, and a rejected example or both values."""
+    """Format each narrowing as its path, its keyword, and a rejected value or `old -> new`."""
     return [
         f"{'.'.join(map(str, it.path))} {it.keyword} {it.witness or f'{it.wide} -> {it.narrow}'}"
         + ("" if it.is_certain else "?")
@@ -129,8 +129,8 @@ def test_every_newly_refused_value_has_a_narrowing(
 ) -> None:
     before, after = Draft202012Validator(wide), Draft202012Validator(narrow)
     for value in values:
-        # Pass the value as the old defaults. Otherwise a key that only `narrow` describes counts as
-        # new, and so as set by nobody.
+        # Pass the value as the old defaults. Otherwise `narrowings` skips a key that only `narrow`
+        # describes, on the assumption that no user has set it yet.
         if before.is_valid(value) and not after.is_valid(value):
             old = value if isinstance(value, dict) else None
             assert [*narrowings(wide, narrow, (old, None))], json.dumps([wide, narrow, value])

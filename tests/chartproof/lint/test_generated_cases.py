@@ -428,7 +428,7 @@ def test_misplaced_key_in_two_branches_is_an_error_without_a_line(tmp_path: Path
 
 
 def chart_that_refuses(count: int) -> dict[str, str]:
-    """Return the files of a chart that refuses `count` switches, without saying which."""
+    """Return the files of a chart that refuses each of `count` switches without naming it."""
     switches = ", ".join(f"s{number}: false" for number in range(count))
     check = '{{ if contains "true" (toJson (index . "Values" "old")) }}{{ fail "no" }}{{ end }}'
     return {"values.yaml": f"old: {{{switches}}}\n", "templates/a.yaml": check}

@@ -12,7 +12,7 @@ from tests.support.keys import Key, new_key
 
 @pytest.fixture(scope="session")
 def key() -> Iterator[Key]:
-    """Provide a key without a passphrase."""
+    """Provide a GPG signing key without a passphrase."""
     with new_key() as key:
         yield key
 
@@ -25,12 +25,12 @@ def helm(request: pytest.FixtureRequest, tmp_path: Path) -> Helm:
 
 @pytest.fixture
 def chartproof(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Run `chartproof` in this process."""
+    """Provide a function that runs `chartproof` in this process."""
     return runner(monkeypatch, capsys)
 
 
 @pytest.fixture(scope="session")
 def other_key() -> Iterator[Key]:
-    """Provide a second key of the same owner."""
+    """Provide a second GPG signing key, with the same user ID as every test key."""
     with new_key() as key:
         yield key

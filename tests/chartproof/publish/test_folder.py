@@ -196,7 +196,7 @@ def test_killed_publisher_leaves_the_folder_valid_and_a_rerun_completes(
         assert versions(copy) == ["1.1.0", "1.0.0"]
         assert set(content(copy)) == {*content(site), new.name, f"{new.name}.prov"}
 
-    # The folder is made, then each of three files is opened and renamed.
+    # The publisher was killed at each step: making the folder, and opening and renaming 3 files.
     assert step == 1 + 2 * 3
 
 

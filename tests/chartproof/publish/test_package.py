@@ -1,4 +1,4 @@
-"""`chartproof package` makes the same archive from a commit, wherever and whenever it runs."""
+"""`chartproof package` makes identical archives from one commit, wherever and whenever it runs."""
 
 import hashlib
 import os

@@ -45,7 +45,7 @@ def host(storage: Path) -> Iterator[str]:
 
 
 def publish(host: str, *words: str | Path) -> subprocess.CompletedProcess[str]:
-    """Publish in a new process, because Helm sees only the environment that it started with."""
+    """Publish in a new process, because the Helm SDK doesn't see changes to os.environ."""
     target = ["--to", f"oci://{host}/charts", "--plain-http"]
     return run([CHARTPROOF, "publish", *target, *words], check=False, timeout=60)
 

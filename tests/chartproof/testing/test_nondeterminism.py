@@ -1,4 +1,4 @@
-"""Random output is found by two renders, with the mask that hides it."""
+"""Comparing renders finds random output, and chartproof proposes a mask to hide it."""
 
 from pathlib import Path
 

@@ -13,7 +13,6 @@ pytestmark = pytest.mark.usefixtures("project")
 
 @pytest.fixture
 def project(pytester: pytest.Pytester) -> Path:
-    """Make the project that the tests work on."""
     return make_project(pytester)
 
 

@@ -1,4 +1,4 @@
-"""Snapshots survive releases, are stored once, and never pass for output that nobody approved."""
+"""Snapshots survive version bumps, are shared between cases, and fail for unapproved output."""
 
 import shutil
 from collections.abc import Callable
@@ -290,7 +290,7 @@ def test_any_sequence_of_edits_and_updates_fails_exactly_while_output_is_unappro
             elif action == "update one" and case in cases:
                 snapshots.run(chart, [case], update=True)
                 assert not snapshots.run(chart, [case])[0].failure
-                # Unknown: the update may have changed snapshots that other cases share.
+                # What is approved is now unknown: other cases may share the updated snapshots.
                 approved = None
             elif action == "update":
                 snapshots.run(chart, update=True)

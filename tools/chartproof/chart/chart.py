@@ -262,7 +262,7 @@ def _remove_external_refs(chart: Chart) -> Chart:
         try:
             schema = json.loads(files[name].decode("utf-8-sig", "surrogateescape"))
             local_schema = strip_external_refs(schema, removed)
-        # Refuse the chart: Helm might parse this schema, and then fetch its references.
+        # Refuse a schema that Python can't read: Helm might read it, and fetch its references.
         except ValueError as error:
             problem = str(error).partition(";")[0]  # drop Python's advice for programmers
             raise InputError(f"{chart.locate(name)}: {problem}; correct the schema") from error

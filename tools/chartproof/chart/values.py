@@ -124,7 +124,7 @@ def read(file: Path) -> dict[str, Any]:
     try:
         return parse(text)
     except helm_sdk.ValuesRefusedError as error:
-        yamlio.validate(text, file)  # Prefer our own YAML error, which has the line number.
+        yamlio.validate(text, file)  # Prefer PyYAML's error to Helm's: it has the line number.
         raise InputError(f"{file}: {error}") from error
 
 

@@ -67,7 +67,7 @@ def strip_external_refs(
         elif key != "$schema":
             address, fragment = urldefrag(urljoin(base, item))
             if address == base:
-                kept[key] = f"#{fragment}"  # stays local even if Helm reads `$id` differently
+                kept[key] = f"#{fragment}"  # A bare fragment is local, however Helm resolves `$id`.
             else:
                 removed.append(ExternalRef(item, address, (*path, key)))
     return kept

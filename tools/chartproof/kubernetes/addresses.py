@@ -91,7 +91,7 @@ _SCHEMES = {
     "valkey",
     "zookeeper",
 }
-"""Schemes that are followed by a host. `oci://`, `s3://` or `kubernetes://` may not be."""
+"""Schemes whose URLs always name a host, unlike `oci://`, `s3://` or `kubernetes://`."""
 _MIN_PORT = 80
 """A smaller number after a colon is usually a version or a time."""
 
@@ -132,8 +132,8 @@ def _urls(manifest: Manifest, path: FieldPath, text: str) -> Iterator[Address]:
         elif text.startswith(";", url.end()):
             port = None  # nginx may append the port elsewhere
         elif _has_separate_port(manifest, path, text, url):
-            # The program probably adds that port to the URL. But the setting could also be the port
-            # that it listens on, so treat the port as unknown.
+            # The program probably adds the separate port to the URL. But that could also be the
+            # port that the program itself listens on, so treat the URL's port as unknown.
             port = None
         else:
             port = _DEFAULT_PORTS.get(url["scheme"])
@@ -221,7 +221,7 @@ def service_of(release: Release, address: Address) -> tuple[str, str] | None:
 
 
 def _adjacent_port(text: str, setting: re.Match[str]) -> int | None:
-    """Return the matching port setting on the line before or after a host setting."""
+    """Return the port from the line before or after a host setting: `db_port` for `db_host`."""
     # Both lines must be indented equally. A YAML list's dash counts as indentation.
     width = len(setting["indent"])
     line = re.compile(

@@ -67,7 +67,7 @@ def _definitions(document: Manifest) -> list[Definition]:
     try:
         bodies = [manifest.body for manifest in parsed_objects(document) if manifest.kind == CRD]
     except ManifestError:
-        return []  # `unchecked_kinds` then reports the kinds that it defines
+        return []  # Skip an invalid CRD. `unchecked_kinds` then reports its kinds.
     current = (body for body in bodies if body.get("apiVersion") == "apiextensions.k8s.io/v1")
     return [fields(body, "spec") for body in current]
 

@@ -64,8 +64,8 @@ def find_secrets(
 
     A secret is a literal value whose name ends in password, secret, token or similar. The name is
     either `key` or a setting in the text. References (`$VAR`, `os.environ[...]`, paths) and
-    booleans are ignored, unless `is_secret` decides otherwise. In code, so are unquoted words: they
-    are variables or types.
+    booleans are ignored, unless `is_secret` decides otherwise. With `is_code`, unquoted values are
+    ignored too, because they are variables or types.
     """
     if "\n" not in text.strip() and is_secret(key, text.strip()):
         yield 0, key

@@ -25,9 +25,9 @@ _CERT_MANAGER_ANNOTATIONS = (
 def generated_objects(release: Release) -> Iterator[Target]:
     """Yield the objects that may exist at runtime without being rendered.
 
-    They come from cert-manager, external-secrets, sealed-secrets and StatefulSets. Secrets and
-    ConfigMaps also count if a Job's arguments name them, or if a role can create them and the role
-    or the release's configuration names them.
+    They come from cert-manager, external-secrets, sealed-secrets and StatefulSets. A Secret or
+    ConfigMap also counts if a Job's arguments name it. So does one that a role may create, if that
+    role or the release's configuration names it.
     """
     yield from _named_in_roles(release)
     for resource, kind in _RESOURCES:

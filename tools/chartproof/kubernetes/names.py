@@ -21,8 +21,6 @@ _WORD = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
 
 @dataclass(frozen=True)
 class _NameFormat:
-    """A name format and its description."""
-
     pattern: re.Pattern[str]
     max_length: int
     description: str
@@ -65,7 +63,8 @@ _DATA_KEY = _NameFormat(
 )
 _PORT_NAME = _dns_label(15)
 
-# StatefulSets append a hash to their name for a label, and CronJobs append a timestamp.
+# A limit of 52 leaves room for the suffix that a controller adds to the name: a hash in a label of
+# a StatefulSet's pods, or a timestamp in the name of a CronJob's Jobs.
 _FORMAT_BY_KIND = {
     "Service": _SERVICE,
     "Namespace": _dns_label(),

@@ -21,7 +21,7 @@ _PASSIVE_GROUPS = (
     "kyverno.io",
     "snapshot.storage.k8s.io",
 )
-"""API groups whose operators create nothing, or only objects that generated.py knows.
+"""API groups whose operators create nothing, or only what `generated_objects` yields.
 
 The kinds in `_ACTIVE_KINDS` are exceptions.
 """

@@ -16,8 +16,8 @@ def format_port(port: dict[str, Any]) -> str:
 def is_configured(release: Release, port: int, under: str) -> bool:
     """Return whether the configuration suggests that a program listens on `port`.
 
-    The number must appear in a variable, argument or config file, or in a value whose path contains
-    `under`, such as `livenessProbe.httpGet.port`.
+    The number must appear in a variable, argument or config file, or in a chart value whose path
+    contains the lowercase word `under`: "probe" matches `livenessProbe.httpGet.port`.
     """
     number = re.compile(rf"(?<![\d.]){port}(?![\d.])")
     if any(number.search(text_at(*place)) for place in texts(release)):

@@ -30,7 +30,7 @@ def quantity(text: Any) -> Decimal | None:
 
 
 def is_quantity(text: str) -> bool:
-    """Return whether the API server parses a text. It reads a unit alone, such as `Mi`, as zero."""
+    """Return whether the API server accepts a quantity. A bare unit such as `Mi` counts as zero."""
     stripped = text.strip()
     return quantity(stripped) is not None or (bool(stripped) and stripped in _SUFFIXES)
 

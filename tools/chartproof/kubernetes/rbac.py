@@ -57,9 +57,9 @@ def _string_set(listed: object) -> set[str]:
 
 
 def kinds_of(rule: Mapping[str, Any]) -> dict[str, str]:
-    """Map kinds to resource names for a Role's rule.
+    """Return the kinds that a Role's rule covers, with their resources: {"Secret": "secrets"}.
 
-    Return {} if it also covers an unknown resource, which its `resourceNames` may refer to.
+    Return {} if the rule also covers an unknown resource: its `resourceNames` may mean that one.
     """
     groups = _string_set(rule.get("apiGroups"))
     resources = {resource.partition("/")[0] for resource in _string_set(rule.get("resources"))}

@@ -25,7 +25,7 @@ _CLUSTER_COMPONENTS = {
     "k8s-app": ("kube-dns", "kube-proxy"),
 }
 
-# Kubernetes moved these out of `extensions`, and serves one object in both groups
+# Kubernetes moved these kinds out of `extensions`. An object is the same one in either group
 # (kubernetes.io/docs/reference/using-api/deprecation-guide).
 _MOVED = {
     **dict.fromkeys(("DaemonSet", "Deployment", "ReplicaSet"), "apps"),

@@ -30,7 +30,7 @@ def is_alias(service: Manifest) -> bool:
 
 
 def needs_pod_dns(release: Release, stateful_set: Manifest) -> bool:
-    """Return whether a StatefulSet has several pods, or the release uses the DNS name of one."""
+    """Return whether a StatefulSet has several pods, or the release uses its pod's DNS name."""
     if dig(stateful_set.body, "spec", "replicas") not in (None, 0, 1):
         return True
 

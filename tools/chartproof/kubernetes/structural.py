@@ -165,7 +165,7 @@ def _size_problems(schema: Schema, value: Any) -> Iterator[str]:
 
 
 def _matches(pattern: str, text: str) -> bool:
-    """Search in linear time, like Go. A pattern that we can't compile matches everything."""
+    """Search in linear time, like Go. A pattern that doesn't compile here always matches."""
     try:
         return _pattern_validator(pattern).is_valid(text)
     except ValueError:

@@ -181,7 +181,7 @@ def test_container_port_is_unreachable_through_cluster_ip() -> None:
 
 @pytest.mark.parametrize("rule", ["url-names-a-service", "config-map-holds-no-secret"])
 def test_long_blob_is_not_searched(rule: str) -> None:
-    # A pattern that scans to the end from each of these 200,000 characters takes quadratic time.
+    # This would hang if a regex scanned to the end from each of these 200,000 characters.
     data = "{{ repeat 50000 `a1f0` }}"
     config_map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: %s}}"
     assert found_in(rule, config_map % data) == []

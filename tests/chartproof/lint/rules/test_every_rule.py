@@ -86,7 +86,7 @@ def paths(body: object, above: FieldPath = ()) -> Iterator[FieldPath]:
 
 
 def nodes() -> st.SearchStrategy[tuple[Release, int, FieldPath]]:
-    """Choose any field of any object in the bad charts."""
+    """Choose any field of any object in the charts under rules/*/bad."""
     releases = [render(Chart.load(folder)) for folder in sorted(CHARTS.glob("rules/*/bad"))]
     places = [
         (release, position, path)

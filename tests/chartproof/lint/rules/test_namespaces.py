@@ -1,4 +1,4 @@
-"""Objects that lack the namespace of the others."""
+"""Objects that lack the namespace that the rest of their chart sets."""
 
 from pathlib import Path
 

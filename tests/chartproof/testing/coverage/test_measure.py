@@ -177,7 +177,7 @@ TREES = st.recursive(
 
 
 def as_template(tree: Any) -> str:
-    """Turn a tree of conditions into a template. A node is (value number, body, else or None)."""
+    """Turn a tree of conditions into a template. A node is (N, body, else), and tests `vN`."""
     if not tree:
         return " x "
     number, body, otherwise = tree

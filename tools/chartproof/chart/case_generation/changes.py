@@ -1,4 +1,4 @@
-"""Changes to a chart's values: applying them, printing them, and finding those that matter."""
+"""Changes to a chart's values: applying them, printing them, and finding which cause a failure."""
 
 import json
 import re
@@ -43,7 +43,6 @@ class Change:
 
     @classmethod
     def to(cls, path: tuple[str, ...], value: Any, kind: Kind) -> "Change":
-        """Create a change from a value."""
         return cls(path, json.dumps(value, separators=(",", ":")), kind)
 
     @property
@@ -75,7 +74,8 @@ def format_options(changes: Iterable[Change]) -> str:
         value = change.value
         if isinstance(value, bool | None):
             options["--set"].append(f"{key}={change.text}")
-        elif not isinstance(value, str) or "\n" in value:  # JSON makes numbers floats, like a file
+        elif not isinstance(value, str) or "\n" in value:
+            # `--set-json` turns numbers into floats, as a values file does.
             options["--set-json"].append(f"{key}={change.text}")
         elif _TYPED_BY_HELM.fullmatch(value):
             options["--set-string"].append(f"{key}={value}")
@@ -102,8 +102,8 @@ def fewest(
 ) -> Changes:
     """Return a minimal subset of `changes` for which `fails` is still true.
 
-    Try the `suspects` first, with the switches of their features, and prefer subsets without
-    guesses.
+    Try the `suspects` first, together with the switches above them, such as `ingress.enabled` for
+    `ingress.host`. Prefer subsets without guesses.
     """
     if fails(()):
         return ()

@@ -31,7 +31,7 @@ class Choices:
     def __init__(self, chart: Chart, values: Mapping[str, Any]) -> None:
         self._chart = chart
         self.usage = Usage.of(chart)
-        plain_values = json.loads(json.dumps(values))  # The validator refuses subclasses of int.
+        plain_values = json.loads(json.dumps(values))  # The schema validator refuses `Int64`.
         self.values = merge(merge(chart.values, chart.own_values), plain_values)
         """The defaults, merged with the case's values."""
 
@@ -101,7 +101,7 @@ class Choices:
         return dig(self.values, *path)
 
     def schema_errors(self, changes: Changes) -> list[str]:
-        """Return the errors that the changes add under the chart's own schema.
+        """Return the violations of the chart's own schema that the changes introduce.
 
         Validating here is far faster than a render by Helm.
         """
@@ -109,7 +109,7 @@ class Choices:
 
     @cached_property
     def paths(self) -> list[Path]:
-        """The values that templates read or may read, and those that turn subcharts on."""
+        """The paths of the values that templates may read, or that turn subcharts on."""
         used = [path[: path.index(ITEM)] if ITEM in path else path for path in self.usage.uses]
         declared = [
             tuple(map(str, path))
@@ -139,8 +139,8 @@ class Choices:
             yield from (choice for choice in enum if choice and isinstance(choice, str | int))
             return
 
-        # Use the strings that templates compare the value with only if the values declare its key.
-        # Templates also compare obsolete keys, in order to refuse them.
+        # Offer the strings that templates compare this value with, but only if its key is in the
+        # values. A missing key may be an obsolete one, which templates test only to refuse it.
         is_declared = path[-1] in (self.current(path[:-1]) or {})
         if is_declared and isinstance(current, str | None):
             yield from self.usage.literals.get(path, ())

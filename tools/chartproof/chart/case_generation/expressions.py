@@ -18,7 +18,7 @@ _BUILT_IN = ("Release", "Chart", "Capabilities", "Files", "Template")
 _CONVERSIONS = frozenset(
     {"default", "required", "int", "int64", "float64", "toString", "lower", "upper", "trim"}
 )
-"""Functions whose result is treated as their last argument, because they change it little."""
+"""Functions that barely change their last argument, so a call stands for that argument."""
 
 
 class Value(NamedTuple):

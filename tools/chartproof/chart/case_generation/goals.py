@@ -52,7 +52,10 @@ def _all_of(goals: Iterable[Goal | None]) -> Goal | None:
 
 
 def _solve(expression: Expression, is_true: bool, choices: Choices) -> Goal | None:
-    """Return a goal that makes an expression `is_true`: {} if unknown, or None if impossible."""
+    """Return a goal that makes an expression true or false, as `is_true` says.
+
+    Return {} if the expression isn't understood, and None if no change can do it.
+    """
     if value := value_of(expression):
         return _solve_truth(value.path, is_true, choices)
     if not isinstance(expression, Call) or not expression.arguments:
@@ -69,8 +72,8 @@ def _solve(expression: Expression, is_true: bool, choices: Choices) -> Goal | No
     goals = [_solve(argument, is_true, choices) for argument in arguments]
     if (name == "and") == is_true:
         return _all_of(goals)
-    # One argument is enough. Prefer the last, because the earlier ones tend to repeat the enclosing
-    # conditions.
+    # One argument decides a true `or` or a false `and`. Prefer the last, because the earlier ones
+    # tend to repeat the enclosing conditions.
     return next(filter(None, reversed(goals)), {} if {} in goals else None)
 
 

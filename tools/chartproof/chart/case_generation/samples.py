@@ -27,7 +27,7 @@ def _number(marker: str, start: int, count: int) -> int:
 
 
 def _labels(marker: str) -> dict[str, str]:
-    return {f"{marker}-a": "one", f"{marker}-b": "two"}  # Two labels reveal a lost line break.
+    return {f"{marker}-a": "one", f"{marker}-b": "two"}  # With two, a missing line break shows.
 
 
 def _variables(marker: str) -> list[dict[str, str]]:
@@ -176,7 +176,7 @@ def _by_usage(path: Path, default: Any, usage: Usage, marker: str, depth: int = 
 
 
 def _items(path: Path, default: Any, usage: Usage, marker: str, depth: int) -> Any:
-    """Return a map or a list of two items, which reveal a missing separator."""
+    """Return a map or list with two items, so that a missing separator shows in the output."""
     markers = (f"{marker}-a", f"{marker}-b")
     items = [_by_usage((*path, ITEM), None, usage, each, depth + 1) or each for each in markers]
 

@@ -40,11 +40,11 @@ NAMESPACES = (("namespaceOverride",), ("global", "namespaceOverride"), ("global"
 _MAX_SUSPECTS = 2
 """How many suspected changes to leave out one at a time, before bisecting for the culprit."""
 _MAX_REFUSALS = 10
-"""After this many refusals in one case, `fit` also drops the changes that follow a culprit."""
+"""After this many refusals in one case, `fit` also drops changes that it hasn't tested yet."""
 _REPLACES_AN_OBJECT = re.compile(r"existing|^namespace|namespaceOverride$|versionOverride$", re.I)
 """Matches values such as `existingSecret`, which hide the chart's own objects.
 
-`_everything` leaves them out, so they are only set by cases that aim at them.
+`_everything` leaves these values out, so that its case renders those objects.
 """
 
 
@@ -82,7 +82,7 @@ class Search:
         """The switches that can all be turned on at once without the chart failing."""
 
     def case(self, changes: Changes) -> Case:
-        """Return the case for some changes. Its name is the options that reproduce it."""
+        """Return the case for some changes, named after the `--set` options that reproduce it."""
         changes = self._with_needed(changes)
         options = format_options(changes)
         name = f"{self.base.name} {options}".strip() if self.base.values else options
@@ -117,8 +117,8 @@ class Search:
     def fit(self, changes: Changes, *, adds_samples: bool = False) -> Changes:
         """Drop culprits from `changes` until the chart accepts the rest, and return the rest.
 
-        The chart must accept the base case. With `adds_samples`, a value that a refusal asks for
-        gets a sample.
+        The chart must accept the base case. With `adds_samples`, an empty value that the chart's
+        error message names gets a sample first.
         """
         tried = {*changes, *self._culprits}
         refusals = 0
@@ -135,7 +135,8 @@ class Search:
 
             if isinstance(failure, ValuesError) and not self._breaks_schema(failing):
                 refusals += 1
-            # After many refusals, expect more, and drop the changes that follow `failing` too.
+            # After many refusals, expect more. Keep only the rest of `failing`, which may be a
+            # short prefix of `changes`.
             changes = _without(failing if refusals > _MAX_REFUSALS else changes, culprit)
         return changes
 
@@ -204,7 +205,7 @@ class Search:
         return (*switches, *samples)
 
     def _variations(self, everything: Changes) -> Iterator[Changes]:
-        """Yield sets of changes that `everything` can't show, each with all features turned on."""
+        """Yield other combinations than `everything`. Each starts from its feature switches."""
         on = _switches(everything)
         samples = [change for change in everything if change not in on]
         features = tuple(switch for switch in on if switch.path[-1] in FEATURE_SWITCHES)
@@ -237,7 +238,7 @@ class Search:
         return not changes or self._breaks_schema(changes)
 
     def _add(self, changes: Changes, reach: Reach) -> Changes:
-        """Add a case with as many of the changes as the chart accepts, and return those."""
+        """Add a case with as many of the changes as the chart accepts, and return its changes."""
         changes = self.fit(changes, adds_samples=True)
         if changes and all(set(changes) != set(other) for other in self.accepted):
             self._accept(changes, reach)
@@ -250,7 +251,7 @@ class Search:
             reach.record_marks(self.case(changes), release.files)
 
     def _requested_sample(self, error: ChartproofError, tried: set[Change]) -> Change | None:
-        """Return a sample for an empty value that a refusal asks for."""
+        """Return an untried sample for a value that the chart's refusal names, or None."""
         if not isinstance(error, ValuesError):
             return None
         unused = (sample for sample in self.choices.samples.values() if sample not in tried)
@@ -310,7 +311,7 @@ def generate(chart: Chart, cases: Sequence[Case], reach: Reach) -> Search:
 def failure_key(result: Release | ChartproofError) -> str:
     """Return a key that identifies a failure, or "" for a successful render.
 
-    The key of a crash is its place, because its message changes with the other values.
+    A crash is identified by where it happens, because its message can vary with the values.
     """
     if isinstance(result, Release):
         return ""
@@ -347,7 +348,7 @@ def _mentions(text: str, change: Change) -> bool:
 
 
 def _overlap(path: tuple[str, ...], other: tuple[str, ...]) -> bool:
-    """Return whether one value contains the other."""
+    """Return whether one path is a prefix of the other."""
     return all(step == other_step for step, other_step in zip(path, other, strict=False))
 
 

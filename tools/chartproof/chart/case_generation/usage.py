@@ -81,7 +81,7 @@ class Usage:
         return usage
 
     def keys_of(self, path: Path) -> list[str]:
-        """Return the keys that templates read from a value. `ITEM` is one if they iterate."""
+        """Return the keys that templates read from a value. `ITEM` stands for a `range`'s items."""
         below = (other for other in self.uses if other[: len(path)] == path and other != path)
         return list(dict.fromkeys(other[len(path)] for other in below))
 

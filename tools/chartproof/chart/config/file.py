@@ -32,7 +32,7 @@ _CASE_NAME = re.compile(r"[^./\\\x00-\x1f\x7f][^/\\\x00-\x1f\x7f]*")
 def sections(folder: Path) -> Mapping[str, Node]:
     """Return the sections of a chart's chartproof.yaml, or {} if it doesn't exist.
 
-    Raises InputError with file, line and keys.
+    Raises InputError with the file, line and YAML path.
     """
     return _read_sections(folder, _SECTIONS)
 
@@ -40,7 +40,7 @@ def sections(folder: Path) -> Mapping[str, Node]:
 def shared_sections(folder: Path) -> Mapping[str, Node]:
     """Return the sections of the repository's shared chartproof.yaml, or {} if there is none.
 
-    The file is in `folder` or above it. Raises InputError with file, line and keys.
+    The file is in `folder` or above it. Raises InputError with the file, line and YAML path.
     """
     root = Workspace(folder).settings_folder
     if root is None:
@@ -59,7 +59,7 @@ def _read_sections(folder: Path, known: Collection[str]) -> Mapping[str, Node]:
 def base_case(folder: Path, name: str = DEFAULTS) -> Case:
     """Return a case with only the `defaults` and `masks` of the repository and the chart.
 
-    Raises InputError with file, line and keys.
+    Raises InputError with the file, line and YAML path.
     """
     case = Case(name)
     for fields in (shared_sections(folder), sections(folder)):
@@ -73,7 +73,7 @@ def base_case(folder: Path, name: str = DEFAULTS) -> Case:
 def environments_of(folder: Path) -> Environments:
     """Return a chart's environments. Its own settings replace the repository's, key by key.
 
-    Raises InputError with file, line and keys.
+    Raises InputError with the file, line and YAML path.
     """
     section: dict[str, Node] = {}
     for fields in (shared_sections(folder), sections(folder)):
@@ -85,7 +85,7 @@ def environments_of(folder: Path) -> Environments:
 def cases_by_name(folder: Path) -> dict[str, Case]:
     """Return the cases in a chart's ci/ and chartproof.yaml, and its environments.
 
-    Raises InputError with file, line and keys.
+    Raises InputError with the file, line and YAML path.
     """
     file, fields = folder / SETTINGS_FILE, sections(folder)
     base = base_case(folder)

@@ -1,4 +1,4 @@
-"""Typed access to a YAML file, with errors that give the file, line and keys."""
+"""Typed access to a YAML file, with errors that give the file, line and YAML path."""
 
 from __future__ import annotations
 

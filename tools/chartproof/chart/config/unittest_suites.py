@@ -107,7 +107,7 @@ def _suites(workspace: Workspace, file: Path) -> Iterator[Fields]:
     except InputError:
         if _SUFFIX.search(file.stem):
             raise
-        return  # an unreadable fixture is no reason to stop
+        return  # The file may be a test's data rather than a suite, so skip it.
     if not (_TESTS.search(text) and _SUITE_OR_TEST.search(text)):
         return
 
@@ -250,7 +250,7 @@ def _text(fields: Fields, key: str) -> str:
 
 
 def _number(node: Node) -> int:
-    """Read a whole number. Managed clusters report minor versions such as "30+"."""
+    """Read a whole number. Allow a `+`, as in the minor version "30+" of managed clusters."""
     match = re.fullmatch(r"v?(\d{1,9})\+?", str(node.value))
     if match is None:
         raise node.error(f"expected a whole number, found {node.value!r:.60}")
@@ -317,7 +317,7 @@ def _with_unique_names(cases: Iterable[Case]) -> Iterator[Case]:
 
 
 def _join(first: Case, second: Case) -> Case:
-    """Join equal cases into one that selects the templates of both."""
+    """Join two cases with equal values and options into one that selects the templates of both."""
     templates: tuple[str, ...] = ()
     if first.templates and second.templates:
         templates = tuple(dict.fromkeys(first.templates + second.templates))

@@ -12,7 +12,7 @@ from chartproof.isolation import Child
 
 ARCHIVE_MIB = 512
 INDEX_MIB = 2048
-"""The limit is higher because parsing index.yaml takes many times the file's size in memory."""
+"""Higher than for an archive: parsing index.yaml takes many times the file's size in memory."""
 
 _GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
 """Limit Go's threads and keep its garbage collector on: stacks and garbage count as memory too."""

@@ -48,7 +48,7 @@ class Kind(NamedTuple):
 
 
 def looked_up_kinds(templates: Iterable[str]) -> set[Kind]:
-    """Find the kinds that templates look up. They must be served even if there are no objects."""
+    """Find the kinds that templates look up. The server must list even those without objects."""
     return {
         Kind(match["api"], match["kind"]) for text in templates for match in _LOOKUP.finditer(text)
     }
@@ -75,8 +75,6 @@ def serving(objects: Sequence[Object], kinds: Iterable[Kind], namespace: str) ->
 
 
 class _Cluster(NamedTuple):
-    """The objects and kinds to serve."""
-
     objects: tuple[Object, ...]
     kinds: frozenset[Kind]
     namespace: str
@@ -101,7 +99,6 @@ class _Cluster(NamedTuple):
         return None
 
     def _resources(self, api: str, kinds: Sequence[Kind]) -> Mapping[str, Any] | None:
-        """List the kinds of an API."""
         resources = [
             {
                 "name": kind.plural,

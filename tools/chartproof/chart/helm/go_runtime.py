@@ -14,7 +14,7 @@ def restart(*commands: str) -> None:
     """Re-execute the process with `TUNING` if it is running one of `commands`.
 
     This costs 0.1 s, so use it only for commands that render a lot. It does nothing if chartproof
-    was called from another program, or if either variable is already set.
+    was called from another program, or if GOGC or GOMEMLIMIT is already set.
     """
     is_command = sys.orig_argv[1:] == sys.argv and len(sys.argv) > 1 and sys.argv[1] in commands
     is_tuned = any(name in os.environ for name in TUNING)

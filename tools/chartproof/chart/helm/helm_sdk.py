@@ -1,7 +1,7 @@
 """The only module that calls the Helm SDK, which is loaded on first use.
 
 It works around three quirks, each tested in tests/chartproof/chart/test_helm_sdk.py. A render
-permanently removes disabled subcharts from its chart handle, so such charts are reloaded each time.
+permanently removes disabled subcharts from its chart handle, so a chart with subcharts is reloaded.
 `Chart.render` doesn't accept a Kubernetes version, although the underlying C call does. And Helm
 logs to file descriptor 2 regardless of the SDK's logging settings.
 """
@@ -323,7 +323,7 @@ def _sdk() -> Iterator[ModuleType]:
 
 @cache
 def _load_sdk() -> ModuleType:
-    """Load the SDK: it takes a tenth of a second and 60 MB."""
+    """Import the SDK on first use, because that takes 0.1 s and 60 MB."""
     try:
         import helm_python
     except Exception as error:
@@ -342,7 +342,7 @@ def _load_sdk() -> ModuleType:
 class _QuietStderr:
     """Redirects file descriptor 2, where Helm logs, to /dev/null.
 
-    The descriptor is shared by all threads, so the last one to exit restores it.
+    The descriptor is shared by all threads, so the last thread to leave the block restores it.
     """
 
     def __init__(self) -> None:

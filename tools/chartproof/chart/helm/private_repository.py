@@ -42,7 +42,7 @@ def pull(
 
 
 def _get(client: httpx.Client, url: httpx.URL, login: tuple[str, str] | None) -> bytes:
-    """Return a file. httpx drops the login when a redirect leaves its origin."""
+    """Download a file. httpx doesn't send the login along on a redirect to another origin."""
     response = client.get(url, auth=login)
     if not response.is_success:
         status = f"{response.status_code} {response.reason_phrase}"

@@ -120,7 +120,7 @@ def _read_all(source: Path) -> list[tuple[str, bytes]]:
 
 
 def _chart_files(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
-    """Yield whatever Helm may have read as a Chart.yaml, also in nested archives."""
+    """Yield the content of each file that may be a Chart.yaml, including in nested archives."""
     for name, content in files:
         if "Chart.yaml" in name:
             yield content

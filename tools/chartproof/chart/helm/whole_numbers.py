@@ -64,7 +64,7 @@ def _add_template(archive: bytes, script: str) -> bytes:
 
 
 def _set_actions(value: Any, parent: str) -> Iterator[str]:
-    """Yield an action that sets each integer, or the list that contains it."""
+    """Yield template actions that replace each Int64, or the whole list that contains it."""
     children = value.items() if isinstance(value, Mapping) else enumerate(value)
     for key, item in children:
         child = f"(index {parent} {json.dumps(key, ensure_ascii=False)})"

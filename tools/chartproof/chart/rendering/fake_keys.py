@@ -40,7 +40,7 @@ _ENDS_CALL = re.compile(rf"{STRING}|[()|]|-?\}}\}}")
 _SUBSTITUTES = {
     "certificate": (
         f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)} (toJson (list',
-        ")))",  # as JSON, because `<nil>` would look like a missing value
+        ")))",  # Use JSON: `print` writes `<nil>`, which looks like a missing value.
     ),
     "key": (f"print {json.dumps(_KEY)}", ""),
     "hash": ("sha256sum", ""),

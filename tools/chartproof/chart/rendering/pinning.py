@@ -62,7 +62,7 @@ _AFTER_CALL = {
     "keys": "include `chartproof.list` | fromJsonArray | toStrings",
     "values": "include `chartproof.list` | fromJsonArray",
 }
-"""These functions still run. Their result is piped into these commands, which replace it."""
+"""Functions that still run, each with the pipeline that makes its result repeatable."""
 _INSTEAD_OF_CALL = {
     **dict.fromkeys(
         _CERTIFICATES, "list {seed} `{name}` | include `chartproof.certificate` | fromJson"
@@ -75,7 +75,7 @@ _INSTEAD_OF_CALL = {
     "randInt": "include `chartproof.randInt` | atoi",
     "tpl": "include `chartproof.tpl`",
 }
-"""These functions are replaced. Their arguments are piped, as a list, into these commands."""
+"""Functions that don't run, each with the pipeline that gets its arguments as a list instead."""
 _WITHOUT_ARGUMENTS = {
     "now": "(include `chartproof.now` 0 | toDate `2006-01-02 15:04:05`)",
     "uuidv4": "(include `chartproof.uuidv4` {seed})",
@@ -139,8 +139,7 @@ def _pin(chart: Chart, draw: Draw, in_values: frozenset[str]) -> Chart:
 def _actions_for_tpl(chart: Chart) -> frozenset[str]:
     """Return the actions with random calls that `tpl` may evaluate.
 
-    They are in the chart's other files, in its default values, or in its templates' string
-    literals.
+    Search the files that aren't templates, the default values, and the templates' string literals.
     """
     if not any("tpl" in text for text in chart.templates.values()):
         return frozenset()
@@ -223,5 +222,5 @@ def _helpers(draw: Draw, replacements: Mapping[str, str]) -> bytes:
 
 @cache
 def _today() -> date:
-    """Return one date for the whole run, even if it passes midnight."""
+    """Return today's date. It is cached, so that it stays the same if the run passes midnight."""
     return datetime.now(UTC).date()

@@ -85,7 +85,7 @@ class Reach:
             self._record(numbers, case)
 
     def record_failures(self, case: Case) -> None:
-        """Record the remaining branches that a case takes."""
+        """Record the remaining branches that a case takes, by making each of them call `fail`."""
         while self._remaining():  # each failure reveals one branch
             number = self._next_branch(case)
             if number is None:
@@ -120,8 +120,8 @@ class Reach:
     def _next_branch(self, case: Case) -> int | None:
         """Return the number of the first remaining branch that a render reaches, or None.
 
-        Ignore failures that don't come from a probe. Either the case may fail, because it is
-        partial or expects to, or `record_marks` has already raised the error.
+        Ignore errors that don't come from a probe. A partial case, or one that expects a failure,
+        is allowed to fail. For any other case, `record_marks` has already raised the error.
         """
         remaining = self._remaining()
         probed = replace(self._chart, archive=probes.with_failures(self._chart.archive, remaining))

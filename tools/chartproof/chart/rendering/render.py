@@ -55,7 +55,7 @@ INSTALL_ORDER = (
     "MutatingWebhookConfiguration",
     "ValidatingWebhookConfiguration",
 )
-# From manifest_sorter.go in the same package. Helm skips hooks for other events.
+# From manifest_sorter.go in the same Go package. Helm skips hooks for other events.
 HOOK_EVENTS = frozenset(
     f"{when}-{what}"
     for when in ("pre", "post")

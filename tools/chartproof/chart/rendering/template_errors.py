@@ -85,7 +85,7 @@ def _hint_missing_value(report: str) -> str | None:
 
 
 def _hint_missing_function(report: str) -> str | None:
-    """For an unknown function, name the built-in Helm version, which may be too old."""
+    """For an unknown function, name the Helm version that chartproof embeds: it may be too old."""
     if not re.search(r'function "\w+" not defined', report):
         return None
     return (

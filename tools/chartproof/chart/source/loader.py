@@ -30,7 +30,7 @@ MAX_FILES = 100_000
 MAX_FILE_BYTES = 100 << 20
 """Helm's limit for a whole chart: MaxDecompressedChartSize."""
 _IGNORED_SAMPLE_SIZE = 100
-"""How many files of an ignored folder to look at."""
+"""How many entries of a folder that git ignores to examine for `Listing.ignored`."""
 
 _ALWAYS_READ = {
     ".helmignore",
@@ -129,8 +129,8 @@ def _with_dependency(
     if not listing.has_in_place(dependency):
         return result | {f"charts/{dependency}-0.0.0.tgz": source.archive}
 
-    # The dependency's source is its folder in charts/. Helm ignores a subchart's own .helmignore,
-    # so keep the files that it lists.
+    # The dependency's source is its folder in charts/. Helm doesn't apply a subchart's own
+    # .helmignore, so add back the files that `source` left out because of it.
     folder = f"charts/{dependency}/"
     in_place = {name: content for name, content in files.items() if name.startswith(folder)}
     result |= {folder + name: content for name, content in source.files.items()}
@@ -300,14 +300,14 @@ class Listing:
     def _is_downloaded(self, name: str) -> bool:
         """Return whether a file may be a subchart that `helm dependency build` downloaded.
 
-        Such files are read even if git ignores them, as it often does.
+        Downloaded subcharts are often in .gitignore, but must be read anyway.
         """
         if name == "charts":
             return True
         if not any(is_copy_of(dependency, name) for dependency in self.repositories):
             return False
-        # Only if git ignores the whole subchart. An ignored file in a tracked subchart may be a
-        # secret, like any other ignored file.
+        # A subchart counts as downloaded only if git ignores all of it. An ignored file in a
+        # tracked subchart may be a secret, like any other ignored file.
         return self.workspace.is_ignored(self.workspace.folder.joinpath(*name.split("/")[:2]))
 
 

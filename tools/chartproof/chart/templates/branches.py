@@ -18,7 +18,7 @@ _NEVER_EMPTY = re.compile(
     | \|\s*(?:splitList|default)\s+"[^"]+"$""",
     re.VERBOSE,
 )
-"""A condition that is never empty, such as a list literal or a value with a default."""
+"""Matches a condition that is never empty, such as a list literal or a value with a default."""
 _MISSED_MESSAGES = {
     "define": "never included",
     "block": "never included",

@@ -81,7 +81,7 @@ def _match_context(
     """Match the preceding output lines to the preceding template lines, from the bottom up.
 
     Return the number of matches, and the number of template lines skipped between them. A line in
-    another branch than the candidate's doesn't count as skipped, because that branch may be off.
+    another branch than the candidate's doesn't count as skipped, because it may not be rendered.
     """
     matched, skipped, above = 0, 0, len(patterns)
     for line in reversed(rendered):

@@ -128,7 +128,7 @@ CHECKS: Checks = {
     ],
     "core.ServicePort": [
         port("port"),
-        port("nodePort", zero_is_unset=True),  # each cluster sets its own range
+        port("nodePort", zero_is_unset=True),  # The node port range varies by cluster.
         port_or_name("targetPort", zero_is_unset=True),
         matches("name", DNS_LABEL, "at most 63 lower case letters, digits and '-'"),
         PROTOCOL,

@@ -69,7 +69,7 @@ def _walk(
     if "$ref" in schema:
         name = schema["$ref"].rpartition("/")[2]
         group, _, kind = name.split(".")[-3:]
-        if kind == "JSONSchemaProps":  # most of a CRD, and no check needs it
+        if kind == "JSONSchemaProps":  # Skip a CRD's schema: it is large, and no check needs it.
             return
         schema = definitions[name]
         if isinstance(value, dict) or "properties" not in schema:

@@ -83,7 +83,7 @@ def _host_ports_equal_container_ports(node: Node) -> Iterator[Violation]:
 def _port_name_has_a_letter(node: Node) -> Iterator[Violation]:
     """Reject a port name that has only digits, or contains `--`.
 
-    The rule `name-fits-its-limits` checks the rest, so that no name is reported twice.
+    The rule `name-fits-its-limits` checks length and characters, so they aren't checked here too.
     """
     name = str(node.get("name"))
     if name.isdecimal() or "--" in name:

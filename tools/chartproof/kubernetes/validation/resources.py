@@ -22,7 +22,7 @@ def _quantity_parses(node: Node) -> Iterator[Violation]:
 
 def _resources_are_known_and_not_negative(node: Node) -> Iterator[Violation]:
     if node.path[-2:] == ("spec", "resources") and node.has("requests.storage"):
-        return  # Before Kubernetes 1.29, a claim's resources have the same type as a container's.
+        return  # Skip a volume claim. Before Kubernetes 1.29, it shares this type with containers.
 
     for section in ("requests", "limits"):
         for key, value in fields(node.value, section).items():

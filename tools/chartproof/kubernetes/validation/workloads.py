@@ -71,7 +71,7 @@ def _daemon_set_surges_or_replaces(node: Node) -> Iterator[Violation]:
     if node.get("type") == "OnDelete":
         return
     surges = node.get("rollingUpdate.maxSurge") not in (None, *_ZERO)
-    replaces = node.get("rollingUpdate.maxUnavailable") not in _ZERO  # it defaults to 1
+    replaces = node.get("rollingUpdate.maxUnavailable") not in _ZERO  # Unset means 1.
     if surges == replaces:
         yield node.violation(
             "rollingUpdate", "needs exactly one of maxSurge and maxUnavailable to be 0"
