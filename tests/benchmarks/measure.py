@@ -21,7 +21,7 @@ from chartproof.shell import failure
 
 @dataclass(frozen=True)
 class Command:
-    """A command, its working folder, and a text (`shows`) that proves that it did its work."""
+    """A command, its working folder, and a text (`shows`) that its output must contain."""
 
     words: Sequence[str | Path]
     folder: Path

@@ -38,7 +38,7 @@ def lint(chart: Path) -> Command:
 
 
 def helm_unittest() -> Path:
-    """Return helm-unittest with all optimizations, which `GoModule.build` leaves out."""
+    """Build helm-unittest with full optimization. `GoModule.build` would turn inlining off."""
 
     def build(part: Path) -> None:
         words: Words = [go(), "build", "-o", part, "./cmd/helm-unittest"]

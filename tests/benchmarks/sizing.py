@@ -140,7 +140,7 @@ def measure_consumers(bench: Bench) -> dict[int, int]:
 
 
 def measure_autoscaling(bench: Bench) -> dict[str, int]:
-    """Publish six times what one consumer handles, then stop. Return KEDA's response in seconds."""
+    """Publish at six times one consumer's rate, then stop. Time KEDA's scale-out and scale-in."""
     idle = {"producer": {"rate": 300, "replicas": 0}, "consumer": {"autoscaling": KEDA}}
     bench.deploy(idle)
     wait_for(lambda: bench.backlog() <= 0 and bench.consumers() == 1)
@@ -160,7 +160,7 @@ def measure_autoscaling(bench: Bench) -> dict[str, int]:
 
 
 def measure_throughput(bench: Bench, brokers: int, queues: int) -> dict[str, int]:
-    """Return the rates with one producer and one consumer of an empty handler on each queue."""
+    """Measure throughput with one producer and one consumer per queue, and a no-op handler."""
     workers: dict[str, Any] = {}
     for number in range(queues):
         queue = f"queue{number}"
@@ -189,7 +189,7 @@ def measure_throughput(bench: Bench, brokers: int, queues: int) -> dict[str, int
 
 
 def main() -> None:
-    """Measure everything on a cluster of its own."""
+    """Run all measurements on a separate cluster."""
     figures: dict[str, Any] = {"cores": os.cpu_count(), "throughput": []}
     with private_cluster(NAME) as cluster:
         bench = Bench(ReleaseClient(create_target(cluster, NAME)))

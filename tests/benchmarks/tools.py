@@ -65,7 +65,7 @@ def ways(project: Path, kind: str, cases: int) -> Mapping[str, Callable[[], Cost
 
 
 def table(title: str, runs: Mapping[str, Sequence[Cost]]) -> Table:
-    """Lay out what was measured."""
+    """Return a table of each tool's costs."""
     table = Table(title=title, title_justify="left")
     table.add_column("")
     for heading in ("seconds", "spread", "CPU s", "peak MB"):

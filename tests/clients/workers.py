@@ -41,7 +41,7 @@ class Workers:
         return self._log.read_text()
 
     def install(self, *files: str, **values: Any) -> None:
-        """Apply own.yaml, these files of the guide, and then `values`."""
+        """Deploy with the guide's own.yaml, overridden by its other `files` and then `values`."""
         merged: dict[str, Any] = {}
         for name in ("own.yaml", *files):
             merged = merge(merged, yaml.safe_load((self._folder / name).read_text()))

@@ -1,1 +1,1 @@
-"""One cluster for them all."""
+"""Tests that run on a real Kubernetes."""

@@ -36,7 +36,7 @@ NAMESPACE = "api-server"
 Kubectl = Callable[..., str]
 
 REFUSAL = re.compile(r"POST \S+: (400|403|413|422) ")
-"""The status codes that are about the object. Any other failure is no verdict."""
+"""Matches the server's refusal of an object. Other errors don't tell whether it is valid."""
 ONLY_THE_SERVER_REFUSES = """\
 apiVersion: batch/v1
 kind: CronJob

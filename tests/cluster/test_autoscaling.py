@@ -143,7 +143,7 @@ def conditions(watch: Watch, kind: type, name: str) -> dict[str, str]:
 
 
 def current_metric(watch: Watch, name: str, source: str) -> Any:
-    """Return the latest figures of a HorizontalPodAutoscaler, or {} before the first."""
+    """Return the latest figures of a HorizontalPodAutoscaler, or {} if it has none yet."""
     (metric,) = status(watch, HorizontalPodAutoscaler, name).get("currentMetrics") or [{}]
     return metric.get(source, {}).get("current", {})
 

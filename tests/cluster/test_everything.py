@@ -74,11 +74,11 @@ def upgraded(
 
 
 def first_values(wanted: dict[str, Any], index_url: str) -> dict[str, Any]:
-    """Return the values for the first install, in which the workers run without an image."""
+    """Return the values for the first install, in which the workers have no prebuilt image."""
     names = ("nameOverride", "fullnameOverride", "commonLabels", "commonAnnotations")
     kept = {key: wanted[key] for key in (*names, "audit", "extraObjects", "broker")}
     changes = {
-        # With global.imageRegistry, the workers would need an image.
+        # Set only the broker's registry: global.imageRegistry would require a worker image.
         "broker": {"image": {"registry": wanted["global"]["imageRegistry"]}},
         "workerDefaults": {"packageIndex": {"url": index_url}},
         "producer": {"rate": GENTLE_RATE},
@@ -100,7 +100,7 @@ def test_the_brokers_have_the_plugins_and_settings_of_the_values(upgraded: Targe
 def test_helm_test_passes(upgraded: Target) -> None:
     output = helm(HELM3, upgraded.cluster, EVERYTHING, "test", EVERYTHING, "--logs")
     assert "Succeeded" in output
-    # Helm 3's --logs leaves out init containers.
+    # Read the init container's log directly, because Helm 3's --logs leaves it out.
     watch = Watch(upgraded)
     pods = watch.pods("app.kubernetes.io/component=test")
     (pod,) = (pod for pod in pods if pod["spec"]["containers"][0]["name"] == "consume")

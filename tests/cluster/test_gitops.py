@@ -44,7 +44,7 @@ def test_pages_secrets_have_every_key_that_the_chart_needs_with_keda(
     user = reader(cluster, "gitops-secrets", tmp_path)
     user.run_page(section(PAGE, "Create the Secrets").replace(" --namespace shop", ""))
 
-    # The chart checks the keys of existing Secrets. Helm 4 would also want KEDA's CRDs.
+    # A server dry run makes the chart check the Secrets' keys. Use Helm 3: 4 needs KEDA's CRDs.
     values = (f"--values={tmp_path / 'values.yaml'}", "--set=consumer.autoscaling.type=keda")
     ReleaseClient(user.target, HELM3).helm("template", CHART, *values, "--dry-run=server")
     delete_namespace(user.target)

@@ -108,7 +108,7 @@ def test_migration_under_traffic_with_waiting_retries_loses_nothing(
     run(clients.fill, OLD, LIVE, BACKLOG)
     run(clients.fill, OLD, IDLE, BACKLOG)
 
-    with ThreadPool(1) as pool:  # Unlike an executor, it doesn't wait for the traffic on failure.
+    with ThreadPool(1) as pool:  # On a failure, an executor would wait for the traffic to end.
         traffic = pool.apply_async(run, (clients.traffic, BACKLOG))
         migrate(user, run)
         run(clients.signal, "stop")
@@ -182,7 +182,7 @@ def old_logins(user: Reader) -> set[str]:
 
 
 def check(name: str, arrived: list[Arrival], total: int) -> None:
-    """Check that nothing is lost, and that the messages of each origin keep their order."""
+    """Check that nothing is lost, and that each backlog's or connection's messages are in order."""
     seen: set[int] = set()
     last: dict[str, int] = {}
     for number, origin in arrived:

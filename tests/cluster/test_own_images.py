@@ -51,7 +51,7 @@ def wait_for_messages_in_three_consumers(user: Reader) -> None:
         log = user.run(f"kubectl logs --prefix --since=3s {CONSUMERS} || true")
         return len({line.split()[0] for line in log.splitlines() if "handled" in line})
 
-    # Wait for the rollouts, so that messages in old pods with the old login don't count.
+    # Wait for the rollouts, so that old pods, which still use the old login, aren't counted.
     for role in ("producer", "consumer"):
         user.run(f"kubectl rollout status deploy/{FULLNAME}-{role}")
     wait_for(lambda: len(consumer_pods(user)) == 3)

@@ -80,7 +80,7 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
         assert demo.run(within.replace("rabbitmqctl ...", command)), command
     filled = {"kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer"}
     restart_consumer(demo)
-    # This release has no schedule. test_tutorial.py starts a Job from a CronJob.
+    # Skip the CronJob commands, since this release has no CronJob. test_tutorial.py covers that.
     typed = {it for it in typed if "cronjob" not in it}
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
         assert demo.run(filled.get(command, command)), command

@@ -63,7 +63,7 @@ def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iter
 
 @pytest.fixture(scope="module")
 def after_failed_upgrade(user: Reader) -> Reader:
-    """Let the upgrade to the newer RabbitMQ fail after it has changed the cluster."""
+    """Upgrade to the newer RabbitMQ with a bad policy: Helm applies the manifests, then fails."""
     ReleaseClient(user.target).helm("upgrade", CHART, NO_WORKERS, BAD_POLICY, code=1)
     return user
 

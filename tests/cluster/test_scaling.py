@@ -1,4 +1,4 @@
-"""One release under traffic that grows, loses a volume and shrinks, and loses no message.
+"""A RabbitMQ cluster grows, loses a volume and shrinks under traffic, without losing a message.
 
 For a longer run: `SIZES="3 5 3 1 3" make test ONLY="tests/cluster/test_scaling.py -s"`.
 """
@@ -44,7 +44,7 @@ VALUES = {
     "audit": True,
     "broker": {
         "auth": {"password": "pw"},
-        # The limit of profiles/dev.yaml.
+        # The same memory limit as in profiles/dev.yaml.
         "resources": {"requests": {"cpu": "50m", "memory": "512Mi"}, "limits": {"memory": "512Mi"}},
     },
     "reconciler": {"timeoutSeconds": 600},
@@ -74,12 +74,12 @@ class ScalingClient(ReleaseClient):
         wait_for(has_all_replicas)  # The broker's statistics lag by a few seconds.
 
     def python(self, program: str, *arguments: str) -> str:
-        """Run a Python program beside the producer."""
+        """Run a Python program in the producer's sidecar, `numbers`."""
         command = ("python", "-Wignore", "-c", program, *arguments)
         return self.kubectl("exec", "deploy/mq-producer", "-cnumbers", "--", *command)
 
     def last_number(self) -> int:
-        """Return the last number that the stream has confirmed."""
+        """Return the last number that the sidecar published to the stream and got confirmed."""
         return int(self.kubectl("logs", "deploy/mq-producer", "-cnumbers", "--tail=1") or 0)
 
     @contextmanager

@@ -46,7 +46,7 @@ for queue in ("billing-invoices.delay.5s", "billing-invoices", "billing-invoices
 
 
 class Timeline:
-    """The Unix time at which shop first logged each event (placed, billed) of each order."""
+    """The Unix time at which each order was first logged as placed, and as billed."""
 
     def __init__(self) -> None:
         self.events: dict[str, dict[str, float]] = defaultdict(dict)
@@ -69,7 +69,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
 
 
 def doctor(user: Reader, namespace: str) -> dict[str, str]:
-    """Return the code of each of a service's findings, by its subject."""
+    """Run doctor in a service's namespace, and map each finding's subject to its code."""
     pod = f"--namespace {namespace} deploy/{namespace}-rabbitmq-workers-reconciler"
     report = json.loads(user.run(f"kubectl exec {pod} -- python3 -m admin doctor --json"))
     return {finding["subject"]: finding["code"] for finding in report["findings"]}

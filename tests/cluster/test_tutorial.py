@@ -54,7 +54,7 @@ def wait_for_log(user: Shell, line: str) -> None:
 
 @pytest.fixture
 def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
-    """Provide a shell in an empty folder, next to a clone with the clients of `make up`."""
+    """Provide a shell in an empty folder, next to a clone with `make up`'s helm and kubectl."""
     target = create_target(cluster, "tutorial")
     clone = clone_project(tmp_path / "rabbitmq-workers")
     write_clients(target, DEFAULT_KUBERNETES, clone / "build/devcluster")

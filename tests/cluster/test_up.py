@@ -98,7 +98,7 @@ def test_up_ends_in_messages_flowing_and_none_lost(up_output: str) -> None:
 
 
 def test_up_output_fits_one_screen(up_output: str) -> None:
-    # Without a terminal, a step on a busy machine also reports once a minute.
+    # Ignore the status lines that a slow step prints once a minute when there is no terminal.
     lines = [line for line in up_output.splitlines() if not re.match(r"  [\w ]+: ", line)]
     assert len(lines) <= 24
     assert max(map(len, lines)) <= 80

@@ -227,7 +227,7 @@ def test_upgrade_to_one_broker_and_only_tls_loses_nothing(
 def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
     watch = Watch(upgraded)
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
-    # The nodes lack that image, so the preflight would refuse it before the guard could.
+    # Turn the preflight off: the nodes lack this image, so it would fail before the guard runs.
     output = refused(upgraded, "broker.image.tag=4.2.10-management,broker.preflight.enabled=false")
     assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in output
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
@@ -237,7 +237,7 @@ def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) 
 def test_claim_grows_by_the_runbook_without_a_restart(
     cluster: NodeCluster, upgraded: Target, tmp_path: Path
 ) -> None:
-    # Volumes are folders here, so only the claim's size can change.
+    # Volumes are plain folders here, so the test can only check the size that the claim requests.
     storage = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
     run_kubectl(upgraded, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
     brokers = f"get pods --selector {BROKERS} -o jsonpath={{.items[*].metadata.uid}}"

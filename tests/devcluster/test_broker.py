@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("debian")]
 
 @pytest.fixture
 def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Provide a cache with a copy of Debian's package that has never started, and return it."""
+    """Provide a copy of Debian's RabbitMQ package in a new cache, where it is still untested."""
     original = debian.unpack(standin.SUITE, "rabbitmq-server")
     broker.ERLANG.path()
     broker.install_from_conda_forge(NEWEST_ON_CONDA_FORGE)

@@ -52,7 +52,7 @@ def test_running_counts_leave_out_messages_from_before_the_observation() -> None
 
 def test_a_message_that_a_consumer_rejected_is_not_lost() -> None:
     rejected = handled((1, 2), event="dead_lettered")
-    result = books(confirmed(4), rejected, handled((2, 3)))  # 2 came back from the dead letters
+    result = books(confirmed(4), rejected, handled((2, 3)))  # Message 2 was redriven.
     assert result == Result(4, handled=2, duplicates=0, dead_lettered=1, lost_ranges=["5f0c-4"])
 
 

@@ -32,7 +32,7 @@ Usage = namedtuple("Usage", "total used free")
 def test_node_error_has_the_node_the_reason_and_the_logs_errors(tmp_path: Path, error: str) -> None:
     node = NodeLayout("testing", 1, tmp_path)
     headline = f"node1: not ready after 120 s\n{node.logs}/kubelet.log ends with:"
-    assert str(node_error(node, "kubelet", "not ready after 120 s")) == headline  # it never started
+    assert str(node_error(node, "kubelet", "not ready after 120 s")) == headline  # no log yet
     node.logs.mkdir()
     (node.logs / "kubelet.log").write_text(f"I1123 started\n{error}\nI1123 stopping\n")
     assert str(node_error(node, "kubelet", "not ready after 120 s")) == f"{headline}\n  {error}"

@@ -1,6 +1,6 @@
 """`make up` with plain processes, its fallback when no cluster can run.
 
-The tests' brokers use the same process groups.
+This also covers ProcessGroup, in which the tests' own brokers run.
 """
 
 import os

@@ -40,7 +40,7 @@ def test_make_up_passes_args_to_devcluster() -> None:
 
 
 def install(folder: Path, pins: str, **variables: str) -> CompletedProcess[str]:
-    """Let the Makefile install `shop` in a folder, which is also pip's only source of wheels."""
+    """Run the Makefile's PIP_INSTALL for the package `shop`, using only the wheels in `folder`."""
     (folder / "Makefile").symlink_to(REPOSITORY / "Makefile")
     (folder / "constraints.lock").write_text(pins)
     (folder / ".venv").mkdir()

@@ -1,4 +1,4 @@
-"""The guides to publishing and pulling a chart work as written. tests/cluster installs it."""
+"""The guides to publishing and pulling a chart work as written. tests/cluster covers installing."""
 
 import json
 from pathlib import Path

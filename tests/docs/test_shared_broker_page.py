@@ -15,7 +15,7 @@ from tests.admin.pod import mounted
 from tests.docs.guide import follow, read_files, read_page, section
 from tests.support.tools import KUBECTL
 
-pytestmark = pytest.mark.needs("cluster")  # These tests need only kubectl.
+pytestmark = pytest.mark.needs("cluster")  # Only for kubectl: no cluster is started.
 
 Secrets = dict[str, dict[str, str]]
 FILES = read_files("guides/chart/shared-broker.md")

@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespa
 
 RECIPES = read_files("guides/workers/web-app.md")
 TASKS = read_files("guides/workers/databases.md")["store/tasks.py"]
-# A slow migration: a second process would start it too, unless that process waits for the lock.
+# This migration is slow, so that two processes would both run it if neither waited for the lock.
 MIGRATION = """\
 from django.db import migrations
 class Migration(migrations.Migration):

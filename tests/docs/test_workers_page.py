@@ -203,7 +203,7 @@ def test_outbox_marks_only_confirmed_rows(
         produce(count=0)
         assert shop.execute("select count(*) from outbox where sent").fetchone() == (502,)
 
-    assert shop_broker.depth("orders") == 503  # Row 501 went twice.
+    assert shop_broker.depth("orders") == 503  # Row 501 was published twice.
 
 
 @pytest.mark.slow

@@ -41,7 +41,8 @@ def lowest_versions(project: Path) -> Iterator[str]:
 def needed_by_tests() -> list[str]:
     """Return the packages that the tests need, without their version bounds.
 
-    Their newest versions can conflict with our lowest ones, as FastAPI's does.
+    The bounds are dropped because a recent version, such as FastAPI's, can conflict with the
+    lowest versions of our own dependencies.
     """
     tools, workers = read_toml(REPOSITORY), read_toml(APPS)
     lines = [*tools["project"]["dependencies"], *workers["project"]["dependencies"], "pip"]

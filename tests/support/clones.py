@@ -42,8 +42,8 @@ def clone_project(folder: Path) -> Path:
 
 
 def pretend_another_owner(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make git distrust every clone, as it does those of another user."""
+    """Make git distrust every repository, as if another user owned it."""
     monkeypatch.setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1")
-    # The settings of the tests, and maybe those of the system, trust every folder.
+    # Ignore the tests' gitconfig, which sets `safe.directory = *`, and the system's, which may too.
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", os.devnull)
     monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")

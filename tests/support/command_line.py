@@ -26,7 +26,7 @@ Run = Callable[..., Ended]
 
 
 def runner(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], *first: str) -> Run:
-    """Return a function that runs `chartproof` in this process, with `first` as its first words."""
+    """Return a function that runs `chartproof FIRST... WORDS...` in this process."""
 
     def run(*words: object) -> Ended:
         monkeypatch.setattr(sys, "argv", ["chartproof", *first, *map(str, words)])

@@ -37,7 +37,7 @@ def found_in(
 
 
 def found_with(rule: str, chart: Chart, *cases: dict[str, Any]) -> list[Finding]:
-    """Return a rule's findings for a whole chart, with the defaults or with these values."""
+    """Return a rule's findings for a chart, over these cases' values or else its defaults."""
     tried = [Case(f"case-{number}", inline=values) for number, values in enumerate(cases)]
     return list(RULES[rule].findings_of_chart(LintContext(chart, tried or [Case("defaults")])))
 

@@ -61,7 +61,7 @@ def metrics_server() -> Path:
 
 
 def cert_manager() -> Path:
-    """Return the folder of `proof`, which runs cert-manager's issuing controllers."""
+    """Return the folder of our `proof` binary, which runs cert-manager's issuing controllers."""
     main = Path(__file__).with_name("cert_manager") / "main.go"
     return CERT_MANAGER.build("./cmd/proof", files={"cmd/proof/main.go": main.read_text()})
 

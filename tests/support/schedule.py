@@ -15,9 +15,9 @@ GROUPS = {
 }
 """The xdist group of each folder or file. All tests of a group run in one process."""
 BROKERS = ("broker", "topology_broker", "reconciled_broker")
-"""Session fixtures that start a broker. Each one's tests form a group, so it starts only once."""
+"""Session fixtures that start a broker. Tests are grouped by fixture, so each starts once."""
 CONSUME = TESTS / "rabbitmq_workers/consume"
-"""These tests get their own group and broker. They would take half of the `broker` group's time."""
+"""These tests get their own group and broker, or they would double the `broker` group's time."""
 LONGEST = (
     "broker",
     "consume_broker",

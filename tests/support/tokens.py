@@ -49,8 +49,8 @@ def with_tokens(folder: Path) -> Iterator[Mapping[str, Any]]:
             self.wfile.write(body)
 
         def do_POST(self) -> None:
-            # Helm first tries OAuth 2 with a POST. After the default answer, 501, it would retry
-            # for seconds.
+            # Helm first tries OAuth 2 with a POST. Answer 404, because after http.server's default
+            # of 501, Helm would retry for seconds.
             self.send_error(404)
 
         def log_message(self, *_: object) -> None:

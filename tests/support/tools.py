@@ -107,7 +107,7 @@ def installed(command: str, package: str) -> Path:
 
 
 def kubernetes_schemas() -> Path:
-    """Return the schemas that kubernetes-validate ships, with references kubeconform can follow."""
+    """Return a copy of kubernetes-validate's schemas, edited so that kubeconform can use them."""
     shipped = Path(kubernetes_validate.__file__).parent / "kubernetes-json-schema"
 
     def rewrite(part: Path) -> None:

@@ -73,4 +73,4 @@ class Cluster:
     context: str
 
     def load(self, images: Sequence[Image]) -> None:
-        """Load images into the nodes, unless it is the user's cluster. Raises ChartproofError."""
+        """Do nothing. Local clusters override this to load images, and raise ChartproofError."""

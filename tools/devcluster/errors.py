@@ -1,10 +1,10 @@
-"""Errors of devcluster. All others are chartproof's."""
+"""The error for failed downloads. The general error classes come from chartproof."""
 
 from chartproof.errors import ChartproofError
 
 
 class DownloadError(ChartproofError):
-    """A failed download, in one line. What did arrive stays in the cache."""
+    """A failed download, with a one-line message. Finished downloads stay in the cache."""
 
     def __init__(self, what: str, reason: str) -> None:
         reason = " ".join(reason.split()).rstrip(".")

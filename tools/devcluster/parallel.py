@@ -9,9 +9,10 @@ Second = TypeVar("Second")
 
 
 def in_parallel(first: Callable[[], First], second: Callable[[], Second]) -> tuple[First, Second]:
-    """Return both results. If one raises, wait for the other, which may hold a lock.
+    """Run both functions in threads, and return their results.
 
-    Ctrl-C doesn't wait: the caller must exit the process.
+    If one raises, still wait for the other, which may hold a lock. Ctrl-C leaves the threads
+    running, so the caller must then exit the process.
     """
     pool = ThreadPoolExecutor()
     first_future, second_future = pool.submit(first), pool.submit(second)

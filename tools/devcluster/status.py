@@ -79,7 +79,7 @@ def table(statuses: Sequence[PodStatus]) -> Table:
 def following(
     component: str, context: str | None, engine: str | None, namespace: str, release: str
 ) -> AbstractContextManager[object]:
-    """Return a context manager that prints pod logs. Raises ChartproofError if there are none."""
+    """Return a context manager that prints pod logs. Raises ChartproofError without pods."""
     status = release_status(context, engine, namespace, release)
     components = sorted({pod.component for pod in status.pods})
     if not components:

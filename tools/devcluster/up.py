@@ -50,7 +50,7 @@ FIXED_VALUES = {"audit": True}
 
 @dataclass(frozen=True)
 class Request:
-    """What to bring up, and where. `build` is a folder whose Dockerfile extends the worker's."""
+    """What to bring up, and where. The Dockerfile in `build` extends the worker image."""
 
     files: Sequence[Path] = ()
     sets: Sequence[Override] = ()
@@ -76,14 +76,14 @@ def up(request: Request, progress: Progress) -> Outcome:
     Where no cluster can run, it checks the release as plain processes. Raises InputError for bad
     input, and ChartproofError for failures.
     """
-    requested_version()  # Refuse a malformed one before anything starts.
+    requested_version()  # Refuse a malformed $KUBERNETES_VERSION before anything starts.
     if request.build and not (request.build / "Dockerfile").is_file():
         raise InputError(f"--build {request.build}: expected a folder with a Dockerfile")
 
     given = load_values(request.files, request.sets)
     _refuse_own_images(given)
     values = merge(merge(DEFAULT_VALUES, given), FIXED_VALUES)
-    if not request.context:  # Local engines bring `workers` along, and may reach no package index.
+    if not request.context:  # Local engines may reach no package index, so use a preloaded image.
         values = merge(values, {"workerDefaults": {"image": {"pullPolicy": "Never"}}})
 
     options = RenderOptions(release=request.release, namespace=request.namespace)
@@ -124,7 +124,7 @@ def _up_on_cluster(
     if isinstance(engine, NodeEngine):
         version = cluster_version(cluster_layout())
 
-    if isinstance(engine, ContextEngine):  # It pulls the images that the values name.
+    if isinstance(engine, ContextEngine):  # The user's cluster pulls its own images.
         download_clients(version, progress)
         cluster = engine.connect()
     else:
@@ -177,7 +177,7 @@ def _start_cluster(engine: Engine, release: Release, version: str, progress: Pro
 
 
 def _check_version(cluster: Cluster) -> None:
-    """Refuse a cluster that existed before, with another version than the requested one."""
+    """Raise InputError if $KUBERNETES_VERSION is set, and the cluster runs another version."""
     requested = requested_version()
     running = connect(cluster.kubeconfig, cluster.context).version()["gitVersion"]
     if requested and not re.match(rf"v{re.escape(requested)}\b", running):
@@ -217,7 +217,7 @@ def make_command(target: str, request: Request) -> str:
     if request.engine:
         options += ["--engine", request.engine]
 
-    # With a release, `down` would leave a local cluster running.
+    # Given --release or --namespace, `down` removes only the release, not the local cluster.
     names_release = target != "down" or request.context
     if names_release and request.release != DEFAULT_RELEASE:
         options += ["--release", request.release]

@@ -60,7 +60,7 @@ def listed_images(file: Path) -> list[dict[str, str]]:
 
 
 def fill_in_registry(file: Path, registry: str) -> None:
-    """Make the README's commands work as printed."""
+    """Replace the REGISTRY placeholder in the README's commands."""
     text = yamlio.read_text(file)
     if "oci://REGISTRY/" not in text:
         raise InputError(f"{file}: no command has oci://REGISTRY/: update pin_image.py")
@@ -69,19 +69,19 @@ def fill_in_registry(file: Path, registry: str) -> None:
 
 
 def check_images(chart: Path, image: str) -> None:
-    """Raise InputError unless the defaults run `image`, and only images that are listed."""
+    """Raise InputError unless the default values run `image`, and Chart.yaml lists every image."""
     manifests = str(render(Chart.load(chart)))
     rendered = set(re.findall(r'^ +(?:- )?image: "?([^"\s]+)', manifests, re.M))
     if image not in rendered:
         raise InputError(f"{chart}: no pod runs {image}: check workerDefaults.image in values.yaml")
-    # The annotation replaces Artifact Hub's detection, so it wouldn't scan a missing image.
+    # Once Chart.yaml lists images, Artifact Hub scans only the listed ones.
     listed = {entry["image"] for entry in listed_images(chart / "Chart.yaml")}
     if missing := ", ".join(sorted(rendered - listed)):
         raise InputError(f"{chart / 'Chart.yaml'}: {IMAGES} lacks {missing}: add it")
 
 
 def main(arguments: list[str]) -> int:
-    """Return the exit code. Errors are printed as GitHub annotations."""
+    """Pin the image, and return the exit code. Errors are printed as GitHub annotations."""
     try:
         if len(arguments) != 3:
             raise InputError(USAGE)

@@ -1,7 +1,7 @@
 """Documents the chart's values from their comments in values.yaml, for `make docs`.
 
 helm-docs makes README.md from README.md.gotmpl. The schema gets the same descriptions and defaults,
-for editors to show. It is formatted by hand, so only those fields are rewritten.
+for editors to show. The schema is formatted by hand, so only those two fields are rewritten.
 """
 
 import json
@@ -42,7 +42,7 @@ def schema(chart: Path) -> str:
     edits = [
         _edit(text, node, field, contents[0])
         for (node, field), contents in _wanted_fields(chart, root).items()
-        # Values that share a definition, as the images do, can differ in their defaults.
+        # Skip a field if the values that share its definition disagree, as image defaults do.
         if all(content == contents[0] for content in contents)
     ]
     for start, end, new in sorted(edits, reverse=True):

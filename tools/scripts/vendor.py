@@ -27,7 +27,7 @@ IMAGE_PINS = APPS / "image.lock"
 BUILD_PINS = APPS / "build.lock"
 RELEASE_PINS = REPOSITORY / ".github/release.lock"
 CONSTRAINTS = REPOSITORY / "constraints.lock"
-"""The versions that `make` and the tests install. Without hashes, for every system and Python."""
+"""The versions that `make` and the tests install on any system and Python. It has no hashes."""
 MUST_MATCH_POD_PINS = (IMAGE_PINS, CONSTRAINTS)
 """These files repeat the versions in PINS, so that pods, the image and the tests all agree."""
 
@@ -62,7 +62,7 @@ def source_files() -> dict[str, bytes]:
     paths = [path for path in paths if not path.is_relative_to(VALUES_COMMAND)]
     files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
 
-    # With this, pip knows that the package is installed, and which versions it accepts.
+    # This metadata tells pip that the package is installed, and which dependencies it accepts.
     version = read_project()["version"]
     lines = ["Metadata-Version: 2.1", "Name: rabbitmq-workers", f"Version: {version}"]
     lines += [f"Requires-Dist: {requirement}" for requirement in dependencies()]
@@ -83,7 +83,7 @@ def archived_files() -> dict[str, bytes]:
 
 
 def pack(files: dict[str, bytes]) -> bytes:
-    """Return a tar.bz2 without times or owners. For this source, xz is a tenth larger."""
+    """Return a tar.bz2 without times or owners. A tar.xz of these files is a tenth larger."""
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w:bz2", format=tarfile.USTAR_FORMAT) as archive:
         for name, content in sorted(files.items()):
@@ -126,7 +126,7 @@ def pinned_versions(file: Path = PINS) -> dict[str, str]:
 
 
 def is_stale(file: Path, requirements: list[str]) -> bool:
-    """Return whether pins are missing, are for other requirements, or contradict the pods'."""
+    """Return whether a pins file is missing, is for other requirements, or disagrees with PINS."""
     if not file.exists() or not file.read_text().startswith(pins_header(requirements)):
         return True
     return (
@@ -161,7 +161,7 @@ def resolve_pins(file: Path, requirements: list[str], *, upgrade: bool) -> str:
 def add_hashes(pins: str) -> str:
     """Add the SHA-256 of each wheel that a pod may need.
 
-    uv's --generate-hashes lists those of every system, and Helm's release Secret has no room.
+    uv's --generate-hashes would cover every platform, which is too much for Helm's release Secret.
     """
     lock = compile_requirements(pins, "--no-deps", "--universal", "--format=pylock.toml")
 
@@ -180,7 +180,7 @@ def suits_a_pod(wheel_url: str) -> bool:
 
 
 def main() -> None:
-    """Rewrite only what is stale: another compressor could give the same files other bytes."""
+    """Regenerate only stale files, since another bzip2 could pack the same sources differently."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--upgrade", action="store_true", help="pin the newest versions")
     arguments = parser.parse_args()

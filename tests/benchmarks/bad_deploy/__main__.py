@@ -27,7 +27,7 @@ from tests.support.waiting import wait_until
 HERE = Path(__file__).parent
 GOOD = 600
 PER_SECOND = 5
-"""At this rate the good messages take two minutes, so retries come due among them."""
+"""Sending the good messages takes two minutes, so failed messages are retried in that time."""
 TIMEOUT_SECONDS = 900
 
 

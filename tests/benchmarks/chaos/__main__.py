@@ -84,7 +84,7 @@ def save_logs(release: Release, folder: Path) -> None:
 
 
 def report(timeline: Timeline, result: Result, seed: int) -> None:
-    """Print a table of the faults, draw the timeline, and end with the figures."""
+    """Print a table of the faults, draw the timeline, and print the totals as JSON."""
     print(f"\n{'fault':20}{'recovered after':>17}{'longest stall':>15}")
     for band in timeline.bands:
         stall = timeline.longest_stall(band)

@@ -85,7 +85,7 @@ def roll_back(release: Release, random: Random) -> None:
 
 
 def rotate_passwords(release: Release, random: Random) -> None:
-    """Change two passwords, and make the workers log in again."""
+    """Change the admin's and the workers' passwords, and make the workers log in again."""
     password = f"p{random.randrange(10**12)}"
     release.upgrade(f"--set=broker.auth.workerPassword={password},broker.auth.password={password}")
     close = ("rabbitmqctl", "close_all_user_connections", "worker", "rotation")
@@ -93,7 +93,7 @@ def rotate_passwords(release: Release, random: Random) -> None:
 
 
 def scale_brokers(release: Release, _random: Random) -> None:
-    """Shrink the cluster, and grow it again. The profile allows only one broker on each node."""
+    """Scale to one broker and back. More than three won't fit: the profile allows one per node."""
     for size in (1, BROKERS):
         release.upgrade(f"--set=broker.replicas={size}")
 

@@ -1,6 +1,6 @@
 """A plain pika publisher for a pod. It writes the same audit lines as our producer.
 
-It uses confirms without `mandatory`, so a broker that lacks the queue would confirm and drop.
+It uses confirms without `mandatory`, so a broker without the queue would confirm lost messages.
 """
 
 import json

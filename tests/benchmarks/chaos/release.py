@@ -25,7 +25,7 @@ def failing(message):
         raise RuntimeError("a bad deploy")
 """
 # Publish in bursts. Evenly spaced messages would each get their own disk write, which would leave
-# two cores no time for the faults.
+# a two-core machine no CPU time for the faults.
 SOURCE = """
 import os, time
 
@@ -58,7 +58,7 @@ class Release:
     good_revisions: list[int] = field(default_factory=list)
 
     def install(self, rate: int) -> None:
-        """Install the release, or add this traffic to an existing one. `rate` is per second."""
+        """Install or upgrade the release, with producers that send `rate` messages a second."""
         plain_client = {
             "name": "plain",
             "image": worker_image_name(self.cluster),

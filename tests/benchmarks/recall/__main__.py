@@ -54,7 +54,7 @@ def main() -> None:
 
 
 def measure_fixes(half: str, commands: Commands, clones: Path, folder: Path) -> dict[str, Any]:
-    """Count each linter's fixes by the worst alarm that they remove, and each diff's answers."""
+    """Count the fixes in `half` by the worst lint alarm that each removes, and by diff's answer."""
     linters = {name: partial(chartproof_alarms, command) for name, command in commands.items()}
     linters["helm"] = partial(helm_alarms)
 

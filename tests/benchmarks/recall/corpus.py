@@ -9,8 +9,8 @@ fixes.csv has the five newest bug fixes of each of eight repositories, chosen be
 
 The rows alternate between the development half and the held-out half.
 
-charts.csv has those repositories' charts that need no download and aren't deprecated. Of
-prometheus-community's, it has the first five by name.
+charts.csv has those repositories' charts that need no download and aren't deprecated. From
+prometheus-community, it has only the first five by name.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from chartproof.shell import run
 
 DEVELOPMENT, HELD_OUT = "development", "held-out"
 NOT_PART_OF_A_FIX = ("Chart.yaml", "ci", "tests", "unittests")
-"""The files that the fixed chart takes from the broken one, so that only the fix differs.
+"""The files that are copied from the broken chart to the fixed one, so that only the fix differs.
 
 A test that came with the fix would reveal the bug, and a new version changes every label.
 """

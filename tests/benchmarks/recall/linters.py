@@ -67,8 +67,8 @@ def removed_alarms(lint: Callable[[Path], set[Alarm]], broken: Path, fixed: Path
 def diff_answer(command: Sequence[str], old: Path, new: Path) -> str:
     """Classify the report of `chartproof diff`.
 
-    "changed": it shows a change in the manifests. "unreached" and "named": it only lists edits that
-    no case reaches, or that have no effect. "unchanged": it reports nothing but routine changes.
+    "changed": it shows a change in the manifests. "unreached": it lists edits that no case reaches.
+    "named": it lists edits without effect. "unchanged": it reports nothing but routine changes.
     """
     report = json.loads(run([*command, "diff", old, new, "--output", "json"]).stdout)
 

@@ -114,6 +114,6 @@ class Fleet:
         worker = self.alive[role].pop(number)
         self.gone[role].append(worker)
         if how == signal.SIGTERM:
-            worker.wait_for("connected")  # Until then, it may not have a signal handler.
+            worker.wait_for("connected")  # Before that, SIGTERM may have no handler yet.
         worker.signal(how)
         return worker.exit_code()

@@ -25,7 +25,7 @@ def prepare(broker: Broker) -> None:
 
 
 def fresh_queue(url: str, queue_type: str | None = "quorum") -> None:
-    """Delete the queue and declare it again. Without a type, the contestant declares it."""
+    """Delete the queue and declare it again. With no type, leave declaring to the client."""
     connection = pika.BlockingConnection(pika.URLParameters(url))
     channel = connection.channel()
     for queue in (QUEUE, *LEFTOVERS):

@@ -24,9 +24,9 @@ LIBRARIES = PLAIN_LIBRARIES + ASYNC_LIBRARIES
 DECLARE_THEIR_QUEUE = ("Dramatiq", "Taskiq")
 FASTEST = {"workers": 14_000, "pika": 14_000}
 FASTEST_FRAMEWORK = 5000
-"""The highest expected rates, in messages per second, which decide how full a consumer's queue is.
+"""The highest expected rates, in messages per second, used to prefill a consumer's queue.
 
-A faster consumer empties the queue early, and is measured for a shorter time.
+A consumer that exceeds its rate empties the queue early, and is measured for a shorter time.
 """
 
 

@@ -45,7 +45,7 @@ def markdown(runs: Runs) -> str:
 
 
 def ratios(runs: Runs) -> dict[str, float]:
-    """Compare us with the best framework of a workload, for each figure. Above 1, we are better."""
+    """Return our ratio to the best framework for each figure. Above 1, our workers are better."""
     medians = {name: typical(samples) for name, samples in runs.items()}
     own = [sample for name, sample in medians.items() if name.startswith("workers")]
     rivals = [

@@ -43,7 +43,7 @@ def test_loss_of_the_leaders_volume_loses_no_confirmed_message(
         wait_for(lambda: len(logged("producer", "confirmed")) >= 100)
         assert not any(pod.restarts for pod in watch.statuses())
         confirmed = logged("producer", "confirmed")
-        scale("producer", 0)  # After a restart, it would send the same numbers again.
+        scale("producer", 0)  # A restarted producer would send the same numbers again.
 
         queues = json.loads(rabbitmqctl(watch, "list_queues", "name", "leader", "--formatter=json"))
         (node,) = (queue["leader"] for queue in queues if queue["name"] == "hello")

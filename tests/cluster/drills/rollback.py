@@ -59,7 +59,7 @@ def test_pending_rollback_to_fewer_brokers_is_cleared_whatever_came_before(user:
     client.helm("install", *values)
 
     with loses_nothing(user.target):
-        # After a failed upgrade, the deployed revision has one broker.
+        # Case 1: a failed upgrade adds brokers, but Helm's deployed revision still has only one.
         client.helm("upgrade", *values, "--set=broker.replicas=3", BAD_POLICY, code=1)
         client.kubectl("exec", f"{BROKER}-2", "--", "rabbitmqctl", "eval", DECLARE_CLASSIC_QUEUE)
         brokers = client.broker_pods()
@@ -67,13 +67,13 @@ def test_pending_rollback_to_fewer_brokers_is_cleared_whatever_came_before(user:
         assert statuses(client) == ["deployed", "failed", "pending-rollback"]
         clear_pending_rollback(user)
 
-        # After a second attempt, the revision before the last has one broker.
+        # Case 2: a rollback is refused twice, so the second-to-last revision has one broker.
         client.helm("upgrade", *values, "--set=broker.replicas=3")
         for _ in range(2):
             assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)
 
-        # After a refused upgrade, too, the revision before the last has one broker.
+        # Case 3: an upgrade is refused first, so again the second-to-last revision has one broker.
         assert REFUSAL in client.helm("upgrade", *values, "--set=broker.replicas=1", code=1)
         assert REFUSAL in client.helm("rollback", "1", code=1)
         clear_pending_rollback(user)

@@ -1,6 +1,6 @@
 """`make drills`: follows the runbooks and the backup guide, and interrupts scale-downs.
 
-They take too long for `make test-all`. Run them after a change to those pages or to the brokers.
+These drills take too long for `make test-all`. Run them after changing those pages or the brokers.
 """
 
 from __future__ import annotations
@@ -245,8 +245,8 @@ def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCal
 
 
 def test_scale_down_without_hooks_is_undone_as_doctor_and_the_hook_advise(on_call: OnCall) -> None:
-    # Shorten the grace period: a stopping broker waits for half of it, for a quorum that can't
-    # return here.
+    # Shorten the grace period to save time. A stopping broker spends up to half of it waiting for
+    # its queues to have a quorum without it, which can't happen here.
     on_call.install(3, f"{FLOWING},broker.terminationGracePeriodSeconds=60")
     advice = "Set broker.replicas back to 3"
     with loses_nothing(on_call.target):

@@ -109,7 +109,7 @@ def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(
 def test_short_chaos_sequence_behind_policies_loses_no_message(
     cluster: NodeCluster, firewalled: Target
 ) -> None:
-    """Node faults would disturb other tests, so only `make chaos` injects those."""
+    """Leave out node faults, which would disturb other tests. Only `make chaos` injects them."""
     release = Release(cluster, ReleaseClient(firewalled))
     release.install(rate=10)
     experiment = Experiment(release, Random(1))  # noqa: S311 - no secret

@@ -82,7 +82,7 @@ def _running(cluster: NodeCluster, name: str, command: Words, folder: Path) -> I
         "ARGOCD_FAKE_IN_CLUSTER": "true",
         "ARGOCD_GPG_ENABLED": "false",
     }
-    # The controller's metrics port can't be bound to loopback, so it uses a node's network.
+    # Run in a node's network namespace: the controller's metrics port can't be limited to loopback.
     in_node: Words = ["nsenter", f"--target={init_pid(cluster.layout.node(1))}", "--net"]
 
     with (folder / f"{name}.log").open("wb") as log:

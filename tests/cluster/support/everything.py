@@ -35,8 +35,8 @@ CASE = CHART / "ci/everything-on-values.yaml"
 OVERRIDES = Path(__file__).with_name("everything-on-here.yaml")
 BROKER_IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
 PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
-# The custom resources that the case creates. Their CRDs are enough: no controller needs to act on
-# them.
+# The custom resources that the case everything-on creates. Their CRDs are enough: no controller
+# needs to act on them.
 KINDS = {
     "monitoring.coreos.com": ("ServiceMonitor", "PodMonitor", "PrometheusRule"),
     "gateway.networking.k8s.io": ("HTTPRoute",),

@@ -58,7 +58,7 @@ class Maintainer(ReleaseClient):
         return self.helm("upgrade", CHART, *words, code=code)
 
     def make_and_fix_mistake(self, sets: str, mistake: Mistake) -> None:
-        """Upgrade with a mistake, check the error and the stopped brokers, then upgrade without."""
+        """Upgrade with a mistake, check the error and how many brokers stopped, then undo it."""
         before = self.broker_pods()
         output = self.apply(f"{sets},{mistake.sets}", code=1)
         print(output)

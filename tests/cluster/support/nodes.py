@@ -30,8 +30,8 @@ def select_cluster(name: str) -> Iterator[ClusterLayout]:
 def start_nodes() -> NodeCluster:
     """Start the selected cluster's nodes unless they run, and load the chart's images.
 
-    Also write the file of `worker_image_values`. It lowers the broker's CPU request, so that
-    several releases fit on the nodes.
+    Also write the values file that `worker_image_values` returns. That file lowers the broker's CPU
+    request too, so that several releases fit on the nodes.
     """
     engine, progress = NodeEngine(nodes=3), Progress()
     worker = build_worker_image(progress)

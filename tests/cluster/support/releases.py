@@ -31,8 +31,8 @@ TIMEOUT_SECONDS = 300
 # A low producer rate, in messages per second. Each message costs a disk write on every broker, and
 # a log line.
 GENTLE_RATE = 2
-# The grace period for deleting a pod at once. kr8s ignores 0, and the pod would get its whole grace
-# period.
+# The grace period for deleting a pod at once. It isn't 0, because kr8s would ignore that and give
+# the pod its whole grace period.
 SHORTEST_GRACE_SECONDS = 1
 BROKERS = "app.kubernetes.io/component=broker"
 # The exit codes of RabbitMQ's CLI tools when the node is unreachable (69) or times out (75).

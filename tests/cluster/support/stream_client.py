@@ -41,7 +41,7 @@ def publish() -> None:
 
 
 def print_missing(host: str, last: int) -> None:
-    """Print the numbers up to `last` that a broker's replica lacks."""
+    """Print the numbers up to `last` that are missing from the stream's replica on `host`."""
     missing = set(range(1, last + 1))
     with connect(host) as connection:
         channel = connection.channel()

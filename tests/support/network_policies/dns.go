@@ -8,7 +8,7 @@ import (
 
 // namesPod presents the DNS server as a pod in kube-system, where policies expect it.
 //
-// It really runs as a node process, which no selector could match.
+// The server really runs as a process on a node, where no policy's selector could match it.
 func namesPod(address string) *v1.Pod {
 	return &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{

@@ -12,8 +12,8 @@ import (
 
 // podWatcher asks for new firewall rules when a pod changes in a way that a policy can see.
 //
-// kube-router's own handler asks for every pod and phase. Each node then rewrites all of its rules,
-// which took an eighth of the cluster's CPU time.
+// kube-router's own handler does so whenever any pod changes its phase. Each node then rewrites all
+// of its rules, which took an eighth of the cluster's CPU time.
 type podWatcher struct {
 	policies, namespaces cache.Store
 	sync                 func()
@@ -37,7 +37,7 @@ func (w podWatcher) OnDelete(deleted any) {
 	}
 }
 
-// identity is what the rules know of a pod. It is empty while the pod has no traffic.
+// identity returns a pod's IPs and labels, or "" if the pod has no IP or has finished.
 func identity(pod *v1.Pod) string {
 	status := pod.Status
 	if status.PodIP == "" || status.Phase == v1.PodSucceeded || status.Phase == v1.PodFailed {
@@ -46,7 +46,7 @@ func identity(pod *v1.Pod) string {
 	return fmt.Sprint(status.PodIPs, pod.Labels)
 }
 
-// hasPolicyAbout reports whether a policy is in a namespace, or selects it as a peer.
+// hasPolicyAbout reports whether a namespace contains a policy, or is a peer in any policy.
 func (w podWatcher) hasPolicyAbout(name string) bool {
 	namespace, isKnown, _ := w.namespaces.GetByKey(name)
 	if !isKnown {

@@ -163,7 +163,7 @@ class KindEngine(DockerEngine):
         try:
             run([_kind(), "export", "kubeconfig", *name_option, "--kubeconfig", kubeconfig])
         except ChartproofError as error:
-            # Without the variable, `make down` would remove the default cluster.
+            # Name the cluster in the advice, or `make down` would remove the default one.
             variable = f" DEVCLUSTER_NAME={self.cluster}" if "DEVCLUSTER_NAME" in os.environ else ""
             raise ChartproofError(
                 f"{error}\nThe kind cluster has stopped, or its creation was interrupted. "
@@ -204,7 +204,7 @@ class KindEngine(DockerEngine):
             "kind": "Cluster",
             "nodes": [{"role": role} for role in roles],
         }
-        # kind removes the taint of a single node itself, and fails if there is none.
+        # With one node, kind removes the control plane's taint itself, and fails if it is missing.
         if self.nodes > 1:
             config["kubeadmConfigPatches"] = [json.dumps(NO_TAINTS)]
         return config

@@ -42,7 +42,7 @@ def build_worker_image(
     """
     base = ""
     if builder == "buildah":
-        base = python_image().archive.name  # It has a hash of the stand-in's content.
+        base = python_image().archive.name  # This name contains a hash of the image's content.
     image = _image(WORKER_IMAGE, context_hash(context, builder + base))
     if image.archive.exists():
         return image
@@ -65,8 +65,8 @@ def extend_worker_image(
         return image
 
     with progress.step(f"build the image in {context}"):
-        # Load the worker image again: the builder may have pruned it, or have another image under
-        # its name.
+        # Load the worker image from its archive: the builder may have pruned its copy, or have
+        # another image with the same name.
         if builder == "docker":
             run(["docker", "load", "--input", worker.archive])
         else:
@@ -143,7 +143,7 @@ def _matches(pattern: Sequence[str], path: Sequence[str]) -> bool:
 
 
 def build_arguments() -> list[str]:
-    """Pass proxy and index settings by name only: `ps` would show their passwords."""
+    """Return a --build-arg per proxy or index variable. Omit the values, which `ps` would show."""
     passed = sorted(name for name in os.environ if BUILD_VARIABLES.fullmatch(name))
     return [word for name in passed for word in ("--build-arg", name)]
 

@@ -54,7 +54,7 @@ def try_namespaces() -> None:
 def open_process(pid: int) -> int:
     """Return a descriptor that is readable once a process has ended. Raises OSError.
 
-    conda's Pythons lack os.pidfd_open.
+    This replaces os.pidfd_open, which conda's Pythons lack.
     """
     descriptor: int = _LIBC.syscall(_SYS_PIDFD_OPEN, pid, 0)
     _check(min(descriptor, 0), "pidfd_open")
@@ -90,7 +90,7 @@ def share_mounts() -> None:
 def pivot_root(root: Path) -> None:
     """Make a mount point the root of this mount namespace, and drop the old one. Raises OSError."""
     os.chdir(root)
-    # The same folder twice stacks the old root on the new one, ready to unmount: pivot_root(2).
+    # Passing "." twice mounts the old root over the new one, ready to unmount. See pivot_root(2).
     _check(_LIBC.pivot_root(b".", b"."), f"pivot_root {root}")
     _check(_LIBC.umount2(b".", _MNT_DETACH), "unmount the old root")
     os.chdir("/")
@@ -110,7 +110,7 @@ def bind(source: Path, target: Path, *, read_only: bool) -> None:
 
 def make_read_only(target: Path) -> None:
     """Remount `target` read-only. Raises OSError."""
-    # In a user namespace, a remount must keep these flags.
+    # In a user namespace, a remount must keep the mount's nosuid, nodev and noexec flags.
     locked = os.statvfs(target).f_flag & (os.ST_NOSUID | os.ST_NODEV | os.ST_NOEXEC)
     _mount("none", target, "", _Mount.REMOUNT | _Mount.BIND | _Mount.READ_ONLY | locked)
 

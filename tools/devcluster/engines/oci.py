@@ -51,7 +51,7 @@ def layer(target: Path, entries: Sequence[Entry]) -> Path:
 def write_archive(
     target: Path, reference: str, layers: Sequence[Path], config: Mapping[str, Any]
 ) -> None:
-    """Write an image from layer tars, lowest first. They stay local, so they aren't compressed.
+    """Write an image from layer tars, lowest first. Don't compress: the image stays local.
 
     `config` uses the OCI field names, such as Entrypoint, Env and User.
     """
@@ -63,7 +63,7 @@ def write_archive(
             "os": "linux",
             "config": dict(config),
             "rootfs": {"type": "layers", "diff_ids": [blob["digest"] for blob in stored]},
-            # Builders refuse to extend an image without one entry for each layer.
+            # Builders refuse to extend an image unless `history` has an entry for each layer.
             "history": [{"created_by": "devcluster"} for _ in stored],
         }
 

@@ -27,7 +27,7 @@ def pod_spec(workload: Manifest) -> Body:
 
 
 def read_variables(release: Release, container: Body) -> dict[str, str]:
-    """Return a container's variables, without those from its pod's own fields.
+    """Return a container's environment variables, except those from the downward API.
 
     Raises NeedsKubernetesError for a Secret or ConfigMap outside the release.
     """
@@ -56,7 +56,7 @@ def write_volumes(release: Release, pod: Body, container: Body, root: Path) -> N
         folder = root / mount["mountPath"].lstrip("/")
         folder.mkdir(parents=True, exist_ok=True)
 
-        volume = volumes.get(mount["name"], {})  # A StatefulSet's claims aren't listed.
+        volume = volumes.get(mount["name"], {})  # `volumes` lacks a StatefulSet's claims.
         for path, content in _files(release, volume):
             (folder / path).parent.mkdir(parents=True, exist_ok=True)
             (folder / path).write_bytes(content)

@@ -31,7 +31,7 @@ from devcluster.release.messages import check_messages, workloads
 SECRETS = "/run/secrets/rabbitmq"
 BROKER_SETTINGS = "/etc/rabbitmq/conf.d"
 BROKER_HOME = "/var/lib/rabbitmq"
-# .venv stands in for the images.
+# The commands in .venv/bin replace those of the images.
 PROGRAMS = Path(sys.executable).parent
 POLL_SECONDS = 0.2
 
@@ -39,14 +39,14 @@ POLL_SECONDS = 0.2
 def run_as_processes(release: Release, logs: Path, progress: Progress) -> str:
     """Run a release on loopback, check its messages, stop it, and return the result in one line.
 
-    Only the folder `logs` stays. Raises NeedsKubernetesError before anything starts, and
-    ChartproofError if a process fails or a message is lost.
+    Leaves only the folder `logs` behind. Raises NeedsKubernetesError, before anything starts, if
+    the release needs a cluster, and ChartproofError if a process fails or a message is lost.
     """
     _refuse_what_needs_kubernetes(release)
     with progress.step("set up RabbitMQ"):
         rabbitmq = install_newest()
 
-    # Name the installed version in the values, or the reconciler would wait for another one.
+    # The reconciler waits until the broker runs the image tag's version, so make the tag match.
     values = merge(release.values, {"broker": {"image": {"tag": rabbitmq.version}}})
     release = render(release.chart, values, release.options)
 

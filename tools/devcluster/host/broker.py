@@ -1,6 +1,6 @@
 """A real RabbitMQ as a plain process. It needs no root, container or Debian.
 
-`make broker`, the tests and the last resort of `make up` all start theirs here.
+It serves `make broker`, the tests, and `make up` on machines where no cluster can run.
 """
 
 import os
@@ -23,11 +23,12 @@ from devcluster.host.forward import LOOPBACK, connect, free_ports
 from devcluster.host.process_group import ProcessGroup
 from devcluster.host.programs import Program
 
-# Debian's RabbitMQ is only bytecode, but its Erlang needs the C library of Debian testing.
+# Take Erlang from conda-forge, because Debian testing's needs that release's C library.
+# Debian's RabbitMQ is only bytecode, so it runs on either.
 ERLANG = Program("erl", "erlang", "29.0.1")
 NEWEST_ON_CONDA_FORGE = "4.2.5"
 DEBIAN_HOME = "usr/lib/rabbitmq/lib/rabbitmq_server-*"
-# An epmd that Erlang starts is a daemon, and would outlive the broker.
+# `Node.start` runs epmd itself. One that Erlang started would daemonize and outlive the broker.
 ERLANG_FLAGS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
 POLL_SECONDS = 0.2
 START_TIMEOUT_SECONDS = 120
@@ -154,7 +155,7 @@ class Node:
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": ERLANG_FLAGS,
             "RABBITMQ_CTL_ERL_ARGS": ERLANG_FLAGS,
             "RABBITMQ_SCHEDULER_BIND_TYPE": "u",  # as in the chart
-            # As in the official image, Erlang replaces the start script.
+            # Makes the start script exec Erlang, as in the official image.
             "RUNNING_UNDER_SYSTEMD": "true",
             # Set every path, because the defaults belong to any RabbitMQ installed on this machine.
             "RABBITMQ_CONFIG_FILE": str(self.home / "rabbitmq.conf"),
@@ -170,7 +171,7 @@ class Node:
 def run_broker(amqp_port: int, management_port: int) -> int:
     """Run an empty broker on loopback until standard input closes, and delete its data.
 
-    Its log goes to standard output. Returns its exit code if it ends by itself, and otherwise 0.
+    Its log goes to standard output. Returns the broker's exit code if it ends by itself, or else 0.
     Raises ChartproofError.
     """
     with TemporaryDirectory(prefix="broker-") as folder, closing(ProcessGroup()) as group:

@@ -87,7 +87,7 @@ def _compile_python_library(root: Path) -> None:
 
 
 def unpack(suite: str, package: str) -> Path:
-    """Return a cached folder with the files of one package alone. Raises ChartproofError."""
+    """Return a cached folder with a package, without dependencies. Raises ChartproofError."""
 
     def make(folder: Path) -> None:
         with TemporaryDirectory(prefix="apt-") as name:
@@ -99,7 +99,7 @@ def unpack(suite: str, package: str) -> Path:
 
 
 def _download(work: Path, suite: str, packages: Sequence[str]) -> Sequence[Path]:
-    """Download packages and their dependencies, ignoring what is installed here."""
+    """Download packages and all their dependencies, even those installed on this machine."""
     options = _open_suite(work, suite)
     run(["apt-get", *options, "autoclean"])  # An earlier run may have left older versions.
     _fetch(*options, "--yes", "--download-only", "install", *packages)
@@ -156,7 +156,7 @@ def mirror() -> str:
         raise ChartproofError(f"running without Docker {problem.reason}; {problem.remedy}")
 
     sites = _mirrors()
-    if not sites and os.geteuid() == 0:  # apt knows a label only after its first update
+    if not sites and os.geteuid() == 0:  # apt identifies Debian mirrors only after an update.
         _update()
         sites = _mirrors()
     if not sites:

@@ -1,7 +1,7 @@
 """Finds free ports, and forwards TCP connections into an isolated network.
 
-A listening socket stays in the network namespace that created it. So a process inside that
-inherits one can be reached from the host, on that port only.
+A listening socket stays in the network namespace that created it. So if a process in another
+namespace inherits a socket from the host, the host can reach that process on that port only.
 """
 
 import errno
@@ -15,8 +15,8 @@ from contextlib import suppress
 LOOPBACK = "127.0.0.1"
 RETRY_SECONDS = 0.1
 BUFFER_BYTES = 256 * 1024
-# Below Linux's ephemeral ports: a client that keeps retrying one of those while its server is down
-# eventually connects to itself.
+# Stay below Linux's ephemeral ports: a client that keeps retrying an ephemeral port while its
+# server is down eventually connects to itself.
 SERVER_PORTS = range(10_000, 32_768)
 
 Address = tuple[str, int]
@@ -25,7 +25,8 @@ Address = tuple[str, int]
 def free_ports(count: int) -> list[int]:
     """Return free loopback TCP ports, which no other caller gets until this process ends.
 
-    A broker binds its ports seconds later, so a UDP socket with the same number reserves each.
+    A broker binds its ports only seconds after this call. To keep other callers off each port,
+    hold the UDP port with the same number.
     """
     found: set[int] = set()
     while len(found) < count:
@@ -37,7 +38,7 @@ def free_ports(count: int) -> list[int]:
         ):
             reservation.bind((LOOPBACK, port))
             trial.bind((LOOPBACK, port))
-            reservation.detach()  # Leaves it open.
+            reservation.detach()  # Keep the UDP port bound after the `with` block.
             found.add(port)
     return list(found)
 
@@ -80,7 +81,7 @@ def _accept(listener: socket.socket, targets: Sequence[Address]) -> None:
 
 
 def _serve(client: socket.socket, targets: Sequence[Address]) -> None:
-    """Copy both ways until both are done: a half-closed peer may still expect a reply."""
+    """Relay a connection until both directions end: a half-closed peer may still expect a reply."""
     with client:
         server = next(filter(None, map(connect, targets)), None)
         if server is None:

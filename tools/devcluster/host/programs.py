@@ -37,7 +37,7 @@ class Program:
         return self.prefix / "bin" / self.command
 
     async def _install(self, prefix: Path) -> None:
-        import rattler  # Imported late: that takes 0.1 s, and most runs download nothing.
+        import rattler  # Late, because the import takes 0.1 s and most runs download nothing.
         from rattler import exceptions
 
         downloads = cache_dir() / "conda"

@@ -1,7 +1,7 @@
-"""What our stand-in copies from the official RabbitMQ image (docker-library/rabbitmq).
+"""The settings that our Debian-based stand-in copies from the official RabbitMQ image.
 
-README.md lists how the stand-in differs. Don't work around a broker's problem here: the tests would
-then pass although the chart lacks the fix.
+The source is docker-library/rabbitmq, and README.md lists how the stand-in differs. Don't work
+around a broker's problem here: the tests would then pass although the chart lacks the fix.
 """
 
 import re
@@ -19,7 +19,7 @@ ACCOUNTS = {
     f"rabbitmq:x:{USER}:{USER}::/var/lib/rabbitmq:/bin/sh\n",
     "etc/group": f"root:x:0:\nrabbitmq:x:{USER}:\n",
 }
-# Bypass Debian's wrappers, which only accept their own user.
+# /usr/lib/rabbitmq/bin precedes Debian's wrapper scripts, which accept only Debian's own user.
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 ENVIRONMENT = {
     "PATH": PATH,
@@ -31,7 +31,7 @@ ENVIRONMENT = {
 # Upstream's 4.3 refuses transient queues that aren't exclusive, but Debian's build permits them.
 UPSTREAM_DEFAULTS = "deprecated_features.permit.transient_nonexcl_queues = false\n"
 FILES = {
-    # In both places: a pod may mount its own conf.d, and a broker may name its own rabbitmq.conf.
+    # Set the defaults twice: a pod may mount over conf.d, or a broker use another rabbitmq.conf.
     "etc/rabbitmq/rabbitmq.conf": UPSTREAM_DEFAULTS,
     "etc/rabbitmq/conf.d/00-upstream.conf": UPSTREAM_DEFAULTS,
     "etc/rabbitmq/enabled_plugins": "[rabbitmq_management,rabbitmq_prometheus].\n",

@@ -23,7 +23,7 @@ def download_clients(version: str, progress: Progress) -> None:
 
 
 def write_clients(target: Target, version: str, folder: Path) -> None:
-    """Write the two scripts into a folder."""
+    """Write the `helm` and `kubectl` scripts for `target` into a folder."""
     cluster = target.cluster
     folder.mkdir(parents=True, exist_ok=True)
 
@@ -33,7 +33,7 @@ def write_clients(target: Target, version: str, folder: Path) -> None:
 
 
 def remove_clients(name: str) -> None:
-    """Remove the scripts of a cluster: on PATH, they would hide the user's own tools."""
+    """Remove a cluster's scripts, which would otherwise keep hiding the user's tools on PATH."""
     for program in (HELM, kubectl()):
         (clients_folder(name) / program.command).unlink(missing_ok=True)
     with suppress(OSError):  # It is missing, or has other files.

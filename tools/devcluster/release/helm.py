@@ -78,7 +78,7 @@ class Helm:
 
         Calls `poll` every second. If that raises, Helm stops and marks the revision as failed.
         """
-        plain = json.loads(json.dumps(values))  # `--set` gives integers a class of their own.
+        plain = json.loads(json.dumps(values))  # Turn the int subclass of `--set` into int.
         with NamedTemporaryFile("w", encoding="utf-8", suffix=".yaml") as file:
             file.write(yamlio.dump(plain))
             file.flush()

@@ -22,8 +22,9 @@ INSTALL_TIMEOUT_SECONDS = 600
 UNINSTALL_TIMEOUT_SECONDS = 180
 TEST_TIMEOUT_SECONDS = 180
 SHOWN_WARNINGS = 8
-# Seconds after which to give up on a pod in this state. After a reboot, pods ask for images before
-# they are reloaded, and the kubelet takes 10 to 15 seconds to retry.
+# Give up if a pod is in one of these states this many seconds or more after the install began.
+# ErrImageNeverPull can be temporary: after a reboot, pods start before their images are loaded
+# again, and the kubelet takes 10 to 15 seconds to retry.
 GIVE_UP_AFTER_SECONDS = {"ErrImageNeverPull": 45, "ImagePullBackOff": 120, "InvalidImageName": 0}
 MAX_CRASHES = 3
 FORBIDDEN = "violates PodSecurity"
@@ -110,7 +111,7 @@ def recover(helm: Helm, progress: Progress) -> bool:
 
 
 def last_good(history: Sequence[Revision]) -> Revision | None:
-    """Return the newest revision that was ever deployed. `history` is oldest first."""
+    """Return the newest revision that was ever deployed, or None if an uninstall has begun."""
     if history[-1].status == "uninstalling":
         return None
     good = [revision for revision in history if revision.status in ("deployed", "superseded")]
@@ -118,7 +119,7 @@ def last_good(history: Sequence[Revision]) -> Revision | None:
 
 
 def diagnose(watch: Watch, since: str) -> list[str]:
-    """Return the warnings since an RFC 3339 time, and the last log lines of unready pods."""
+    """Return the Warning events since an RFC 3339 time, and the last log lines of unready pods."""
     pods = [pod for pod in watch.pods() if not is_hook(pod)]
     ready = tuple(f"Pod/{name(pod)}:" for pod in pods if pod_status(pod).ready)
     warnings = [warning for warning in watch.warnings(since) if not warning.startswith(ready)]
@@ -150,7 +151,7 @@ def summarize(statuses: Sequence[PodStatus]) -> str:
 def reason_to_give_up(
     statuses: Sequence[PodStatus], warnings: Sequence[str], seconds: float
 ) -> str | None:
-    """Return a reason to give up after waiting `seconds`, or None to keep waiting."""
+    """Return a reason to give up an install that began `seconds` ago, or None to keep waiting."""
     for status in statuses:
         is_crashing = status.state == "CrashLoopBackOff" and status.restarts >= MAX_CRASHES
         if is_crashing or seconds >= GIVE_UP_AFTER_SECONDS.get(status.state, math.inf):

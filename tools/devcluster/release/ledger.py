@@ -7,8 +7,8 @@ It reads the release's logs, in which workers with `audit: true` write lines lik
     {"event": "dead_lettered", "ranges": {"5f0c...": [[118, 118]]}}
 
 The first means that the broker confirmed messages 1 to 120 of that producer process. Consumers
-write the others before they acknowledge or reject a message. `marked` has the ranges of those
-that arrived as possible duplicates.
+write the others before they acknowledge or reject a message. `marked` has the messages that
+arrived flagged as possible duplicates.
 """
 
 import json
@@ -32,7 +32,7 @@ POLL_SECONDS = 0.5
 class Result:
     """Message counts, and the ids of lost messages in `lost_ranges`.
 
-    `unmarked_duplicates` are those that a handler could not tell from a first delivery.
+    `unmarked_duplicates` counts the duplicates that a handler couldn't tell from a first delivery.
     `cut` names the logs that could not be read to the end, which may explain a loss.
     """
 
@@ -68,7 +68,7 @@ class _ProducerRecord:
     marked: Counter[int] = field(default_factory=Counter)
 
     def handled_after_base(self) -> int:
-        """Count the different messages that were handled."""
+        """Count the distinct handled messages with a number above `base`."""
         earlier = sum(number in self.handled for number in range(1, (self.base or 0) + 1))
         return len(self.handled) - earlier
 
@@ -78,7 +78,7 @@ class _ProducerRecord:
 
 
 class Ledger:
-    """Collects audit lines in any order, each exactly once. Thread-safe."""
+    """Counts messages from audit lines. Record each line once, in any order. Thread-safe."""
 
     def __init__(self) -> None:
         self._producers: defaultdict[str, _ProducerRecord] = defaultdict(_ProducerRecord)
@@ -86,7 +86,7 @@ class Ledger:
         self._lock = threading.Lock()
 
     def record(self, line: Line) -> None:
-        """Count one log line, unless it is not an audit line.
+        """Count the messages in an audit line, or note a log that was cut off. Ignore other lines.
 
         Messages confirmed before the logs were followed don't count: the consumers that handled
         them may be gone.
@@ -104,7 +104,7 @@ class Ledger:
             )
 
     def handled(self) -> int:
-        """Return how many different messages are handled so far, even before their confirm."""
+        """Count the distinct messages handled so far, even if their confirm isn't logged yet."""
         with self._lock:
             return sum(producer.handled_after_base() for producer in self._producers.values())
 

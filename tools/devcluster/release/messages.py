@@ -21,7 +21,7 @@ def check_messages(
     """Watch messages flow, and return the result in one line.
 
     Calls `poll` every second, which may raise to give up. Raises ChartproofError if a confirmed
-    message is never handled, or if a producer that should keep publishing has none confirmed.
+    message is never handled, or if nothing is confirmed although a producer isn't a Job or CronJob.
     """
     producers = workloads(release, "produce")
     if not producers:

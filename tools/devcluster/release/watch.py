@@ -30,7 +30,7 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
         with warnings.catch_warnings():
             # kr8s warns about every Kubernetes newer than the last it was tested with.
             warnings.simplefilter("ignore", UserWarning)
-            # Without a namespace kr8s asks the file for its current context, which may have none.
+            # Without a namespace, kr8s reads the kubeconfig's current context, which may be unset.
             api: kr8s.Api = kr8s.api(
                 kubeconfig=str(kubeconfig), context=context, namespace="default"
             )
@@ -45,7 +45,7 @@ def connect(kubeconfig: Path, context: str | None) -> kr8s.Api:
 
 
 def _forget_keys(api: kr8s.Api) -> None:
-    """Delete the copies of embedded keys that kr8s leaves in the temporary folder."""
+    """Delete the temporary files into which kr8s copies a kubeconfig's keys and certificates."""
     auth = api.auth
     for file in (auth.client_key_file, auth.client_cert_file, auth.server_ca_file):
         if file and Path(str(file)).parent == Path(tempfile.gettempdir()):
@@ -166,7 +166,7 @@ def container_statuses(pod: Object) -> list[Any]:
 
 
 def _is_healthy(status: Any) -> bool:
-    """Return whether a container is ready, or an init container done."""
+    """Return whether a container is ready, or has exited with 0."""
     return bool(status["ready"]) or status["state"].get("terminated", {}).get("exitCode") == 0
 
 

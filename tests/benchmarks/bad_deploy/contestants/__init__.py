@@ -1,1 +1,1 @@
-"""The same job in each library. Workers import these modules, and running one sends the jobs."""
+"""The same job in each library. A module defines the worker, and sends jobs if run as a script."""

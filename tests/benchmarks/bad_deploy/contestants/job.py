@@ -1,4 +1,4 @@
-"""The job that every contestant runs, and the order in which it is sent."""
+"""The job that every library runs, and the order in which good and bad messages are sent."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Job = dict[str, float]
 
 URL = os.environ["MQ_URL"]
 WAITS = Path(os.environ["BENCH_WAITS"])
-"""A line for each good message: the seconds from its publish to its handler."""
+"""A file with a line for each good message: the seconds from its publish to its handler."""
 POLL_SECONDS = 0.1
 
 

@@ -34,7 +34,7 @@ def _app(threads: int = 1) -> Any:
 
 
 def publish(callers: int) -> None:
-    """Wait for each confirm, with a connection for each thread."""
+    """Publish from `callers` threads. Each has a connection, and waits for every confirm."""
     app = _app()
     in_threads(
         callers, lambda: app.send_task(TASK, (ORDER.model_dump(),), queue=QUEUE, mandatory=True)
@@ -42,7 +42,7 @@ def publish(callers: int) -> None:
 
 
 def consume(waits: int) -> None:
-    """Run one process. Celery has no async tasks, so threads do the waiting."""
+    """Run one worker process. With `waits`, use threads, because Celery has no async tasks."""
     threads = THREADS if waits else 1
     app = _app(threads)
 

@@ -1,4 +1,4 @@
-"""Dramatiq on pika's blocking connection, with confirms, which it leaves off unless asked."""
+"""Dramatiq on pika's blocking connection, with confirms on. They are off by default."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def _actor(waits: int) -> tuple[Any, Any]:
 
 
 def publish(callers: int) -> None:
-    """Wait for each confirm, with a connection for each thread."""
+    """Publish from `callers` threads. Each has a connection, and waits for every confirm."""
     broker, actor = _actor(0)
     broker.declare_queue(QUEUE, ensure=True)
     in_threads(callers, lambda: actor.send(ORDER.model_dump()))

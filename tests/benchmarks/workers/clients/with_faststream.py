@@ -15,7 +15,7 @@ def _broker() -> RabbitBroker:
 
 
 def publish(callers: int) -> None:
-    """Await each confirm."""
+    """Publish from `callers` asyncio tasks, which await every confirm."""
 
     async def main() -> None:
         broker = _broker()

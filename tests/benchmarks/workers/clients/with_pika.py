@@ -15,7 +15,7 @@ PERSISTENT = pika.BasicProperties(delivery_mode=2, content_type="application/jso
 
 
 def publish(window: int) -> None:
-    """Keep `window` messages unconfirmed."""
+    """Publish continuously, with up to `window` messages awaiting their confirms."""
 
     def begin(channel: Any) -> None:
         unconfirmed: deque[int] = deque()

@@ -25,7 +25,7 @@ def _task(waits: int) -> tuple[Any, Any]:
 
 
 def publish(callers: int) -> None:
-    """Await each confirm."""
+    """Publish from `callers` asyncio tasks, which await every confirm."""
 
     async def main() -> None:
         broker, task = _task(0)

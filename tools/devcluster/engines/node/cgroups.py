@@ -20,7 +20,7 @@ def make_cgroup(node: NodeLayout, top: Path = HIERARCHIES) -> None:
     for hierarchy in _hierarchies(top):
         group = hierarchy / name
         group.mkdir(exist_ok=True)
-        for setting in ("cpuset.cpus", "cpuset.mems"):  # empty by default
+        for setting in ("cpuset.cpus", "cpuset.mems"):  # Inherit these, since they start empty.
             if (hierarchy / setting).exists():
                 (group / setting).write_text((hierarchy / setting).read_text())
 

@@ -50,7 +50,7 @@ def machine_problem() -> Problem | None:
 def namespaces_problem() -> Problem | None:
     """Return why this user can't make network, mount and process namespaces, or None.
 
-    It really makes them, because root in a container usually may not.
+    It tries to create them, because being root isn't enough inside most containers.
     """
     if os.geteuid() != 0:
         return Problem(f"needs root, this is user {os.geteuid()}", "run it with sudo")

@@ -71,7 +71,7 @@ def components(cluster: ClusterLayout, node: NodeLayout) -> list[Component]:
 def description(cluster: ClusterLayout, node: NodeLayout, software: Software) -> dict[str, object]:
     """Return what the node's init process reads: its mounts and components.
 
-    `host_commands` run in the node's network, but with the host's files.
+    `host_commands` run in the node's network namespace, but see the host's file system.
     """
     binds = {
         CONFIG: node.config,
@@ -79,7 +79,7 @@ def description(cluster: ClusterLayout, node: NodeLayout, software: Software) ->
         KUBERNETES: software.kubernetes,
         COREDNS: software.coredns,
         VOLUMES: cluster.volumes,
-        # Containers cannot have an overlay on top of the node's overlay.
+        # Use host folders: a container's overlay can't be mounted on top of the node's overlay.
         "/var/lib/containerd": node.folder / "containerd",
         "/var/lib/kubelet": node.folder / "kubelet",
         "/var/lib/etcd": node.folder / "etcd",
@@ -123,7 +123,7 @@ def _apiserver_flags(node: NodeLayout) -> dict[str, str]:
         "service-account-issuer": "https://kubernetes.default.svc",
         "service-account-key-file": f"{PKI}/service-account.pub",
         "service-account-signing-key-file": f"{PKI}/service-account.key",
-        # For logs and exec: node names don't resolve.
+        # Reach the kubelets by IP for logs and exec, because node names don't resolve.
         "kubelet-preferred-address-types": "InternalIP",
         "kubelet-certificate-authority": f"{PKI}/ca.crt",
         "kubelet-client-certificate": f"{PKI}/apiserver-kubelet.crt",
@@ -137,7 +137,7 @@ def _apiserver_flags(node: NodeLayout) -> dict[str, str]:
         "requestheader-group-headers": "X-Remote-Group",
         "requestheader-extra-headers-prefix": "X-Remote-Extra-",
         "enable-aggregator-routing": "true",
-        "enable-priority-and-fairness": "false",  # A few clients don't need queues.
+        "enable-priority-and-fairness": "false",  # So few clients need no request queues.
         "feature-gates": "APIResponseCompression=false",  # Responses don't leave this machine.
     }
 

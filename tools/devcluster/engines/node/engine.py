@@ -83,7 +83,7 @@ class NodeEngine:
     def stand_in_images(self, references: Sequence[str], progress: Progress) -> list[Image]:
         """Return stand-ins for the RabbitMQ and Python images, because the nodes can't pull.
 
-        Raises InputError if one is named by its digest.
+        Raises InputError if a reference to either image has a digest.
         """
         brokers = list(filter(is_broker, references))
         pythons = list(filter(is_python, references))
@@ -145,9 +145,9 @@ class NodeEngine:
 
 
 def cluster_version(cluster: ClusterLayout) -> str:
-    """Return the version of Kubernetes that a cluster has, or that a new one gets.
+    """Return the cluster's Kubernetes version, or the version to create it with if it is new.
 
-    Raises InputError if $KUBERNETES_VERSION names another than it has.
+    Raises InputError if $KUBERNETES_VERSION differs from an existing cluster's version.
     """
     requested = requested_version()
     if not cluster.version_file.exists():

@@ -60,7 +60,7 @@ def kubelet(cluster: ClusterLayout, node: NodeLayout) -> dict[str, Any]:
 
 
 def admission() -> dict[str, Any]:
-    """Enforce PodSecurity "restricted" in every namespace that has no label for it."""
+    """Return the admission settings, which make PodSecurity "restricted" the default level."""
     defaults = {"enforce": "restricted", "enforce-version": "latest"}
     pod_security = {
         "apiVersion": "pod-security.admission.config.k8s.io/v1",
@@ -90,7 +90,7 @@ def proxy(node: NodeLayout) -> dict[str, Any]:
 def pod_network(node: NodeLayout) -> dict[str, Any]:
     """Return the CNI configuration: a veth pair from each pod to its node.
 
-    This routes all traffic through kube-proxy's rules. A bridge would need a host-wide setting.
+    All traffic then passes kube-proxy's rules. With a bridge, that would need a host-wide setting.
     There is no plugin for host ports, which PodSecurity `restricted` refuses.
     """
     addresses = {"type": "host-local", "subnet": node.pods, "routes": [{"dst": "0.0.0.0/0"}]}
@@ -104,10 +104,10 @@ def pod_network(node: NodeLayout) -> dict[str, Any]:
 def containerd() -> str:
     """Return containerd's configuration.
 
-    restrict_oom_score_adj: where this machine denies CAP_SYS_RESOURCE, runc cannot lower a score
-    and would fail with "can't get final child's PID from pipe".
-    no_sync: its state is deleted when the node stops, so it needn't reach the disk.
-    use_internal_loopback: otherwise it starts a plugin for that, twice for each pod.
+    restrict_oom_score_adj: where this machine denies CAP_SYS_RESOURCE, runc can't lower an OOM
+    score, and would fail with "can't get final child's PID from pipe".
+    no_sync: containerd's state is deleted when the node stops, so it needn't reach the disk.
+    use_internal_loopback: otherwise containerd runs the CNI loopback plugin twice for each pod.
     """
     return f"""\
 version = 3

@@ -1,4 +1,4 @@
-# Keeps a manifest from gaining root on a node by mistake, which is root on this machine.
+# Keeps a manifest from accidentally gaining root on a node. Root there is root on this machine.
 # It is no sandbox: a cluster administrator can delete this policy.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -86,7 +86,7 @@ def offline_python_image(reference: str, requirements: Sequence[str] = ()) -> Im
     wheels = sorted(folder.iterdir())
     entries = [Entry("wheels")]
     entries += [Entry(f"wheels/{wheel.name}", wheel.read_bytes(), mode=0o644) for wheel in wheels]
-    # Don't turn the index off, because a release may name one inside the cluster. Just don't retry.
+    # Fail fast, but don't set PIP_NO_INDEX: a release may use a package index inside the cluster.
     return _python_image(reference, entries, ["PIP_FIND_LINKS=/wheels", "PIP_RETRIES=0"])
 
 

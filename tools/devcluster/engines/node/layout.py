@@ -13,7 +13,7 @@ from devcluster.host.cache import cache_dir
 MAX_NODES = 3
 API_PORT = 6443
 SERVICES = "10.96.0.0/16"
-FIRST_SERVICE = "10.96.0.1"  # the API server, as pods know it
+FIRST_SERVICE = "10.96.0.1"  # The ClusterIP at which pods reach the API server.
 DOMAIN = "cluster.local"
 
 
@@ -71,7 +71,7 @@ class ClusterLayout:
 
     @property
     def lock(self) -> Path:
-        """Held while the cluster is started or stopped."""
+        """The file that a process locks while it starts or stops the cluster."""
         return self.folder.with_suffix(".lock")
 
     @property

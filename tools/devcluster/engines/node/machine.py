@@ -22,7 +22,7 @@ from devcluster.engines.node.layout import ClusterLayout, NodeLayout
 from devcluster.engines.node.pki import kubeconfig, save_secret
 from devcluster.host.cache import remove
 
-# Deleted on stop: a killed node's leftovers would delay the next kubelet by a minute.
+# The folders that `stop_node` deletes. Their old contents would delay the next kubelet by a minute.
 EPHEMERAL = ("upper", "work", "root", "containerd", "kubelet")
 NODE_USERS = ("proxy",)
 USERS = ("controller-manager", "scheduler", *NODE_USERS, "dns", "storage")
@@ -30,8 +30,8 @@ IPTABLES = ("iptables", "iptables-save", "iptables-restore")
 ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME": "/root",
-    "GOGC": "300",  # At Go's default, these small heaps are collected constantly.
-    "GOMAXPROCS": "1",  # These programs mostly wait, and waking a second thread costs more.
+    "GOGC": "300",  # At Go's default, the components' small heaps are collected constantly.
+    "GOMAXPROCS": "1",  # The components mostly wait, so a second thread isn't worth waking.
 }
 STOP_TIMEOUT_SECONDS = 15
 LAUNCH_TIMEOUT_SECONDS = 20
@@ -60,7 +60,7 @@ def start_node(
 
 
 def stop_node(node: NodeLayout) -> None:
-    """Kill a node and delete its state, except its configuration and etcd data.
+    """Kill a node and delete its state, except its configuration, logs and etcd data.
 
     Raises ChartproofError if a process survives for STOP_TIMEOUT_SECONDS seconds.
     """
@@ -174,7 +174,7 @@ def _add_system_files(node: NodeLayout) -> None:
 
 
 def _kill(node: NodeLayout) -> bool:
-    """Kill a node's processes, and return whether they and its pods are gone."""
+    """Kill a node's processes. Return True once none is left and its pods' cgroups are removed."""
     survivors = network.processes(node.namespace)
     for process in survivors:
         with suppress(ProcessLookupError):  # already exited

@@ -38,7 +38,7 @@ def connect(cluster: ClusterLayout, node: NodeLayout) -> None:
 def disconnect(node: NodeLayout) -> None:
     """Delete a node's veth pair and network namespace."""
     if node.namespace in namespaces():
-        # Deleting the namespace would do this too, but asynchronously.
+        # Deleting the namespace would also delete the veth pair, but asynchronously.
         run(["ip", "-n", node.namespace, "link", "delete", "eth0"], check=False)
     remove_namespace(node.namespace)
 
