@@ -92,7 +92,8 @@ class ConsumerOptions(HandlerOptions, total=False):
 
     single_active_consumer: Annotated[bool, Field(default=False)]
     """Handle one message or batch at a time and in order, across all pods. The worker-wide
-    concurrency and prefetch then don't apply. Raising the queue's own gives up the order."""
+    concurrency and prefetch are then ignored. If you increase either for this queue, messages may
+    be handled out of order."""
 
 
 class QueueOptions(ConsumerOptions, total=False):

@@ -47,8 +47,10 @@ class Place(NamedTuple):
 class ChartproofError(Exception):
     """A failure with a complete message for the user, possibly on several lines.
 
-    Credentials in URLs are masked, and control characters are escaped. `places` are where a
-    template failed, and then its callers. `details` are lines below the `problem`.
+    Credentials in URLs are masked, and control characters are escaped.
+
+    `problem` is the text passed to the constructor, and `details` are lines shown below it.
+    `places` lists where a template failed, followed by the places that called it.
 
     Example:
         >>> print(ChartproofError("cannot fetch https://me:secret@example.com"))

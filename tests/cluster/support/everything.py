@@ -85,7 +85,10 @@ def prepare_namespace(cluster: NodeCluster, namespace: str) -> None:
 
 
 def tag_images(cluster: NodeCluster) -> dict[str, Any]:
-    """Tag the nodes' images with the case's image names, and return values with their digests."""
+    """Tag images on the nodes with the names that everything-on-values.yaml expects.
+
+    Returns Helm values that set the digests of the broker's and the producer's images.
+    """
     broker, worker = BROKER_IMAGE, worker_image_name(cluster)
     digests = {image: digest_of(cluster, image) for image in (broker, worker)}
     for source, name in (

@@ -39,7 +39,7 @@ class Scenario:
 
     @property
     def messages(self) -> list[Message]:
-        """The messages as a test gives them."""
+        """One message per body, with the ids a-1, a-2 and so on."""
         return [
             Message(
                 body.encode(),

@@ -250,7 +250,8 @@ class Process:
         self._socket.close()
 
         code = self._child.wait()
-        # The next message may replace the child before the service has seen its exit code.
+        # Remember a failed lifespan: `handle` may start a new child before
+        # `has_lost_lifespan` has polled this one's exit code.
         self._has_lost_lifespan |= code == LIFESPAN_FAILED
         self._kill()
         self.inspector.disconnect()

@@ -201,7 +201,7 @@ def find_removed_members(members_down: Iterable[str], release: Release) -> Findi
     if last < size:
         return None
 
-    before = last + 1 + last % 2  # The number of brokers is odd.
+    before = last + 1 + last % 2  # Round up: broker.replicas must be odd.
     message = f"broker.replicas is {size}, but the cluster still counts on {release.broker}-{last}"
     step = f"Set broker.replicas back to {before}, and keep the claims. Lower it only with hooks."
     return Finding("error", WAITING, "brokers", message, step)

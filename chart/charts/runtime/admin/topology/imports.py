@@ -110,9 +110,10 @@ def _marked_key(kind: str, entry: Body) -> Key:
 
 
 def split_import(key: Key, document: Body) -> Iterator[tuple[str, Body]]:
-    """Yield an import's requests, each as a label and a body.
+    """Split an import into request bodies, and yield each as (label, body).
 
-    Only a body that may hold a secret has a label. Errors show the label, and redact the reason.
+    The label is empty unless the body may hold a secret. If the broker refuses such a body, the
+    caller reports the label, and redacts the broker's error.
     """
     if key != USERS:
         yield "", document
