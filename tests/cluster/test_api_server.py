@@ -35,8 +35,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 NAMESPACE = "api-server"
 Kubectl = Callable[..., str]
 
-REFUSAL = re.compile(r"POST \S+: (400|403|413|422) ")
-"""Matches the server's refusal of an object. Other errors don't tell whether it is valid."""
+REFUSAL = re.compile(r"(POST \S+: (400|403|413|422)|GET \S+: 404) ")
+"""Matches the refusal of an object or its apiVersion. Other errors don't tell if it is valid."""
 ONLY_THE_SERVER_REFUSES = """\
 apiVersion: batch/v1
 kind: CronJob
@@ -83,8 +83,8 @@ def collection_of(api: Api, manifest: Manifest) -> str:
 
 def refusal_of(api: Api, manifest: Manifest) -> str | None:
     """Return why the server refuses an object in a dry run, or None if it accepts it."""
-    path = f"{collection_of(api, manifest)}?dryRun=All&fieldValidation=Strict"
     try:
+        path = f"{collection_of(api, manifest)}?dryRun=All&fieldValidation=Strict"
         api.create(path, manifest.body)
     except ChartproofError as error:
         if not REFUSAL.match(str(error)):
