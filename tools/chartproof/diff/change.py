@@ -55,7 +55,9 @@ def needed_version(old: Version, level: Level) -> Version:
         return Version(*old.numbers)
     if old.major == 0:
         level = max(Level(level - 1), Level.PATCH)
-    return old.replace(build=None).next_version(str(level))
+
+    bumped = old.replace(build=None).next_version(str(level))
+    return Version(*bumped.to_tuple())  # Before semver 3.0.2, `bumped` has semver's own class.
 
 
 @dataclass(frozen=True)
