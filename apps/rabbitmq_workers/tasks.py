@@ -56,6 +56,7 @@ class TaskSpec(HandlerSpec):
             is_optional = parameter.default is not parameter.empty
             fields[parameter.name] = NotRequired[annotation] if is_optional else annotation
 
+        # mypy accepts only literal fields, and these are known only at run time.
         arguments = TypedDict(f"a call of {self.name}", fields)  # type: ignore[misc]
         decode = partial(_decode_arguments, self.name, payloads.JsonDecoder(arguments))
         return Signature(dict, decode, takes_message=self._takes_message, takes_arguments=True)
