@@ -25,6 +25,7 @@ from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.delivery import Outcome
 from rabbitmq_workers.consume.runners import create_runner
+from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.service import consumer_class
 from rabbitmq_workers.delays import encode_due_time
@@ -58,6 +59,8 @@ class FakeSession(Session):
         self.finished = False
         self.lost = False
         """True after a simulated connection loss."""
+        self.is_idle = False
+        """True during a tick that follows a whole TICK without a callback."""
         self._callbacks: SimpleQueue[Callable[[], None]] = SimpleQueue()
         self._ticked_at = 0.0
 
@@ -102,7 +105,9 @@ class FakeSession(Session):
             callback()
         if not callback or monotonic() >= self._ticked_at + TICK:
             self._ticked_at = monotonic()
+            self.is_idle = callback is None
             role.tick()
+            self.is_idle = False
         return callback is None
 
 
@@ -323,6 +328,22 @@ def watch(consumer: Consumer, queue: Queue) -> AbstractContextManager[object]:
     return patch.object(consumer, "settle", record_and_settle)
 
 
+def idle_clock(queue: Queue, runner: Runner) -> AbstractContextManager[object]:
+    """Let `batch_wait` pass only while the consumer is idle, and no handler runs.
+
+    On the real clock, a pause of the test's process would cut a batch in two.
+    """
+    now = 0.0
+
+    def clock() -> float:
+        nonlocal now
+        if queue.session.is_idle and not runner.in_flight:
+            now += TICK
+        return now
+
+    return patch("rabbitmq_workers.consume.backlog.monotonic", clock)
+
+
 def consume(
     handler: Callable[..., object],
     messages: Iterable[Body],
@@ -347,6 +368,6 @@ def consume(
     ):
         kind = consumer_class(consumer_spec)
         consumer = kind(settings, runner, ConsumerMetrics(), queue, StopCondition(settings))
-        with watch(consumer, queue):
+        with watch(consumer, queue), idle_clock(queue, runner):
             serve(consumer, queue, TIMEOUT)
     return Consumed(tuple(queue.results))
