@@ -12,6 +12,7 @@ from typing import IO
 
 import pytest
 
+from devcluster.engines.node.cgroups import HIERARCHIES
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.engine import NodeEngine
 from devcluster.host.cache import cache_dir, locked
@@ -102,5 +103,8 @@ def find_leftovers(name: str) -> list[str]:
     mounts = Path("/proc/mounts").read_text().splitlines()
     found = [line for line in [*processes, *mounts] if str(folder) in line]
     found += [path.name for path in Path("/run/netns").glob(f"devcluster-{name}-*")]
-    found += [str(path) for path in Path("/sys/fs/cgroup").glob(f"**/devcluster-{name}-*")]
+    # A node's cgroup is at the top on cgroup v2, and one level down on v1. Don't search deeper:
+    # the pods of other clusters come and go there, and `glob` fails on a folder that vanishes.
+    for pattern in (f"devcluster-{name}-*", f"*/devcluster-{name}-*"):
+        found += [str(path) for path in HIERARCHIES.glob(pattern)]
     return found + ([str(folder)] if folder.exists() else [])

@@ -27,6 +27,11 @@ def _send(pid: int, number: int) -> None:
 
 def _descendants(pid: int) -> Iterator[int]:
     for file in Path(f"/proc/{pid}/task").glob("*/children"):
-        for child in map(int, file.read_text().split()):
+        try:
+            listed = file.read_text()
+        except OSError:  # The thread has ended.
+            continue
+
+        for child in map(int, listed.split()):
             yield child
             yield from _descendants(child)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -209,7 +210,10 @@ def count_threads_and_connections(shop: AppHarness, kinds: int) -> tuple[int, in
 
     process = Path(f"/proc/{lines[0]['pid']}")
     threads = len(list((process / "task").iterdir()))
-    files = {str(link.readlink()) for link in (process / "fd").iterdir()}
+    files = set()
+    for link in (process / "fd").iterdir():
+        with suppress(FileNotFoundError):  # The worker has closed it.
+            files.add(str(link.readlink()))
     sockets = [line.split() for line in (process / "net/tcp").read_text().splitlines()[1:]]
     broker_port = f":{urlsplit(shop.first.broker.url()).port:04X}"
     connections = sum(

@@ -108,7 +108,10 @@ def test_forked_child_has_default_signals_and_no_health_socket() -> None:
         os.kill(child, signal.SIGTERM)
     stat = Path(f"/proc/{child}/stat")
     for _ in range(200):
-        if not stat.exists() or stat.read_text().rpartition(")")[2].split()[0] == "Z":
+        try:
+            if stat.read_text().rpartition(")")[2].split()[0] == "Z":
+                return
+        except (FileNotFoundError, ProcessLookupError):  # It has ended, and was reaped.
             return
         threading.Event().wait(0.05)
     os.kill(child, signal.SIGKILL)
