@@ -176,3 +176,20 @@ def test_text_lists_at_most_twelve_differences(tmp_path: Path) -> None:
     report = text_of(verdict)
     assert "       data.key11: 1 -> 2\n       and 8 more\n" in report
     assert "data.key12" not in report
+
+
+def test_text_shows_an_added_rbac_rule_with_its_verbs(tmp_path: Path) -> None:
+    rule = {
+        "apiGroups": ["resource.k8s.io"],
+        "resources": ["resourceslices", "deviceclasses", "resourceclaims"],
+        "verbs": ["get", "list", "watch", "delete"],
+    }
+    fields = (FieldChange(("rules",), [{}], [{}, rule]),)
+    verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
+    assert f"rules: +{json.dumps(rule)}\n" in text_of(verdict)
+
+
+def test_text_cuts_a_huge_list_item(tmp_path: Path) -> None:
+    fields = (FieldChange(("args",), ["a"], ["a", "b" * 10_000]),)
+    verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
+    assert len(text_of(verdict)) < 1000

@@ -95,9 +95,9 @@ class Narrowing:
         return messages.get(self.keyword, wider)
 
 
-def truncate(text: str) -> str:
-    """Cut a long text, and mark the cut with `...`."""
-    return text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}..."
+def truncate(text: str, length: int = _MAX_TEXT_LENGTH) -> str:
+    """Cut a text after `length` characters, and mark the cut with `...`."""
+    return text if len(text) <= length else f"{text[:length]}..."
 
 
 @dataclass(frozen=True)

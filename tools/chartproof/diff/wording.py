@@ -17,6 +17,8 @@ from chartproof.text_diff import NEW, OLD, Line, difference
 
 ROUTINE = "Every upgrade of this chart does this, even to the same version"
 _MAX_LISTED = 5
+_MAX_ITEM_LENGTH = 300
+"""Characters to print of a list's item: enough for an RBAC rule, whose verbs come last."""
 
 
 def one_line(text: str) -> str:
@@ -79,6 +81,10 @@ def _judge_version(verdict: Verdict) -> str:
 
     is_announced = needed.numbers == _numbers(old)  # `old` is a pre-release of `needed`
     need = f"a version above {old}" if is_announced else f"{needed} or newer"
+    is_broken = any(change.is_refused and not change.is_routine for change in verdict.changes)
+    if is_broken and not verdict.is_bump_enough:
+        return f"{new} is too low: unless you fix the failure, the changes need {need}"
+
     size = "high enough" if verdict.is_bump_enough else "too low"
     is_advised = suggested != needed and _numbers(new) < suggested.numbers
     advice = f", and SemVer suggests {suggested}" if is_advised else ""
@@ -126,7 +132,8 @@ def format_difference(field: FieldChange) -> str:
     name = f"{field.name}: " if field.path else ""
     if lines := _line_diff(field):
         if isinstance(field.old, list):
-            return name + ", ".join(truncate(f"{line.mark}{line.text}") for line in lines)
+            items = (truncate(f"{line.mark}{line.text}", _MAX_ITEM_LENGTH) for line in lines)
+            return name + ", ".join(items)
         removed = sum(line.mark == OLD for line in lines)
         added = sum(line.mark == NEW for line in lines)
         return f"{name}{pluralize(removed, 'line')} removed, {added} added"

@@ -13,4 +13,4 @@ says: |
          spec.serviceName: "db" -> "db-nodes"
   verdict: major (2 major)
   the upgrade fails in defaults
-  version 1.0.1 is too low: the changes need 2.0.0 or newer
+  version 1.0.1 is too low: unless you fix the failure, the changes need 2.0.0 or newer
