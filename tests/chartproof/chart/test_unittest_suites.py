@@ -299,6 +299,17 @@ def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) ->
     assert "text-is-filled-in" not in {it.rule for it in lint(chart, suite_cases(tmp_path))}
 
 
+def test_lint_checks_a_suite_that_another_template_refuses_in_a_chart_with_certificates(
+    tmp_path: Path,
+) -> None:
+    files = {
+        "templates/NOTES.txt": '{{ (genCA "a" 1).Cert }}',
+        SUITE: pod_suite({"needsHost": True, "capabilities": {"drop": ["ALL"]}}),
+    }
+    findings = lint(write_chart(tmp_path, {**TEMPLATES, **files}), suite_cases(tmp_path))
+    assert "object-fits-its-schema" in {it.rule for it in findings if it.cases == ("pod/test",)}
+
+
 def test_whole_release_rules_name_existing_rules() -> None:
     assert RULES.keys() >= MISSING_OBJECT_RULES
 

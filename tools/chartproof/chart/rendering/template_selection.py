@@ -32,4 +32,5 @@ def with_selected_templates(chart: Chart, case: Case) -> Chart:
         return name not in chart.templates or is_partial or is_selected(chart, case, name)
 
     kept = [(name, content) for name, content in chart.contents.items() if is_kept(name)]
-    return replace(chart, archive=pack_files(kept))
+    originals = {name: text for name, text in chart.files.items() if is_kept(name)}
+    return replace(chart, archive=pack_files(kept), originals=originals)
