@@ -35,8 +35,9 @@ from tests.docs.commands import shell_lines
 from tests.docs.guide import read_files, section
 from tests.docs.shell import Shell
 from tests.docs.test_tutorial import FIRST_SHOP, PAGE
-from tests.rabbitmq_workers.cli.dev.test_dev import dev, is_running
+from tests.rabbitmq_workers.cli.dev.test_dev import dev
 from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.processes import is_running
 from tests.support.servers import registry
 from tests.support.tools import DOCKER_REGISTRY
 from tests.support.waiting import wait_until

@@ -20,7 +20,7 @@ from devcluster import REPOSITORY
 from devcluster.progress import Progress
 from devcluster.up import Request, up
 from tests.benchmarks.measure import descendants
-from tests.rabbitmq_workers.cli.dev.test_dev import is_running
+from tests.support.processes import is_running
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.usefixtures("logs")]

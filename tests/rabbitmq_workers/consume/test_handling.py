@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import signal
 from collections.abc import Callable
-from contextlib import suppress
 from functools import partial
-from pathlib import Path
 
 import pytest
 from pika import BasicProperties
@@ -14,6 +12,7 @@ from pika import BasicProperties
 from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness, failed_deliveries
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested, timestamp
 from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.processes import is_running
 
 pytestmark = pytest.mark.needs("broker")
 
@@ -112,13 +111,6 @@ def test_failed_message_returns_unchanged_from_delay_queue(
     assert len(consumer.find("failed")) == 2
     assert harness.broker.depth(harness.queue) == 0
     assert harness.dead_letters == 1, "the copy was sent again"
-
-
-def is_running(process: int) -> bool:
-    """Return whether a process is running. A zombie isn't: an orphan may never be reaped."""
-    with suppress(OSError):
-        return "(zombie)" not in Path(f"/proc/{process}/status").read_text()
-    return False
 
 
 def end_by_term(consumer: WorkerProcess) -> None:

@@ -26,6 +26,7 @@ from rabbitmq_workers.settings import load_connection, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import trace_publish
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.processes import is_running
 
 
 def run(script: str, **environment: str) -> subprocess.CompletedProcess[str]:
@@ -106,12 +107,8 @@ def test_forked_child_has_default_signals_and_no_health_socket() -> None:
             assert client.connect_ex(("127.0.0.1", port)) != 0
     finally:
         os.kill(child, signal.SIGTERM)
-    stat = Path(f"/proc/{child}/stat")
     for _ in range(200):
-        try:
-            if stat.read_text().rpartition(")")[2].split()[0] == "Z":
-                return
-        except (FileNotFoundError, ProcessLookupError):  # It has ended, and was reaped.
+        if not is_running(child):
             return
         threading.Event().wait(0.05)
     os.kill(child, signal.SIGKILL)

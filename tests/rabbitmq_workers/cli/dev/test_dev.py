@@ -22,6 +22,7 @@ from tests.benchmarks.measure import descendants
 from tests.docs.guide import read_files
 from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.processes import is_running
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -77,12 +78,6 @@ class Terminal:
         (os.killpg if whole_group else os.kill)(self.process.pid, number)
         self.process.wait(60)
         wait_until(lambda: not any(map(is_running, started)))
-
-
-def is_running(process: int) -> bool:
-    with suppress(OSError):
-        return ") Z " not in Path(f"/proc/{process}/stat").read_text()
-    return False
 
 
 @contextmanager
