@@ -299,7 +299,7 @@ def test_lint_sees_no_nil_in_the_substitute_for_a_certificate(tmp_path: Path) ->
     assert "text-is-filled-in" not in {it.rule for it in lint(chart, suite_cases(tmp_path))}
 
 
-def test_lint_checks_a_suite_that_another_template_refuses_in_a_chart_with_certificates(
+def test_lint_of_a_chart_with_certificates_finds_a_suites_error_though_another_template_refuses(
     tmp_path: Path,
 ) -> None:
     files = {

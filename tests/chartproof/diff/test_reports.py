@@ -178,7 +178,7 @@ def test_text_lists_at_most_twelve_differences(tmp_path: Path) -> None:
     assert "data.key12" not in report
 
 
-def test_text_shows_an_added_rbac_rule_with_its_verbs(tmp_path: Path) -> None:
+def test_text_report_of_an_added_rbac_rule_shows_its_verbs(tmp_path: Path) -> None:
     rule = {
         "apiGroups": ["resource.k8s.io"],
         "resources": ["resourceslices", "deviceclasses", "resourceclaims"],
@@ -189,7 +189,7 @@ def test_text_shows_an_added_rbac_rule_with_its_verbs(tmp_path: Path) -> None:
     assert f"rules: +{json.dumps(rule)}\n" in text_of(verdict)
 
 
-def test_text_cuts_a_huge_list_item(tmp_path: Path) -> None:
+def test_text_report_with_a_huge_list_item_stays_short(tmp_path: Path) -> None:
     fields = (FieldChange(("args",), ["a"], ["a", "b" * 10_000]),)
     verdict = with_change(planted("only-comments").compare(tmp_path), fields=fields)
     assert len(text_of(verdict)) < 1000
