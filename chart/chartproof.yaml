@@ -1,18 +1,18 @@
 # Snapshots show what the templates make. They hide the rest, so that one edit is one diff.
 masks:
   # The files of charts/runtime, which have their own tests.
-  - {object: ConfigMap/reconciler, paths: [/data]}
-  - {object: ConfigMap/guard, paths: [/data]}
+  - {object: ConfigMap/reconciler*, paths: [/data]}
+  - {object: ConfigMap/guard*, paths: [/data]}
   - {object: ConfigMap/preflight, paths: [/data/*]}
   - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
   - {object: ConfigMap/*-dashboard, paths: [/data/*]}
   - {object: Job/check-*, paths: [/spec/template/spec/containers/0/command/3]}
   - {object: Deployment/*, paths: [/spec/template/spec/initContainers/0/args/0]}
-  - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/0/configMap/items]}
-  - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/0/configMap/items]}
-  - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/0/configMap/items]}
-  - {object: Pod/doctor-*, paths: [/spec/volumes/0/configMap/items]}
+  - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
+  - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
+  - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
+  - {object: Pod/doctor-*, paths: [/spec/volumes/0/projected/sources/*/configMap/items]}
 
   # Checksums. tests/chart checks which changes restart which pods.
   - object: "*"

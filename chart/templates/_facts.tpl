@@ -313,6 +313,7 @@ This step also sets each worker's `connection`.
   broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
   tolerations, cover these pods too.
 - preHook: the same settings, for hooks that run before an install or upgrade.
+- adminCode: the ConfigMaps with the reconciler's code, see reconciler/_pod.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.adminPods" -}}
 {{- $broker := .Values.broker -}}
@@ -335,6 +336,7 @@ This step also sets each worker's `connection`.
 {{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}
 {{- $noAccount := dict "create" false "name" "" "automount" false -}}
 {{- $_ := set .facts "preHook" (set (omit .facts.admin "serviceAccount") "serviceAccount" $noAccount) -}}
+{{- $_ := set .facts "adminCode" (include "rabbitmq-workers.admin.configMaps" (print .facts.fullname "-reconciler") | fromYaml) -}}
 {{- end -}}
 
 {{/* brokerFiles: the files in the brokers' ConfigMap whose change restarts them. */}}

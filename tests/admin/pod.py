@@ -88,9 +88,11 @@ def mounted(
 def mounted_code(release: Release, name: str = "reconciler") -> dict[str, str]:
     """Return the files in a pod's volume `code`."""
     (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "code")
-    source = volume["configMap"]
-    data = release.get("ConfigMap", source["name"]).body["data"]
-    return {item["path"]: data[item["key"]] for item in source["items"]}
+    files = {}
+    for source in volume["projected"]["sources"]:
+        data = release.get("ConfigMap", source["configMap"]["name"]).body["data"]
+        files |= {item["path"]: data[item["key"]] for item in source["configMap"]["items"]}
+    return files
 
 
 class ReconcilerPod:

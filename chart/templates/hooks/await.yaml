@@ -9,7 +9,7 @@ start, and so block the next sync, which reverts the mistake.
 {{- if .facts.hasReconciler -}}
 {{- $scope := dict "root" . "component" "await" "values" .facts.admin -}}
 {{- $image := include "rabbitmq-workers.admin.image" . -}}
-{{- $code := include "rabbitmq-workers.admin.codeVolume" . -}}
+{{- $code := include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" .facts.adminCode) -}}
 {{- /*
 Each revision of the brokers gets its own Service name. Otherwise a DNS cache could answer with the
 brokers of the previous revision.

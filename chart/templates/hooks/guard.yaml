@@ -8,24 +8,28 @@ code, and it sees the old Secrets, which match the running brokers.
 {{- $scope := dict "root" . "component" "guard" "values" .facts.preHook -}}
 {{- $events := .facts.isShared | ternary "pre-install,pre-upgrade" "pre-upgrade,pre-rollback" -}}
 {{- $annotations := include "rabbitmq-workers.hookFiles" (dict "hook" $events "weight" -1) | fromYaml -}}
-{{- $metadata := include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) -}}
-{{- $code := dict "root" . "packages" (.facts.isShared | ternary (include "rabbitmq-workers.admin.packages" .) "{common,brokers,guard}/*") -}}
-{{- $items := include "rabbitmq-workers.admin.codeItems" $code | trim -}}
+{{- $guard := include "rabbitmq-workers.componentName" $scope -}}
+{{- $configMaps := dict $guard "{common,brokers,guard}/*" -}}
+{{- if .facts.isShared }}{{ $configMaps = include "rabbitmq-workers.admin.configMaps" $guard | fromYaml }}{{ end -}}
+{{- $code := include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" $configMaps) -}}
 {{- $image := include "rabbitmq-workers.admin.image" . -}}
 {{- $env := include "rabbitmq-workers.guard.env" . -}}
 {{- $sources := include "rabbitmq-workers.guard.sources" . | trim -}}
+{{- range $name, $packages := $configMaps }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- $metadata | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "guard" "name" $name "annotations" $annotations) | nindent 2 }}
 data:
-  {{- include "rabbitmq-workers.admin.code" $code | trim | nindent 2 }}
+  {{- include "rabbitmq-workers.admin.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
+{{- end }}
 {{- if .facts.isShared }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- $metadata | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "guard" "annotations" $annotations) | nindent 2 }}
 type: Opaque
 {{ dict "desired.json" .facts.state.desired "release.json" .facts.state.release | include "rabbitmq-workers.stringData" }}
 {{- end }}
@@ -44,7 +48,7 @@ is less likely to block a rollback. Requests aren't split: each container asks f
 {{- $tools = include "rabbitmq-workers.tools.container" (dict "root" $ "values" $toolsValues) }}
 {{- $toolsVolumes = include "rabbitmq-workers.tools.volumes" $ }}
 {{- end }}
-{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) .command $image $env $items $sources $tools $toolsVolumes }}
+{{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) .command $image $env $code $sources $tools $toolsVolumes }}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" $ "suffix" .name "content" $inputs) }}
 ---
 apiVersion: batch/v1
@@ -88,11 +92,7 @@ spec:
               mountPath: /run/tools
             {{- end }}
       volumes:
-        - name: code
-          configMap:
-            name: {{ $.facts.fullname }}-guard
-            items:
-              {{- $items | nindent 14 }}
+        {{- $code | nindent 8 }}
         - name: secrets
           projected:
             sources:

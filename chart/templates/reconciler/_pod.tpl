@@ -8,24 +8,17 @@ imagePullPolicy: {{ $image.pullPolicy }}
 {{- end -}}
 
 {{/*
-A glob of the modules that `python3 -m admin` needs. It leaves out the guard's to keep the ConfigMap
-small: a client-side `kubectl apply` copies it into an annotation, which holds only 256 KiB.
+The ConfigMaps with the modules that `python3 -m admin` needs, as a YAML map of names to globs. There
+are two, because a client-side `kubectl apply` copies each into an annotation of at most 256 KiB.
+Usage: the first ConfigMap's name
 */}}
-{{- define "rabbitmq-workers.admin.packages" -}}
-{*,brokers/*,commands/*,common/*,reconciler/*,topology/*}
-{{- end -}}
-
-{{/* The volume with the modules of admin.packages. Usage: root */}}
-{{- define "rabbitmq-workers.admin.codeVolume" -}}
-- name: code
-  configMap:
-    name: {{ .facts.fullname }}-reconciler
-    items:
-      {{- include "rabbitmq-workers.admin.codeItems" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .)) | trim | nindent 6 }}
+{{- define "rabbitmq-workers.admin.configMaps" -}}
+{{ . }}: "{*,brokers/*,commands/*,common/*,reconciler/*}"
+{{ . }}-topology: "topology/*"
 {{- end -}}
 
 {{/*
-The code, as a ConfigMap's data. A key can't hold a slash, so admin.codeItems restores the paths.
+The code, as a ConfigMap's data. A key can't hold a slash, so admin.codeVolume restores the paths.
 Usage: dict "root" $ "packages" GLOB
 */}}
 {{- define "rabbitmq-workers.admin.code" -}}
@@ -35,15 +28,20 @@ Usage: dict "root" $ "packages" GLOB
 {{- end }}
 {{- end -}}
 
-{{/*
-The `items` of a volume that mounts the data of admin.code.
-Usage: dict "root" $ "packages" GLOB
-*/}}
-{{- define "rabbitmq-workers.admin.codeItems" -}}
-{{- range $path, $_ := .root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" .packages) }}
-- key: {{ trimPrefix "admin/" $path | replace "/" "." }}
-  path: {{ trimPrefix "admin/" $path }}
-{{- end }}
+{{/* The volume that mounts the data of admin.code. Usage: dict "root" $ "configMaps" MAP of names to globs */}}
+{{- define "rabbitmq-workers.admin.codeVolume" -}}
+- name: code
+  projected:
+    sources:
+      {{- range $name, $packages := .configMaps }}
+      - configMap:
+          name: {{ $name }}
+          items:
+            {{- range $path, $_ := $.root.Subcharts.runtime.Files.Glob (printf "admin/%s.{py,sh}" $packages) }}
+            - key: {{ trimPrefix "admin/" $path | replace "/" "." }}
+              path: {{ trimPrefix "admin/" $path }}
+            {{- end }}
+      {{- end }}
 {{- end -}}
 
 {{/*

@@ -1,9 +1,10 @@
 {{- include "rabbitmq-workers.facts" . -}}
-{{- if .facts.hasReconciler -}}
+{{- range $name, $packages := .facts.adminCode }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "reconciler") | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" "reconciler" "name" $name) | nindent 2 }}
 data:
-  {{- include "rabbitmq-workers.admin.code" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .)) | trim | nindent 2 }}
+  {{- include "rabbitmq-workers.admin.code" (dict "root" $ "packages" $packages) | trim | nindent 2 }}
 {{ end }}

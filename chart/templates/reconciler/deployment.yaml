@@ -13,7 +13,7 @@ the hook and sees only this pod's health, so there the pod is ready only once th
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
 {{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
 {{- end -}}
-{{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" (include "rabbitmq-workers.admin.packages" .))) -}}
+{{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.
 apiVersion: apps/v1
 kind: Deployment
@@ -73,7 +73,7 @@ spec:
         {{- include "rabbitmq-workers.tools.container" $scope | nindent 8 }}
         {{- end }}
       volumes:
-        {{- include "rabbitmq-workers.admin.codeVolume" . | nindent 8 }}
+        {{- include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" .facts.adminCode) | nindent 8 }}
         # The desired state, and every Secret that it refers to.
         - name: secrets
           projected:

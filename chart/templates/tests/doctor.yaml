@@ -3,7 +3,7 @@
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- $scope := dict "root" . "component" "doctor" "values" .facts.admin -}}
 {{- $image := include "rabbitmq-workers.admin.image" . -}}
-{{- $code := include "rabbitmq-workers.admin.codeVolume" . -}}
+{{- $code := include "rabbitmq-workers.admin.codeVolume" (dict "root" . "configMaps" .facts.adminCode) -}}
 {{- $sources := include "rabbitmq-workers.doctor.sources" . -}}
 {{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) $image $env $code $sources -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
