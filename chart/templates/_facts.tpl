@@ -297,12 +297,17 @@ This step also sets each worker's `connection`.
 
 {{/*
 - queues, bindings, delayedRetryQueues: what the release declares, see broker/_queues.tpl.
+- permissions: the patterns of each user in `users`, see broker/_permissions.tpl.
 - state: the reconciler's two input files, `desired` and `release`, and their `checksum`.
 */}}
 {{- define "rabbitmq-workers.facts.topology" -}}
 {{- $_ := set .facts "queues" (include "rabbitmq-workers.queues" . | fromJson) -}}
 {{- $_ := set .facts "bindings" (include "rabbitmq-workers.bindings" . | fromJsonArray) -}}
 {{- $_ := set .facts "delayedRetryQueues" (include "rabbitmq-workers.delayedRetryQueues" . | fromJsonArray) -}}
+{{- $_ := set .facts "permissions" dict -}}
+{{- range $role, $user := .facts.users -}}
+{{- $_ := set $.facts.permissions $role (include "rabbitmq-workers.permissions" (dict "root" $ "role" $role) | fromJson) -}}
+{{- end -}}
 {{- $desired := include "rabbitmq-workers.state.desired" . | println -}}
 {{- $release := include "rabbitmq-workers.state.release" . | println -}}
 {{- $_ := set .facts "state" (dict "desired" $desired "release" $release "checksum" (print $desired $release | sha256sum)) -}}

@@ -18,7 +18,6 @@ from admin.common.settings import Settings
 from admin.reconciler.reconciler import Reconciler
 from admin.reconciler.status import Status, fetch_status
 from admin.topology.objects import build_topology
-from admin.topology.permissions import build_permissions
 from chartproof import Release
 from devcluster.host.forward import free_ports
 from devcluster.host.process_group import ProcessGroup
@@ -32,8 +31,7 @@ PYTHON = (sys.executable, "-S", "-B")
 def desired(release: Release) -> dict[str, Any]:
     """Return the definitions that a release's reconciler declares, and the users."""
     values = json.loads(_state(release)["desired.json"])
-    users = [user | {"permissions": build_permissions(user, values)} for user in values["users"]]
-    return {**build_topology(values), "users": users, "importSecret": values["importSecret"]}
+    return build_topology(values) | {key: values[key] for key in ("users", "importSecret")}
 
 
 def described(release: Release) -> dict[str, Any]:

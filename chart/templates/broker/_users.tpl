@@ -1,6 +1,6 @@
 {{/*
 Prints every user of the release's broker as JSON, by its role or its key in `users`. Usage: root
-  tags, permissions       permissions are by virtual host; the reconciler adds what the workers need
+  tags, permissions       permissions are by virtual host; _permissions.tpl adds what the workers need
   login                   {secret, usernameKey, passwordKey}: where pods read its credentials
   username                the default name; an existing Secret may hold another
   password                only if the chart creates the Secret: from the values, else from the

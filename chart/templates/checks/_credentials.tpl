@@ -163,3 +163,17 @@ Usage: SCOPE
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Reports a permission that RabbitMQ would refuse with pattern_too_long, after the pods have changed. */}}
+{{- define "rabbitmq-workers.checks.permissions" -}}
+{{- range $role, $vhosts := .facts.permissions }}
+{{- range $vhost, $patterns := $vhosts }}
+{{- range $permission, $pattern := $patterns }}
+{{- if gt (len $pattern) 1024 }}
+{{- $isShared := eq $role "worker" }}
+- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024: give each worker its own `user`. If that is not enough, match the names with a short pattern, such as ^orders\. or .*, in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}; see docs/guides/chart/resources.md#many-queues
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}

@@ -18,6 +18,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.memory" . }}
 {{- include "rabbitmq-workers.checks.disk" . }}
 {{- include "rabbitmq-workers.checks.usernames" . }}
+{{- include "rabbitmq-workers.checks.permissions" . }}
 {{- include "rabbitmq-workers.checks.secrets" . }}
 {{- include "rabbitmq-workers.checks.cookie" . }}
 {{- include "rabbitmq-workers.checks.tls" . }}

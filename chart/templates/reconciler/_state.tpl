@@ -39,30 +39,10 @@ Usage: root
 {{- $policies := list -}}
 {{- range $name, $policy := .Values.policies }}{{ $policies = append $policies (set (deepCopy $policy) "name" $name) }}{{ end -}}
 
-{{- /*
-From these entries the reconciler derives the permissions of each worker's user, and which queues
-get delay queues.
-*/ -}}
-{{- $workers := list -}}
-{{- range .facts.workers -}}
-{{- $worker := pick . "role" "user" "vhost" "queues" -}}
-{{- if .hasFramework -}}
-{{- if and $.Values.tests.enabled (eq .component (first $.facts.frameworkWorkers).component) -}}
-{{- $_ := set $worker "testQueue" $.facts.testQueue -}}
-{{- end -}}
-{{- range eq .role "consumer" | ternary .queues list -}}
-{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" .) | fromJson -}}
-{{- $_ := set $worker "deadLetterTargets" (append ($worker.deadLetterTargets | default list) .) -}}
-{{- end -}}
-{{- end -}}
-{{- $workers = append $workers $worker -}}
-{{- else if .values.user -}}
-{{- /*
-A worker with `framework: none` may declare its queues only if it has its own user. The shared
-`worker` user never gets that permission, because it also allows deleting the queue.
-*/ -}}
-{{- $workers = append $workers (set $worker "role" "own-image") -}}
-{{- end -}}
+{{- /* The queues of these consumers get delay queues. */ -}}
+{{- $consumers := list -}}
+{{- range .facts.frameworkWorkers -}}
+{{- if eq .role "consumer" }}{{ $consumers = append $consumers (pick . "vhost" "queues") }}{{ end -}}
 {{- end -}}
 
 {{- $users := list -}}
@@ -72,7 +52,7 @@ A worker with `framework: none` may declare its queues only if it has its own us
       "path" (printf (hasKey $.Values.users $role | ternary "users.%s" "broker.auth (%s)") $role)
       "username" .username
       "tags" (.tags | default list)
-      "permissions" (.permissions | default dict) -}}
+      "permissions" (get $.facts.permissions $role) -}}
 {{- /*
 With this checksum, a new password restarts the reconciler. Otherwise it would read the old password
 from its mounted Secret for another minute.
@@ -88,7 +68,7 @@ from its mounted Secret for another minute.
   "queues": {{ include "rabbitmq-workers.state.lines" $queues }},
   "bindings": {{ include "rabbitmq-workers.state.lines" $bindings }},
   "policies": {{ include "rabbitmq-workers.state.lines" $policies }},
-  "workers": {{ include "rabbitmq-workers.state.lines" $workers }},
+  "consumers": {{ include "rabbitmq-workers.state.lines" $consumers }},
   "users": {{ include "rabbitmq-workers.state.lines" $users }},
   "importSecret": {{ toJson .Values.broker.definitions.existingSecret }}
 }

@@ -79,9 +79,11 @@ spec:
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-guard
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard
+                  items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -27,13 +27,12 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
+      "consumers": [
+        {"queues":["test"],"vhost":"/"}
       ],
       "users": [
         {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"checksum":"7555e3b46c09bcadbf746c70e3654c71239c956ad862061e7a72be77e02f94a8","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }

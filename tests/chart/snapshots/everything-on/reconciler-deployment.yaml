@@ -163,9 +163,14 @@ spec:
           value: messaging
       volumes:
         - name: code
-          configMap:
-            name: orders-reconciler
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: orders-reconciler
+                  items: '<masked>'
+              - configMap:
+                  name: orders-reconciler-topology
+                  items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -31,13 +31,12 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["orders.urgent"],"role":"producer","testQueue":"orders.new.helm-test","user":"worker","vhost":"/"},
-        {"queues":["orders.urgent"],"role":"consumer","user":"worker","vhost":"/"}
+      "consumers": [
+        {"queues":["orders.urgent"],"vhost":"/"}
       ],
       "users": [
         {"checksum":"40db8d87dc753d51006ff26d6c4e97c7156e5c71dab929473468ff70f7470919","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"orders-broker","tags":["administrator"],"username":"root@orders","usernameKey":"username"},
-        {"checksum":"18cf6a55af1de99eaf42eedf58ab04d049c05343be78e12738e6b79a0486f11d","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"orders-broker","tags":[],"username":"worker@orders","usernameKey":"worker-username"}
+        {"checksum":"18cf6a55af1de99eaf42eedf58ab04d049c05343be78e12738e6b79a0486f11d","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:orders\\.urgent)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|orders\\.new\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"orders-broker","tags":[],"username":"worker@orders","usernameKey":"worker-username"}
       ],
       "importSecret": "orders-definitions"
     }

@@ -102,7 +102,12 @@ spec:
           value: messaging
       volumes:
         - name: code
-          configMap:
-            name: orders-reconciler
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: orders-reconciler
+                  items: '<masked>'
+              - configMap:
+                  name: orders-reconciler-topology
+                  items: '<masked>'
   ttlSecondsAfterFinished: 3600

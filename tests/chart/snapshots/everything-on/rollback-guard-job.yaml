@@ -144,9 +144,11 @@ spec:
           value: messaging
       volumes:
         - name: code
-          configMap:
-            name: orders-guard
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: orders-guard
+                  items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -27,14 +27,13 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
+      "consumers": [
+        {"queues":["test"],"vhost":"/"}
       ],
       "users": [
         {"passwordKey":"admin-password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"admin-username"},
-        {"passwordKey":"keda-password","path":"broker.auth (scaler)","permissions":{"/":{}},"role":"scaler","secret":"broker-credentials","tags":["monitoring"],"username":"scaler","usernameKey":"keda-username"},
-        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
+        {"passwordKey":"keda-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"broker-credentials","tags":["monitoring"],"username":"scaler","usernameKey":"keda-username"},
+        {"passwordKey":"password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"username"}
       ],
       "importSecret": ""
     }

@@ -27,14 +27,12 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"own-image","user":"feed","vhost":"/"},
-        {"queues":["test"],"role":"own-image","user":"app","vhost":"/"}
+      "consumers": [
       ],
       "users": [
         {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"checksum":"9c1e9fe04ffceeee125d1e33bb973d664ae50704a4e49f262555f00df5a88eff","passwordKey":"password","path":"users.app","permissions":{},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
-        {"passwordKey":"password","path":"users.feed","permissions":{},"role":"feed","secret":"feed-login","tags":[],"username":"feed","usernameKey":"username"},
+        {"checksum":"9c1e9fe04ffceeee125d1e33bb973d664ae50704a4e49f262555f00df5a88eff","passwordKey":"password","path":"users.app","permissions":{"/":{"configure":"^(?:test)$","read":"^(?:test)$","write":"^(?:amq\\.default|test)$"}},"role":"app","secret":"release-name-rabbitmq-workers-broker-user-app","tags":[],"username":"app","usernameKey":"username"},
+        {"passwordKey":"password","path":"users.feed","permissions":{"/":{"configure":"^(?:test)$","read":"^(?:test)$","write":"^(?:amq\\.default|test)$"}},"role":"feed","secret":"feed-login","tags":[],"username":"feed","usernameKey":"username"},
         {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""

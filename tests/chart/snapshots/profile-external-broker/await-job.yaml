@@ -75,7 +75,12 @@ spec:
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-reconciler
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler
+                  items: '<masked>'
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-topology
+                  items: '<masked>'
   ttlSecondsAfterFinished: 3600

@@ -74,9 +74,14 @@ spec:
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-guard
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard
+                  items: '<masked>'
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard-topology
+                  items: '<masked>'
         - name: secrets
           projected:
             sources:

@@ -31,8 +31,8 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":""}
+      "consumers": [
+        {"queues":["test"],"vhost":""}
       ],
       "users": [
       ],

@@ -26,8 +26,8 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":""}
+      "consumers": [
+        {"queues":["test"],"vhost":""}
       ],
       "users": [
       ],

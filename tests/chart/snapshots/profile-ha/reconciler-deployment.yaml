@@ -147,9 +147,14 @@ spec:
       terminationGracePeriodSeconds: 5
       volumes:
         - name: code
-          configMap:
-            name: release-name-rabbitmq-workers-reconciler
-            items: '<masked>'
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler
+                  items: '<masked>'
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-topology
+                  items: '<masked>'
         - name: secrets
           projected:
             sources:

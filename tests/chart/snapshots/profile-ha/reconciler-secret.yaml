@@ -26,12 +26,12 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"}
+      "consumers": [
+        {"queues":["test"],"vhost":"/"}
       ],
       "users": [
         {"passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"broker-credentials","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h)))$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic)$"}},"role":"worker","secret":"broker-credentials","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }

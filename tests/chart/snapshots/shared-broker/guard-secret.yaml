@@ -34,8 +34,8 @@ stringData:
       ],
       "policies": [
       ],
-      "workers": [
-        {"queues":["invoices"],"role":"consumer","testQueue":"default.release-name-rabbitmq-workers.helm-test","user":"billing-app","vhost":""}
+      "consumers": [
+        {"queues":["invoices"],"vhost":""}
       ],
       "users": [
       ],

@@ -41,17 +41,16 @@ stringData:
       "policies": [
         {"applyTo":"queues","definition":{"max-length":100},"name":"returns","pattern":"^returns\\.","priority":10}
       ],
-      "workers": [
-        {"queues":["test"],"role":"producer","testQueue":"test.helm-test","user":"worker","vhost":"/"},
-        {"queues":["test"],"role":"consumer","user":"worker","vhost":"/"},
-        {"queues":["thumbnails"],"role":"consumer","user":"worker","vhost":"/"}
+      "consumers": [
+        {"queues":["test"],"vhost":"/"},
+        {"queues":["thumbnails"],"vhost":"/"}
       ],
       "users": [
         {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"},"reports":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
-        {"passwordKey":"password","path":"users.billing","permissions":{"/":{"read":"^orders$"},"reports":{"configure":"^weekly","read":".*","write":".*"}},"role":"billing","secret":"billing-rabbitmq","tags":[],"username":"billing","usernameKey":"login"},
+        {"passwordKey":"password","path":"users.billing","permissions":{"/":{"configure":"^$","read":"^orders$","write":"^$"},"reports":{"configure":"^weekly","read":".*","write":".*"}},"role":"billing","secret":"billing-rabbitmq","tags":[],"username":"billing","usernameKey":"login"},
         {"checksum":"dbbbe2caca8455ad132c76d30be9f6f38a7276e50da962b1f4bd98637ce90584","passwordKey":"password","path":"users.prometheus","permissions":{},"role":"prometheus","secret":"release-name-rabbitmq-workers-broker-user-prometheus","tags":["monitoring"],"username":"prometheus@example.com","usernameKey":"username"},
-        {"checksum":"30f4b1d8304a91f8ace4f30d2b1101b3aa3139fc11a1f7d217bfbffb3edd8178","passwordKey":"password","path":"users.shop","permissions":{"/":{"write":"^events$"}},"role":"shop","secret":"release-name-rabbitmq-workers-broker-user-shop","tags":[],"username":"shop","usernameKey":"username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"checksum":"30f4b1d8304a91f8ace4f30d2b1101b3aa3139fc11a1f7d217bfbffb3edd8178","passwordKey":"password","path":"users.shop","permissions":{"/":{"configure":"^$","read":"^$","write":"^events$"}},"role":"shop","secret":"release-name-rabbitmq-workers-broker-user-shop","tags":[],"username":"shop","usernameKey":"username"},
+        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:test|thumbnails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|events|returns)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }

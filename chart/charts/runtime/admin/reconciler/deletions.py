@@ -8,10 +8,10 @@ from admin.common.definitions import Body, Key, key_of, of_kind
 from admin.common.findings import DELETED, Finding
 from admin.topology import marks
 from admin.topology.actual import Actual
-from admin.topology.permissions import SHARED_ROLE
 from admin.topology.plan import Change
 
 LISTED_SECONDS = 3600
+SHARED_ROLE = "worker"
 STEP = "If that is a mistake, such as a forgotten values file, roll back."
 
 

@@ -13,7 +13,6 @@ from admin.common.findings import REFUSED, WAITING, Finding
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
 from admin.topology import imports, marks
 from admin.topology.objects import QueueGroup, build_topology, find_queue_groups
-from admin.topology.permissions import build_permissions
 
 MIN_COOKIE_LENGTH = 16
 
@@ -49,8 +48,7 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
 
     # The administrator comes first, so that it wins if another user has the same username.
     for user in sorted(values["users"], key=lambda user: user["role"] != ADMINISTRATOR):
-        permissions = build_permissions(user, values)
-        _add_user(desired, {**user, "permissions": permissions}, settings)
+        _add_user(desired, user, settings)
 
     if values.get("importSecret"):
         _add_import(desired, values["importSecret"], settings.read("import.json"))
@@ -60,7 +58,7 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
 
 
 def _move_to_vhost(values: Body, vhost: str) -> dict[str, object]:
-    sections = ("exchanges", "queues", "bindings", "workers")
+    sections = ("exchanges", "queues", "bindings", "consumers")
     moved = {name: [entry | {"vhost": vhost} for entry in values[name]] for name in sections}
     return {**values, **moved, "vhosts": [vhost]}
 

@@ -102,8 +102,7 @@ def find_queue_groups(values: Body) -> Iterator[QueueGroup]:
 
 def consumed_queues(values: Body) -> set[tuple[str, str]]:
     """Return the virtual host and name of each queue that the chart's workers consume."""
-    consumers = [worker for worker in values["workers"] if worker["role"] == "consumer"]
-    return {(worker["vhost"], name) for worker in consumers for name in worker["queues"]}
+    return {(worker["vhost"], name) for worker in values["consumers"] for name in worker["queues"]}
 
 
 def delay_queue_names(queue: str) -> dict[str, int]:

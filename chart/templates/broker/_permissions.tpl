@@ -1,0 +1,122 @@
+{{/*
+A user may do what the values list, and what its workers need. A permission is a pattern of names,
+and matches queues and exchanges alike:
+
+  read     consumes and purges a queue
+  write    publishes to an exchange; amq.default reaches every queue, also the delay queues
+  either   allows a passive declare, with which a worker checks that a queue exists
+
+Removing a binding takes read on its source and write on its destination. To prevent that, no name
+gets both, unless the values have an exchange that is named like a consumer's queue.
+*/}}
+
+{{/*
+Prints a user's patterns as JSON: {VHOST: {configure, write, read}}.
+Usage: dict "root" $ "role" (a key of `.facts.users`)
+*/}}
+{{- define "rabbitmq-workers.permissions" -}}
+{{- $listed := (get .root.facts.users .role).permissions | default dict -}}
+{{- $workersByVhost := dict -}}
+{{- range .root.facts.workers -}}
+{{- /*
+A worker with `framework: none` may declare its queues only if it has its own user. The shared
+`worker` user never gets that permission, because it also allows deleting the queue.
+*/ -}}
+{{- if and (eq .user $.role) (or .hasFramework .values.user) -}}
+{{- $_ := set $workersByVhost .vhost (append (dig .vhost list $workersByVhost) .) -}}
+{{- end -}}
+{{- end -}}
+
+{{- $permissions := dict -}}
+{{- range $vhost := keys $listed $workersByVhost | uniq -}}
+{{- $needed := dict -}}
+{{- with get $workersByVhost $vhost -}}
+{{- $needed = include "rabbitmq-workers.permissions.needed" (dict "root" $.root "role" $.role "vhost" $vhost "workers" .) | fromJson -}}
+{{- end -}}
+
+{{- $patterns := dict -}}
+{{- range list "configure" "write" "read" -}}
+{{- $_ := set $patterns . (include "rabbitmq-workers.permissions.pattern" (dict
+      "names" (dig . list $needed)
+      "consumed" (eq . "read" | ternary $needed.consumed list)
+      "listed" (dig $vhost . "" $listed))) -}}
+{{- end -}}
+{{- $_ := set $permissions $vhost $patterns -}}
+{{- end -}}
+{{- toJson $permissions -}}
+{{- end -}}
+
+{{/*
+Prints the names that a user's workers need in one virtual host, as JSON: {configure, write, read,
+consumed}. They also read each queue in `consumed`, with its dead-letter and delay queues.
+Usage: dict "root" $ "role" KEY "vhost" VHOST "workers" LIST
+*/}}
+{{- define "rabbitmq-workers.permissions.needed" -}}
+{{- $facts := .root.facts -}}
+{{- $declared := list -}}
+{{- $consumed := list -}}
+{{- $produced := list -}}
+{{- $read := list -}}
+{{- $write := list "amq.default" -}}
+{{- range .workers -}}
+{{- if not .hasFramework }}{{ $declared = concat $declared .queues -}}
+{{- else if eq .role "consumer" }}{{ $consumed = concat $consumed .queues -}}
+{{- else }}{{ $produced = concat $produced .queues -}}
+{{- end -}}
+{{- $lendsLoginToTest := and .hasFramework $.root.Values.tests.enabled (eq .component (first $facts.frameworkWorkers).component) -}}
+{{- if $lendsLoginToTest }}{{ $read = append $read $facts.testQueue }}{{ end -}}
+{{- end -}}
+
+{{- range $consumed -}}
+{{- with include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $.root "name" .) | fromJson -}}
+{{- if .exchange }}{{ $write = append $write .exchange }}{{ else }}{{ $read = append $read .routingKey }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{- range $produced }}{{ $read = append $read (print . ".dead") }}{{ end -}}
+{{- range $produced -}}
+{{- $isRead := or (has . $read) (has . $consumed) (has (trimSuffix ".dead" .) $consumed) -}}
+{{- if not $isRead }}{{ $write = append $write . }}{{ end -}}
+{{- end -}}
+
+{{- /* Only the shared user may write to every exchange. Other users list exchanges in `users`. */ -}}
+{{- if eq .role "worker" -}}
+{{- $write = concat $write (list "amq.direct" "amq.fanout" "amq.headers" "amq.match" "amq.topic") -}}
+{{- range $name, $exchange := .root.Values.exchanges -}}
+{{- if eq ($exchange.vhost | default "/") $.vhost }}{{ $write = append $write $name }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- dict "configure" $declared "write" (concat $write $declared) "read" (concat $read $declared) "consumed" $consumed | toJson -}}
+{{- end -}}
+
+{{/*
+Prints a pattern for the `names`, the `consumed` queues with their dead-letter and delay queues, and
+whatever `listed` matches. RabbitMQ limits its length, so it leaves out the names that it matches
+anyway. If Go can't compile `listed`, regexMatch is false, and every name stays.
+Usage: dict "names" LIST "consumed" LIST "listed" PATTERN
+*/}}
+{{- define "rabbitmq-workers.permissions.pattern" -}}
+{{- $listed := .listed | default "^$" -}}
+{{- $consumed := .consumed | default list -}}
+{{- $queues := list -}}
+{{- range $queue := $consumed -}}
+{{- range list "" ".dead" ".delay.5s" ".delay.1m" ".delay.10m" ".delay.6h" -}}
+{{- if not (regexMatch $listed (print $queue .)) }}{{ $queues = append $queues (regexQuoteMeta $queue) }}{{ break }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{- $alternatives := list -}}
+{{- with $queues -}}
+{{- $alternatives = list (printf `(?:%s)(?:|\.dead|\.delay\.(?:5s|1m|10m|6h))` (uniq . | sortAlpha | join "|")) -}}
+{{- end -}}
+{{- range .names -}}
+{{- $isMatched := or (regexMatch $listed .) (has (trimSuffix ".dead" .) $consumed) -}}
+{{- if not $isMatched }}{{ $alternatives = append $alternatives (regexQuoteMeta .) }}{{ end -}}
+{{- end -}}
+
+{{- if $alternatives -}}
+^(?:{{ uniq $alternatives | sortAlpha | join "|" }})${{ with .listed }}|{{ . }}{{ end }}
+{{- else -}}
+{{ $listed }}
+{{- end -}}
+{{- end -}}

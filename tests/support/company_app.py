@@ -1,0 +1,30 @@
+"""The app of company.py: 30 queues, 60 handlers and 12 periodic jobs."""
+
+import logging
+from itertools import product
+
+from rabbitmq_workers import App, Message
+
+SUBJECTS = ("invoice", "payment", "shipment", "customer", "refund")
+TEAMS = ("orders", "billing", "notifications")
+QUEUES = [".".join(words) for words in product(TEAMS, SUBJECTS, ("created", "cancelled"))]
+JOBS = [
+    f"send_{period}_{subject}_reminders"
+    for period, subject in product(("daily", "weekly", "monthly"), SUBJECTS[:4])
+]
+
+
+def record(message: Message) -> None:
+    logging.getLogger("company").info("recorded", extra={"text": message.body.decode()})
+
+
+def fail() -> None:
+    raise RuntimeError("the ledger is closed")
+
+
+app = App()
+for queue in QUEUES:
+    app.consumer(queue, type="*")(record)
+    app.consumer(queue, type="Failing", retries=1, backoff=[1])(fail)
+for job, queue in zip(JOBS, QUEUES, strict=False):
+    app.periodic("0 3 * * *", queue=queue, name=job)(lambda: None)
