@@ -39,6 +39,22 @@ equals the release name.
 {{- end -}}
 
 {{/*
+Prints <fullname>-<name> in at most `length` characters. If that is too long, it cuts the prefix
+first, because the name is what tells the release's objects apart. A hash keeps the result unique.
+Usage: dict "root" $ "name" NAME "length" NUMBER
+*/}}
+{{- define "rabbitmq-workers.fittedName" -}}
+{{- $whole := printf "%s-%s" .root.facts.fullname .name -}}
+{{- if le (len $whole) .length -}}
+{{- $whole -}}
+{{- else -}}
+{{- $room := sub .length 9 | int -}}
+{{- $prefix := trunc (sub $room (add1 (len .name)) | max 0 | int) .root.facts.fullname | trimAll "-" -}}
+{{- list $prefix .name | compact | join "-" | trunc $room | trimAll "-" }}-{{ sha256sum $whole | trunc 8 -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
 A name for a Job or Pod. Both are immutable, so under `kubectl apply` new content needs a new name.
 Usage: dict "root" $ "suffix" "await" "content" TEXT
 */}}

@@ -103,6 +103,6 @@ workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that v
 
 {{/* The name of a schedule's CronJob. Kubernetes allows 52 characters. Usage: list $ KEY */}}
 {{- define "rabbitmq-workers.schedule.name" -}}
-{{- $name := printf "%s-%s" (first .).facts.fullname (last . | lower | replace "_" "-" | trimAll "-") -}}
-{{- if gt (len $name) 52 }}{{ trunc 43 $name | trimAll "-" }}-{{ sha256sum $name | trunc 8 }}{{ else }}{{ $name }}{{ end -}}
+{{- $name := last . | lower | replace "_" "-" | trimAll "-" -}}
+{{- include "rabbitmq-workers.fittedName" (dict "root" (first .) "name" $name "length" 52) -}}
 {{- end -}}

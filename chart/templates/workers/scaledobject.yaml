@@ -2,11 +2,13 @@
 {{- range $worker := .facts.workers }}
 {{- with .values.autoscaling }}
 {{- if eq .type "keda" }}
+{{- /* KEDA names the HPA keda-hpa-<name>, and refuses more than 63 characters for that. */}}
+{{- $name := include "rabbitmq-workers.fittedName" (dict "root" $ "name" $worker.component "length" 54) }}
 ---
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
-  {{- include "rabbitmq-workers.metadata" $worker | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" $ "component" $worker.component "name" $name) | nindent 2 }}
 spec:
   scaleTargetRef:
     name: {{ include "rabbitmq-workers.componentName" $worker }}
