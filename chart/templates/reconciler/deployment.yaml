@@ -1,6 +1,8 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .facts.hasReconciler -}}
-{{- $scope := dict "root" . "component" "reconciler" "values" .facts.admin -}}
+{{- /* After SIGTERM, the reconciler finishes its request, which may import many queues. */ -}}
+{{- $values := merge (dict "terminationGracePeriodSeconds" 30) .facts.admin -}}
+{{- $scope := dict "root" . "component" "reconciler" "values" $values -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /*
 Under Helm, this pod gets ready even if the broker doesn't match the values: the await hook reports
@@ -11,7 +13,7 @@ the hook and sees only this pod's health, so there the pod is ready only once th
 {{- $hasTools := and .Values.broker.enabled (gt .facts.replicas 1) -}}
 {{- if $hasTools -}}
 {{- $annotations := merge (dict "kubectl.kubernetes.io/default-container" "reconciler") .facts.admin.podAnnotations -}}
-{{- $_ := set $scope "values" (merge (dict "podAnnotations" $annotations) .facts.admin) -}}
+{{- $_ := set $values "podAnnotations" $annotations -}}
 {{- end -}}
 {{- $checksums := dict "code" (include "rabbitmq-workers.admin.code" (dict "root" . "packages" "**")) -}}
 # Makes the broker's users, permissions, queues, bindings and policies match the values.

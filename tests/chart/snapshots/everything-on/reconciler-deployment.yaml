@@ -155,7 +155,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: orders-rabbitmq
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: 30
       tolerations:
         - effect: NoSchedule
           key: dedicated

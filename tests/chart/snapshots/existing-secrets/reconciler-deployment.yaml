@@ -94,7 +94,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: default
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: 30
       volumes:
         - name: code
           projected:

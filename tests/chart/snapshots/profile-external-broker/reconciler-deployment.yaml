@@ -91,7 +91,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: release-name-rabbitmq-workers-reconciler
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: 30
       volumes:
         - name: code
           projected:

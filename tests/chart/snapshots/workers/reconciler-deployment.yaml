@@ -95,7 +95,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: release-name-rabbitmq-workers-broker
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: 30
       volumes:
         - name: code
           projected:

@@ -15,6 +15,7 @@ from admin.commands.rollout import Rollout
 from admin.commands.wait import report_release, wait_for_release
 from admin.common.command_line import add_timeout, run_command
 from admin.common.settings import Settings
+from admin.common.signals import defer_sigterm
 from admin.reconciler.loop import Loop
 from admin.reconciler.pause import pause, resume
 from admin.reconciler.reconciler import Reconciler
@@ -31,7 +32,8 @@ def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     loop = Loop(Reconciler(settings))
-    Server(loop, arguments.host, arguments.port)
+    with defer_sigterm():
+        Server(loop, arguments.host, arguments.port)
     loop.run()
 
 

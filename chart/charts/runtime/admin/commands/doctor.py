@@ -7,7 +7,14 @@ from contextlib import closing
 from dataclasses import dataclass
 from time import monotonic, sleep
 
-from admin.commands.queues import Queue, abandoned_findings, queue_findings, read_queues, select_own
+from admin.commands.queues import (
+    Queue,
+    abandoned_findings,
+    leaderless_findings,
+    queue_findings,
+    read_queues,
+    select_own,
+)
 from admin.commands.wait import revision_status
 from admin.common.errors import ApiError, LoginError, UnreachableError
 from admin.common.findings import Finding, show, show_findings
@@ -80,15 +87,15 @@ def examine(settings: Settings) -> Report:
             unchecked.append(f"the alarms and plugins of {broker.pod}: {NO_STATISTICS}")
 
     try:
-        queues, overrides = _read_queues(settings, release, brokers)
+        queues, problems = _read_queues(settings, release, brokers)
     except (UnreachableError, ApiError, LoginError) as error:
-        queues, overrides = [], []
+        queues, problems = [], []
         unchecked.append("the queues and their policies")
         if not _has_errors(findings):
             step = f"Check the brokers' pods and logs: {release.kubectl('get', 'pods')}"
             findings.append(Finding("error", "unreachable", "queues", str(error), step))
 
-    findings += [*overrides, *abandoned_findings(queues, release)]
+    findings += [*problems, *abandoned_findings(queues, release)]
     queues = select_own(queues, release)
     for queue in queues:
         findings += queue_findings(queue, release)
@@ -106,7 +113,7 @@ def examine(settings: Settings) -> Report:
 def _read_queues(
     settings: Settings, release: Release, brokers: Sequence[Broker]
 ) -> tuple[list[Queue], list[Finding]]:
-    """Return the queues, and the findings about their policies. Raises AdminError."""
+    """Return the queues, and the findings about their policies and leaders. Raises AdminError."""
     # Without a majority every queue is down, and their errors would bury the cause.
     candidates = [broker for broker in brokers if broker.has_majority]
     if not candidates:
@@ -115,7 +122,9 @@ def _read_queues(
     # In a split cluster, the largest part knows the most queues.
     broker = max(candidates, key=lambda broker: len(broker.members))
     with closing(connect(settings, release, broker.host)) as api:
-        return read_queues(api, release), list(override_findings(api, release))
+        queues = read_queues(api, release)
+        leaderless = leaderless_findings(api, select_own(queues, release), release)
+        return queues, [*override_findings(api, release), *leaderless]
 
 
 def _has_errors(findings: Sequence[Finding]) -> bool:

@@ -6,12 +6,14 @@ import shlex
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from time import monotonic, sleep
 
 from admin.brokers.replicas import DEFAULT_REPLICAS
 from admin.common.definitions import Body, Key
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FULL_QUEUE, RETIRE, Finding
-from admin.common.management import Management, list_path
+from admin.common.management import Management, list_path, path
 from admin.common.settings import Release
+from admin.reconciler.unmanaged import delete_command
 from admin.topology.marks import PREFIX
 from admin.topology.objects import delay_queue_names, delay_target
 
@@ -23,6 +25,8 @@ COLUMNS = (
 )
 BINDING_COLUMNS = "vhost,source,destination,destination_type"
 HEALTHY_STATES = ("running", "idle", "flow")
+FIRST_ELECTION_SECONDS = 10.0
+"""How long a new quorum queue may take to elect its first leader."""
 CELERY_DELAY_PREFIX = "celery_delayed_"
 """Celery's countdowns wait in a chain of these queues, which dead-letter into each other."""
 
@@ -103,6 +107,38 @@ def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Fi
             message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
             step = "Once it is full, publishing there fails. If its service is gone, delete it."
             yield Finding("warning", "abandoned", subject, message, step, RETIRE)
+
+
+def leaderless_findings(
+    api: Management, queues: Sequence[Queue], release: Release
+) -> Iterator[Finding]:
+    """Report quorum queues that never got a leader, as after an interrupted declaration.
+
+    RabbitMQ lists them as running, but without statistics. A new queue looks the same for a moment,
+    so this waits for up to FIRST_ELECTION_SECONDS.
+    """
+    online = [queue for queue in queues if queue.replicas_online == queue.replicas]
+    suspects = [queue for queue in online if queue.type == "quorum" and queue.ready is None]
+    deadline = monotonic() + FIRST_ELECTION_SECONDS
+    while True:
+        suspects = [queue for queue in suspects if _awaits_first_leader(api, queue)]
+        if not suspects or monotonic() >= deadline:
+            break
+        sleep(1)
+
+    for queue in suspects:
+        key = Key("queue", queue.vhost, queue.name)
+        step = (
+            "If it has ever worked, read the brokers' logs. Otherwise its declaration was cut off. "
+            f"Then delete it, to have it declared again: {delete_command([key], release)}"
+        )
+        yield Finding("error", "leader", str(key), "it has no leader, so publishers hang", step)
+
+
+def _awaits_first_leader(api: Management, queue: Queue) -> bool:
+    """Return whether no running replica has seen an election. Raft counts them as terms."""
+    rows = api.find(path("queues", "quorum", queue.vhost, queue.name, "status"))
+    return bool(rows) and all(row["Raft State"] == "noproc" or row["Term"] == 0 for row in rows)
 
 
 def _parse_queue(

@@ -19,6 +19,7 @@ from admin.common.definitions import Key
 from admin.common.errors import ApiError, ToolError
 from admin.common.findings import WAITING, Finding, show
 from admin.common.management import Management
+from admin.common.signals import defer_sigterm
 
 COORDINATOR_INTERVAL = 5.0
 """Seconds between two checks of the stream coordinator. Each takes a second of CPU."""
@@ -103,7 +104,8 @@ class Growth:
                 continue
 
             try:
-                replicas.add(queue, node)
+                with defer_sigterm():
+                    replicas.add(queue, node)
             except (ApiError, ToolError) as error:
                 yield _waiting(queue, f"it has no replica on {node} yet: {error}")
                 continue

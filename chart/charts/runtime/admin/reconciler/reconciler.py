@@ -15,6 +15,7 @@ from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
 from admin.common.management import Management, log_in, path
 from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release, Settings
+from admin.common.signals import defer_sigterm
 from admin.reconciler import changes
 from admin.reconciler.deletions import DeletionLog
 from admin.reconciler.growth import Growth
@@ -205,7 +206,9 @@ class Pass:
 
     def _apply(self, change: Change) -> Finding | None:
         try:
-            changes.apply(self._api, change, self._first_node)
+            # If we hang up, RabbitMQ abandons the request, and a new queue never gets a leader.
+            with defer_sigterm():
+                changes.apply(self._api, change, self._first_node)
         except ApiError as error:
             return self._explain_refusal(change, error)
 

@@ -48,7 +48,7 @@ def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -
 
     for queues in groups.values():
         contents = {queue: counts.get(queue) for queue in queues}
-        yield _leftover_finding(queues[0], contents, _delete_command(queues, release))
+        yield _leftover_finding(queues[0], contents, delete_command(queues, release))
 
     for vhost in (key for key in leftovers if key.kind == "vhost"):
         contents = {queue: count for queue, count in counts.items() if queue.vhost == vhost.name}
@@ -56,13 +56,13 @@ def _leftover_findings(leftovers: list[Key], counts: Counts, release: Release) -
         yield _leftover_finding(vhost, contents, command)
 
 
-def _leftover_finding(key: Key, contents: Counts, delete_command: str) -> Finding:
+def _leftover_finding(key: Key, contents: Counts, command: str) -> Finding:
     if all(count == 0 for count in contents.values()):
-        step = f"To delete it: {delete_command}"
+        step = f"To delete it: {command}"
         return Finding("note", LEFTOVER, str(key), "no longer in the values, and empty", step)
 
     message = f"no longer in the values, and {_describe_contents(key, contents)}"
-    step = f"To drain it, add it again. To delete it with its messages: {delete_command}"
+    step = f"To drain it, add it again. To delete it with its messages: {command}"
     return Finding("warning", LEFTOVER, str(key), message, step)
 
 
@@ -92,7 +92,7 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
             "to have it declared again."
         )
     else:
-        command = _delete_command([key], release)
+        command = delete_command([key], release)
         step = (
             "Use a new name. Or stop its producers, and its consumers once it is empty. "
             f"Then delete it, to have it declared again: {command}"
@@ -126,7 +126,8 @@ def _format(value: object) -> str:
     return "unset" if value is None else json.dumps(value)
 
 
-def _delete_command(queues: list[Key], release: Release) -> str:
+def delete_command(queues: list[Key], release: Release) -> str:
+    """Return a shell command that deletes queues of one virtual host."""
     delete = release.on_broker("rabbitmqctl", "delete_queue", f"--vhost={queues[0].vhost}", "--")
     names = shlex.join(queue.name for queue in queues)
     if len(queues) == 1:
