@@ -93,6 +93,20 @@ annotations:
 {{- if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end -}}
 {{- end -}}
 
+{{/*
+Prints the first ten lines of a text, each after a newline, and then how many more it has.
+Usage: dict "text" TEXT "more" (a format with %d)
+*/}}
+{{- define "rabbitmq-workers.firstLines" -}}
+{{- $lines := splitList "\n" .text | compact }}
+{{- range slice $lines 0 (len $lines | min 10) }}
+{{ . }}
+{{- end }}
+{{- if gt (len $lines) 10 }}
+{{ printf .more (sub (len $lines) 10) }}
+{{- end }}
+{{- end -}}
+
 {{/* Encodes a URL's user, password or path. urlquery alone would turn spaces into plus signs. */}}
 {{- define "rabbitmq-workers.percentEncoded" -}}
 {{- urlquery . | replace "+" "%20" -}}

@@ -2,10 +2,10 @@
 {{- define "rabbitmq-workers.warnings" -}}
 {{- if .Values.broker.enabled }}
 {{- include "rabbitmq-workers.warnings.broker" . }}
-{{- include "rabbitmq-workers.warnings.policies" . }}
+{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.policies" .) "more" "WARNING: and %d more about policies.") }}
 {{- end }}
 {{- if .facts.hasReconciler }}
-{{- include "rabbitmq-workers.warnings.queues" . }}
+{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.queues" .) "more" "WARNING: and %d more about queues.") }}
 {{- end }}
 {{- include "rabbitmq-workers.warnings.workers" . }}
 {{- end -}}

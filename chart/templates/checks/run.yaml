@@ -28,7 +28,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.nodeNames" . }}
 {{- include "rabbitmq-workers.checks.otherBroker" . }}
 {{- include "rabbitmq-workers.checks.vhosts" . }}
-{{- include "rabbitmq-workers.checks.policies" . }}
+{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.checks.policies" .) "more" "- and %d more about policies") }}
 {{- include "rabbitmq-workers.checks.unusedExternalBroker" . }}
 {{- else }}
 {{- include "rabbitmq-workers.checks.externalBroker" . }}

@@ -19,6 +19,7 @@ from admin.common.findings import (
     REFUSED,
     WAITING,
     Finding,
+    merge_similar,
     show,
     show_findings,
 )
@@ -28,8 +29,8 @@ from admin.reconciler.status import Status, fetch_status
 POLL_INTERVAL = 0.5
 CONFIRMATIONS = 3
 """How many passes in a row must report a refusal. A restart can cause a false refusal."""
-MAX_WARNINGS = 3
-"""How many warnings to print. Few, because Helm 4 prints a hook's whole log as one line."""
+MAX_FINDINGS = {"warning": 3, "error": 10}
+"""How many findings to print. Few, because Helm 4 prints a hook's whole log as one line."""
 MATCH_GRACE = 30.0
 """Seconds to wait for the reconciler even if the rollout has used up the timeout."""
 
@@ -53,7 +54,8 @@ def wait_for_release(settings: Settings, rollout: Rollout, timeout: float) -> bo
 
     findings = rollout.findings(pending, timeout)
     if any(finding.severity == "error" for finding in findings):
-        _show_briefly([*revision_status(settings).findings, *findings], settings)
+        _show_briefly(revision_status(settings).findings, settings)
+        show_findings(findings)
         return False
 
     show_findings(findings)
@@ -81,15 +83,15 @@ def wait_for_match(settings: Settings, timeout: float) -> bool:
 
 
 def _show_briefly(findings: list[Finding], settings: Settings) -> None:
-    """Print the first warnings, a count of them all, and every error."""
-    warnings = [finding for finding in findings if finding.severity == "warning"]
-    show_findings(warnings[:MAX_WARNINGS])
-    if len(warnings) > MAX_WARNINGS:
-        reconciler = urlsplit(settings.reconciler_url).hostname
-        doctor = f"kubectl exec deploy/{reconciler} -- python3 -m admin doctor"
-        show(f"Those are {MAX_WARNINGS} of {len(warnings)} warnings. To see all: {doctor}")
+    """Print the first warnings and the first errors, and count them if there are more."""
+    reconciler = urlsplit(settings.reconciler_url).hostname
+    doctor = f"kubectl exec deploy/{reconciler} -- python3 -m admin doctor"
 
-    show_findings(finding for finding in findings if finding.severity == "error")
+    for severity, limit in MAX_FINDINGS.items():
+        selected = merge_similar(finding for finding in findings if finding.severity == severity)
+        show_findings(selected[:limit])
+        if len(selected) > limit:
+            show(f"Those are {limit} of {len(selected)} {severity}s. To see all: {doctor}")
 
 
 def _verdict(status: Status, timeout: float) -> str:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 from typing import Literal
 
 REFUSED = "refused"
@@ -22,6 +22,8 @@ DELETED = "deleted"
 """An object left the values in this revision, and is gone."""
 PAUSED = "paused"
 """The reconciler changes nothing until somebody resumes it."""
+
+MAX_LISTED = 5
 
 SILENT_BROKER = "docs/operations/runbooks.md#silent-broker"
 FULL_DISK = "docs/operations/runbooks.md#full-disk"
@@ -66,5 +68,26 @@ def show(*lines: str) -> None:
 
 def show_findings(findings: Iterable[Finding]) -> None:
     """Print findings, with the errors last: that is where a reader of a log looks."""
-    for finding in sorted(findings, key=lambda finding: finding.severity == "error"):
+    for finding in sorted(merge_similar(findings), key=lambda finding: finding.severity == "error"):
         show(*finding.lines())
+
+
+def merge_similar(findings: Iterable[Finding]) -> list[Finding]:
+    """Merge findings that differ only in their subject, if there are more than MAX_LISTED."""
+    groups: dict[Finding, list[Finding]] = {}
+    for finding in findings:
+        groups.setdefault(replace(finding, subject=""), []).append(finding)
+
+    merged = []
+    for common, group in groups.items():
+        if len(group) > MAX_LISTED:
+            merged.append(replace(common, subject=list_briefly([each.subject for each in group])))
+        else:
+            merged += group
+    return merged
+
+
+def list_briefly(items: Sequence[object], limit: int = MAX_LISTED) -> str:
+    """Join the first `limit` items, and count the others: "a, b, and 7 more"."""
+    listed = ", ".join(map(str, items[:limit]))
+    return f"{listed}, and {len(items) - limit} more" if len(items) > limit else listed

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
+from math import inf
 from time import monotonic, sleep
 
 from admin.brokers.cluster import Node, read_nodes
@@ -17,13 +18,15 @@ from admin.brokers.pods import existing_hosts, host_of, is_joining, ordinal
 from admin.brokers.replicas import Placement, Replicas, missing_replicas, read_placements
 from admin.brokers.tools import run_tool
 from admin.common.errors import AdminError, ApiError, LoginError, ToolError, UnreachableError
-from admin.common.findings import show
+from admin.common.findings import list_briefly, show
 from admin.common.management import Management, log_in
 from admin.common.settings import Settings
 
 STEP_TIMEOUT = 120.0
 """Seconds for which a step that fails is tried again."""
 POLL_INTERVAL = 1.0
+QUIET_SECONDS = 10.0
+"""A shorter wait for a queue's replicas is not worth a line in Helm's output."""
 # Take the node out of the stream coordinator before it stops. forget_cluster_node does that only
 # afterwards, when a coordinator of two members has lost its quorum. No command does it earlier.
 LEAVE_AND_STOP = "ok = rabbit_stream_coordinator:forget_node(node()), rabbit:stop()."
@@ -134,13 +137,16 @@ def refusals(
         yield f"not running: {', '.join(down)}. Start all brokers first"
         return
 
-    for queue in placements:
-        if queue.is_replicated and not queue.is_healthy:
-            yield f"the {queue.key} lacks a replica or its leader. Wait until `doctor` passes"
-        if not queue.is_replicated and set(queue.nodes) & set(leaving):
+    unhealthy = [queue.key for queue in placements if queue.is_replicated and not queue.is_healthy]
+    if unhealthy:
+        yield f"lacking a replica or a leader: {list_briefly(unhealthy)}. Wait until `doctor` passes"
+
+    classic = [queue for queue in placements if not queue.is_replicated]
+    for node in leaving:
+        if stranded := [queue.key for queue in classic if node in queue.nodes]:
             yield (
-                f"the classic {queue.key} lives only on {queue.nodes[0]}. Take its messages out "
-                "with a shovel, and delete it or declare it on a broker that stays. "
+                f"classic queues live only on {node}: {list_briefly(stranded)}. Take their messages "
+                "out with a shovel, and delete them or declare them on a broker that stays. "
                 "See docs/guides/chart/from-bitnami.md#move-messages-with-a-shovel"
             )
 
@@ -169,6 +175,7 @@ class Shrink:
         if reasons:
             return _refuse(*reasons)
 
+        show("scale-down: moving the queues to the brokers that stay")
         try:
             self._retry(partial(self._copy_replicas, names))
             for node in names:
@@ -195,7 +202,6 @@ class Shrink:
         ]
         for queue, node in missing_replicas(placements, self._staying, ignored=leaving):
             self._retry(partial(self._replicas.add, queue, node))
-            show(f"added a replica of {queue.key} on {node}")
             self._await_catch_up(queue)
 
     def _remove(self, node: str) -> None:
@@ -211,7 +217,6 @@ class Shrink:
                 raise AdminError(f"the classic {queue.key} was just declared on {node}")
             self._await_catch_up(queue)
             self._replicas.remove(queue, node)
-            show(f"removed the replica of {queue.key} on {node}")
 
         self._rabbitmqctl(node, "eval", LEAVE_AND_STOP)
 
@@ -234,12 +239,12 @@ class Shrink:
 
     def _await_catch_up(self, queue: Placement) -> None:
         """Wait for a queue's replicas without a timeout. The Job's deadline is the only limit."""
-        has_logged = False
+        log_at = monotonic() + QUIET_SECONDS
         while not self._retry(partial(self._replicas.have_caught_up, queue)):
             self._lease.stop_if_asked()
-            if not has_logged:
+            if monotonic() > log_at:
                 show(f"waiting for the replicas of {queue.key} to catch up")
-                has_logged = True
+                log_at = inf
             sleep(POLL_INTERVAL)
 
     def _retry(self, step: Callable[[], object]) -> object:

@@ -6,7 +6,7 @@ from contextlib import closing, suppress
 from time import gmtime, strftime
 
 from admin.common.errors import AdminError, InputError, UnreachableError
-from admin.common.findings import PAUSED, Finding, show, show_findings
+from admin.common.findings import PAUSED, Finding, list_briefly, show, show_findings
 from admin.common.login import connect
 from admin.common.settings import Release, Settings
 from admin.reconciler.status import fetch_status
@@ -62,10 +62,8 @@ def paused_finding(since: str, plan: Plan, release: Release) -> Finding:
     message = f"paused since {since}, so it applies no values"
 
     changes = [f"{change.verb} {change.key}" for change in plan.changes]
-    if len(changes) > MAX_LISTED_CHANGES:
-        changes[MAX_LISTED_CHANGES:] = [f"and {len(changes) - MAX_LISTED_CHANGES} more"]
     if changes:
-        message += f". Once resumed, it will {', '.join(changes)}"
+        message += f". Once resumed, it will {list_briefly(changes, MAX_LISTED_CHANGES)}"
 
     step = f"Ask who paused it, and replace any leaked password first: {_resume_command(release)}"
     return Finding("error", PAUSED, "reconciler", message, step)
