@@ -27,6 +27,8 @@ from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.telemetry import logs
 
 BATCH = 200
+BATCH_BYTES = 16 * 2**20
+"""The bodies of one batch. A scan often runs in a consumer's pod, and shares its memory limit."""
 FRAME_OVERHEAD = 20
 """Bytes of a content header frame beside its properties (AMQP 0-9-1, 4.2.3 and 4.2.6.1)."""
 AT_RISK_DELIVERIES = 2
@@ -81,12 +83,13 @@ class Scan:
         """The delivery tags to give back, by batch."""
         self._at_risk: dict[int, Received] = {}
         """Messages that a delivery limit may drop when they are given back, by tag."""
+        self._largest_body = 1
         self._logged_at = monotonic()
 
     def batches(self) -> Iterator[list[Received]]:
         """Yield the messages in order, then give them back. Call `remove` between batches."""
         while self.seen < self.total:
-            size = min(BATCH, self.total - self.seen)
+            size = min(self._batch_size(), self.total - self.seen)
             if self.wanted and not any(self._held):
                 size = int(min(size, self.wanted))
 
@@ -123,6 +126,13 @@ class Scan:
         """Make `link.wait` check its condition. Confirms arrive on the publisher's thread."""
         self.link.session.call_threadsafe(lambda: None)
 
+    def _batch_size(self) -> int:
+        """Return how many messages to ask for, judging by the largest so far.
+
+        RabbitMQ can't limit a prefetch by bytes, so batches start at one message, and then double.
+        """
+        return max(1, min(BATCH, self.seen, BATCH_BYTES // self._largest_body))
+
     def _can_stop_after(self, last: Received) -> bool:
         """Return True if requeuing the held messages now would keep the queue's order.
 
@@ -135,7 +145,7 @@ class Scan:
     def _read(self, count: int) -> Iterator[Received]:
         """Yield up to `count` messages, of which the caller removes none."""
         while count:
-            yield from self._receive(min(BATCH, count))
+            yield from self._receive(min(self._batch_size(), count))
             if not self._held[-1]:
                 return
             count -= len(self._held[-1])
@@ -150,6 +160,7 @@ class Scan:
     def _track(self, received: Received) -> Received:
         """Count a message, and keep it if a delivery limit may drop it."""
         self.seen += 1
+        self._largest_body = max(self._largest_body, len(received.body))
         failures = read_count(received.properties.headers or {}, DELIVERY_COUNT)
         if failures >= self._risky_count:
             self._at_risk[received.method.delivery_tag] = received
