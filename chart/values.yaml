@@ -419,7 +419,7 @@ workerDefaults:
   code:
     # -- Your code: a map of relative paths, such as shop/models.py, to texts. All workers can
     # import it, and install its requirements.txt at start-up. `workers values` prints this map.
-    # About 350 KiB of Python fit
+    # About 230 KiB of Python fit
     files: {}
   # Where pods get the packages that they install at start-up.
   packageIndex:

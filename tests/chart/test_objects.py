@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
@@ -12,13 +11,12 @@ from chartproof import render as render_chart
 from chartproof.kubernetes.schemas import parse_version, schemas_for
 from tests.chart.support.pods import containers, pod_specs, violations
 from tests.chart.support.rendering import Render
+from tests.chart.support.sizes import spare_bytes
 from tests.support import custom_resources
 from tests.support.charts import rendering_cases
 
 CASES = rendering_cases(Path(__file__).parents[2] / "chart")
 OLDEST, NEWEST = "1.29", "1.37"
-ANNOTATION_BYTES = 256 * 1024
-"""What the API server allows for all of an object's annotations."""
 SPARE_BYTES = 8 * 1024
 """Room for a user's labels and annotations."""
 
@@ -47,10 +45,7 @@ def test_custom_resources_have_no_field_that_their_definitions_lack(release: Rel
 
 def test_every_object_fits_the_annotation_of_a_client_side_apply(release: Release) -> None:
     for manifest in release.manifests:
-        text = json.dumps(manifest.body, separators=(",", ":"))
-        # Go's JSON encoder writes each of <, > and & as an escape of six bytes.
-        size = len(text) + 5 * sum(map(text.count, "<>&"))
-        assert size < ANNOTATION_BYTES - SPARE_BYTES, f"{manifest.kind}/{manifest.name}"
+        assert spare_bytes(manifest) > SPARE_BYTES, f"{manifest.kind}/{manifest.name}"
 
 
 def test_pods_meet_pod_security_restricted(release: Release) -> None:

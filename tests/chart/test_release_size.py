@@ -1,4 +1,4 @@
-"""What the chart and `workers values` accept fits into Helm's release Secret. `-s` prints sizes."""
+"""What the chart and `workers values` accept fits into a release. `-s` prints sizes."""
 
 from __future__ import annotations
 
@@ -18,10 +18,11 @@ from devcluster import REPOSITORY
 from rabbitmq_workers.cli.values.bundle import KIB, _check_size
 from rabbitmq_workers.errors import ConfigError
 from tests.chart.support.rendering import Render
+from tests.chart.support.sizes import spare_bytes
 
 # Leave 4%, by which a real Secret may exceed the size estimate: tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96
-CODE_BYTES = 445 * KIB
+CODE_BYTES = 435 * KIB
 """What the largest accepted code adds to the Secret, plus 10 KiB for other values."""
 FILE_CHARACTERS = 8000
 
@@ -47,6 +48,8 @@ CONTENTS: dict[str, Callable[[], str]] = {
 
 Python modules take the most room, because the syntax check has another copy of them.
 """
+INCOMPRESSIBLE = ("base64.py", "base85.py", "chinese.py")
+"""These fill Helm's Secret before their ConfigMap, as docs/reference/limits.md says."""
 
 
 def as_files(text: str, kind: str) -> dict[str, str]:
@@ -74,13 +77,16 @@ def test_most_code_that_is_accepted_fits_and_more_is_refused(render: Render, kin
         return render({"workerDefaults": {"code": {"files": as_files(text, kind)}}})
 
     text = CONTENTS[kind]()
-    lengths = range(0, min(len(text), 401 * KIB), KIB)
+    lengths = range(0, min(len(text), 256 * KIB), KIB)
     first_refused = bisect_left(lengths, True, key=lambda end: command_refuses(text[:end], kind))
     accepted = text[: lengths[first_refused - 1]]
 
-    size = secret_size(render_code(accepted))
-    print(f"\n{len(accepted.encode()) // KIB} KiB of {kind}: Secret of {size // KIB} KiB")
-    assert size < SECRET_BYTES
+    release = render_code(accepted)
+    assert min(map(spare_bytes, release.manifests)) > 4 * KIB
 
-    with pytest.raises(ValuesError, match=r"code\.files counts as 4[01]\d KiB, but a Helm release"):
+    size = secret_size(release)
+    print(f"\n{len(accepted.encode()) // KIB} KiB of {kind}: Secret of {size // KIB} KiB")
+    assert size < SECRET_BYTES or kind in INCOMPRESSIBLE
+
+    with pytest.raises(ValuesError, match=r"code\.files takes 2[45]\d KiB as JSON, but the chart"):
         render_code(text[: lengths[first_refused]])

@@ -17,26 +17,18 @@ can't mount the volume.
 {{- end -}}
 
 {{/*
-Reports code.files that would not fit in the release. Helm compresses a release into a Secret of 1
-MiB, which has three copies of the code: in the values, in the workers' ConfigMap and in the syntax
-check's ConfigMap.
-
-A template can't compress, so this estimates. Text that usually compresses badly counts four times,
-and a file that isn't Python adds its length again. `workers values` uses the same formula.
+Reports code.files that would not fit in their ConfigMap. Argo CD and `kubectl apply` copy its JSON
+into an annotation of 256 KiB, of which this leaves 8 for the metadata. `workers values` counts in
+the same way.
 */}}
 {{- define "rabbitmq-workers.checks.codeSize" -}}
-{{- $limitKiB := 400 }}
-{{- $bytesPerFile := 100 }}
+{{- $limitKiB := 248 }}
+{{- $bytesPerFile := 13 }}
 {{- $size := 0 }}
-{{- range $path, $text := .facts.codeFiles }}
-{{- $plain := regexReplaceAll `\S{60,}|[A-Z0-9]|[^\x00-\x7f]` $text "" }}
-{{- $dense := sub (len $text) (len $plain) }}
-{{- $size = add $size $bytesPerFile (len $text) (mul 3 $dense) }}
-{{- if not (hasSuffix ".py" $path) }}{{ $size = add $size (len $text) }}{{ end }}
-{{- end }}
+{{- range $path, $text := .facts.codeFiles }}{{ $size = add $size $bytesPerFile (len $path) (toJson $text | len) }}{{ end }}
 {{- $sizeKiB := div (add $size 1023) 1024 }}
 {{- if gt $sizeKiB $limitKiB }}
-- workerDefaults.code.files counts as {{ $sizeKiB }} KiB, but a Helm release holds {{ $limitKiB }} KiB. Data counts several times, since it compresses badly: remove files, or put the code in a worker image
+- workerDefaults.code.files takes {{ $sizeKiB }} KiB as JSON, but the chart holds {{ $limitKiB }} KiB: remove files, or put the code in a worker image
 {{- end }}
 {{- end -}}
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import glob
+import json
 import math
 import os
 import re
@@ -26,11 +27,10 @@ from rabbitmq_workers.cli.values.requirements import (
 from rabbitmq_workers.errors import ConfigError
 
 KIB = 1024
-MAX_CODE_BYTES = 400 * KIB
-"""The most code that fits into Helm's release Secret. checks/_code.tpl counts in the same way."""
-DENSE_TEXT = re.compile(r"\S{60,}|[A-Z0-9]|[^\x00-\x7f]", re.ASCII)
-"""Text that compresses badly, such as base64 and numbers. Its size counts four times."""
-BYTES_PER_FILE = 100
+MAX_CODE_BYTES = 248 * KIB
+"""The most JSON that fits into the code's ConfigMap. The chart's checks/_code.tpl says why."""
+BYTES_PER_FILE = 13
+"""The hash in a file's key, two quotes, a colon and a comma."""
 HEADER = "# From: workers values "
 """The start of the command's output, by which a later run recognizes a saved copy."""
 TOOL_FOLDERS = ("__pycache__", "node_modules", "*.egg-info")
@@ -99,7 +99,7 @@ def collect(
     `include` has files, folders and glob patterns, such as "templates/*.html". A file that is
     hidden, in a virtualenv or ignored by git ships only if its own path is given. `output` never
     ships. Raises ConfigError if git fails, if something that was asked for can't ship, if a
-    dependency list has credentials, or if the files don't fit into a Helm release.
+    dependency list has credentials, or if the files don't fit into their ConfigMap.
     """
     folder = folder.resolve()
     bundle = Bundle()
@@ -301,8 +301,8 @@ def _read_text(file: Path, status: os.stat_result) -> str:
 
 
 def _check_size(files: dict[str, str]) -> None:
-    """Raise ConfigError if the files won't fit into Helm's release Secret."""
-    sizes = {path: _counted_size(path, text) for path, text in files.items()}
+    """Raise ConfigError if the files won't fit into their ConfigMap."""
+    sizes = {path: _json_size(path, text) for path, text in files.items()}
     total = sum(sizes.values())
     if total <= MAX_CODE_BYTES:
         return
@@ -310,18 +310,15 @@ def _check_size(files: dict[str, str]) -> None:
     largest = sorted(sizes, key=lambda path: -sizes[path])[:3]
     listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
     raise ConfigError(
-        f"the code counts as {_kib(total)}, but a Helm release holds {_kib(MAX_CODE_BYTES)}."
-        " Data counts several times, since it compresses badly."
+        f"the code takes {_kib(total)} as JSON, but the chart holds {_kib(MAX_CODE_BYTES)}."
         f" The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
     )
 
 
-def _counted_size(path: str, text: str) -> int:
-    size = len(text.encode())
-    dense = size - len(DENSE_TEXT.sub("", text))
-    if not path.endswith(".py"):
-        size *= 2  # Data, such as a list of words, compresses worse than code.
-    return BYTES_PER_FILE + size + 3 * dense
+def _json_size(path: str, text: str) -> int:
+    quoted = json.dumps(text, ensure_ascii=False)
+    escaped = sum(map(text.count, "<>&"))  # Go writes each of these as six bytes.
+    return BYTES_PER_FILE + len(path.encode()) + len(quoted.encode()) + 5 * escaped
 
 
 def _kib(size: int) -> str:

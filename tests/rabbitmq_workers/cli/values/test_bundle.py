@@ -135,15 +135,13 @@ def test_named_pipe_is_not_read(folder: Path, monkeypatch: pytest.MonkeyPatch) -
 
 
 def test_too_much_code_is_refused_with_its_largest_files(folder: Path) -> None:
-    write(folder, {"a.py": "x\n" * 50 * KIB, "b.py": "x\n" * 149 * KIB})
+    write(folder, {"a.py": "x\n" * 30 * KIB, "b.py": "x\n" * 52 * KIB})
     assert collect(folder).warnings == []
 
-    write(folder, {"c.py": "1" * KIB})
-    with pytest.raises(
-        ConfigError, match="counts as 403 KiB, but a Helm release holds 400"
-    ) as error:
+    write(folder, {"c.py": "<" * KIB})
+    with pytest.raises(ConfigError, match="253 KiB as JSON, but the chart holds 248") as error:
         collect(folder)
-    assert "b.py (299 KiB), a.py (101 KiB), c.py (5 KiB)" in str(error.value)
+    assert "b.py (157 KiB), a.py (91 KiB), c.py (7 KiB)" in str(error.value)
 
 
 def test_output_saved_in_the_folder_is_not_bundled(folder: Path) -> None:
