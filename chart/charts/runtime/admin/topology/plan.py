@@ -249,10 +249,10 @@ def _differences(desired: Definitions, actual: Definitions, owner: str) -> Itera
             del wanted["type"], found["type"]  # claims.py reports this as a conflict.
 
         for name in sorted(wanted.keys() | found.keys()):
-            # A dead-letter queue that was declared on RabbitMQ 3 lacks x-delivery-limit. That is no
-            # difference, because its policy has the same setting.
-            is_in_policy = name not in found and policy.get(name.removeprefix("x-")) == wanted[name]
-            if wanted.get(name) != found.get(name) and not is_in_policy:
+            # An argument that only one side has is no difference if the policy has that setting.
+            # A dead-letter queue's x-delivery-limit depends on when and how it was declared.
+            in_policy = policy.get(name.removeprefix("x-"))
+            if wanted.get(name, in_policy) != found.get(name, in_policy):
                 yield Difference(key, name, found.get(name), wanted.get(name))
 
 
