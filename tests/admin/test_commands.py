@@ -99,6 +99,16 @@ def test_wait_abbreviates_many_warnings_and_doctor_lists_all(
     assert sum(finding.code == "deleted" for finding in findings) == 15
 
 
+def test_wait_abbreviates_many_errors(deployment: Deployment) -> None:
+    policies = {f"p{n}": {"pattern": "^a$", "definition": {f"typo-{n}": 1}} for n in range(12)}
+    deploy(deployment, {"policies": policies})
+    deployment.pod.start()
+
+    code, output = deployment.pod.run("wait")
+    assert (code, output.count("error: ")) == (1, 10)
+    assert "Those are 10 of 12 errors. To see all: kubectl exec deploy/" in output
+
+
 def test_refusal_fails_wait_and_shows_in_log_and_metrics_of_a_ready_pod(
     running: Deployment,
 ) -> None:

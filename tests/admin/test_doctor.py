@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import json
 import ssl
+from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from datetime import timedelta
+from http.client import HTTPConnection
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
 from threading import Thread
-from time import time
+from time import sleep, time
+from unittest.mock import Mock
 
 import pytest
 
 from admin.commands.doctor import Report, examine, show_report
+from admin.commands.queues import leaderless_findings, read_queues
 from admin.common.errors import ApiError
 from admin.common.findings import Finding
 from admin.common.management import Management
@@ -156,6 +160,84 @@ def test_queue_of_another_type_is_declared_again_after_its_printed_command(
     assert deployment.pod.reconcile() == []
     assert deployment.get("queues", "/", "jobs")["type"] == "quorum"
     assert deployment.bindings("amq.topic") == {("jobs", "a")}
+
+
+def declare_and_hang_up(deployment: Deployment, queue: str, seconds: float) -> None:
+    login = b64encode(f"{OPERATOR}:{OPERATOR}".encode()).decode()
+    body = json.dumps({"durable": True, "arguments": {"x-queue-type": "quorum"}})
+    with closing(HTTPConnection("127.0.0.1", deployment.broker.management_port)) as connection:
+        connection.request(
+            "PUT", f"/api/queues/%2F/{queue}", body, {"Authorization": f"Basic {login}"}
+        )
+        sleep(seconds)
+
+
+def break_a_declaration(deployment: Deployment) -> str:
+    """Hang up at different moments, until a queue is left without a leader. Return its name."""
+    for attempt in range(100):
+        queue = f"cut-{attempt}"
+        declare_and_hang_up(deployment, queue, 0.001 * 1.5 ** (attempt % 12))
+        sleep(0.3)
+        rows = deployment.get("queues", "quorum", "/", queue, "status")
+        if rows and not rows[0]["Term"]:
+            return queue
+    raise AssertionError("RabbitMQ finished or dropped every declaration")
+
+
+@needs_broker
+@pytest.mark.slow
+def test_queue_without_a_leader_is_an_error_until_its_advised_deletion_but_a_new_one_is_not(
+    deployment: Deployment, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def leaderless() -> list[Finding]:
+        return [finding for finding in doctor(deployment).findings if finding.code == "leader"]
+
+    monkeypatch.setattr("admin.commands.queues.FIRST_ELECTION_SECONDS", 1)
+    queue = break_a_declaration(deployment)
+    deployment.upgrade({"queues": {queue: {"adopt": True}, "new": {}}})
+
+    (finding,) = leaderless()
+    assert (finding.severity, finding.subject) == ("error", f"queue {queue}")
+
+    deployment.follow(finding)
+    assert deployment.pod.reconcile() == []
+    assert leaderless() == []
+    deployment.publish(queue)
+
+
+@pytest.mark.parametrize(
+    "readings",
+    [
+        [[("noproc", "")], [("follower", 0)], [("leader", 1)]],
+        [[("noproc", ""), ("candidate", 4), ("pre_vote", 3)]],
+        [[("timeout", "")]],
+    ],
+    ids=["first election", "later election", "no answer"],
+)
+def test_queue_that_may_be_electing_its_leader_is_no_error(
+    monkeypatch: pytest.MonkeyPatch, readings: list[list[tuple[str, object]]]
+) -> None:
+    """A real election is too short to catch, so this replays the states of the replicas."""
+    monkeypatch.setattr("admin.commands.queues.sleep", lambda _: None)
+    api = Mock(Management)
+    api.get.side_effect = [[{"vhost": "/", "name": "a", "type": "quorum", "arguments": {}}], []]
+    api.find.side_effect = [
+        [{"Raft State": state, "Term": term} for state, term in rows] for rows in readings
+    ]
+    release = Release("shop", "mq-broker", ["a"])
+
+    assert list(leaderless_findings(api, read_queues(api, release), release)) == []
+    assert api.find.call_count == len(readings)
+
+
+def test_report_with_181_equal_errors_names_five_and_keeps_the_others(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    equal = [Finding("error", "replicas", f"q{number}", "2 of 3") for number in range(181)]
+    show_report(Report(False, [], [], [*equal, replace(equal[0], message="1 of 3")], []))
+
+    errors = [line for line in capsys.readouterr().out.splitlines() if line.startswith("error")]
+    assert errors == ["error: q0, q1, q2, q3, q4, and 176 more: 2 of 3", "error: q0: 1 of 3"]
 
 
 def test_report_without_errors_but_with_a_check_that_did_not_run_never_says_healthy(

@@ -53,8 +53,8 @@ def test_new_replicas_go_to_the_least_loaded_nodes() -> None:
     ("down", "placement", "reason"),
     [
         ("b", queue("abc"), "not running: b"),
-        ("", replace(queue("abc"), is_healthy=False), "the queue q lacks a replica or its leader"),
-        ("", queue("c", "classic"), "the classic queue q lives only on c"),
+        ("", replace(queue("abc"), is_healthy=False), "lacking a replica or leader: queue q"),
+        ("", queue("c", "classic"), "classic queues live only on c: queue q"),
         ("", queue("a", "classic"), ""),
         ("", queue("c", "stream"), ""),
     ],
@@ -65,6 +65,12 @@ def test_scale_down_is_refused_only_if_it_could_lose_messages(
     nodes = [Node(name, running=name != down) for name in "abc"]
     found = [text.partition(".")[0] for text in refusals(nodes, [placement], ["b", "c"])]
     assert found == ([reason] if reason else [])
+
+
+def test_scale_down_with_many_queues_in_its_way_gives_one_reason_for_each_cause() -> None:
+    placements = [queue("c", "classic"), replace(queue("abc"), is_healthy=False)] * 100
+    found = refusals([Node(name, running=True) for name in "abc"], placements, ["b", "c"])
+    assert ["queue q, and 95 more. " in reason for reason in found] == [True, True]
 
 
 @pytest.mark.parametrize(

@@ -159,7 +159,7 @@ def test_classic_queue_on_a_leaving_broker_refuses_the_scale_down(client: Scalin
     output = client.scale(1, code=1)
     on_last_broker(client, "channel.queue_delete('stray')")
     assert "scale-down: refused; the brokers are unchanged" in output
-    assert "the classic queue stray lives only on rabbit@mq-broker-2." in output
+    assert re.search(r"classic queues live only on rabbit@mq-broker-2\.\S+: queue stray\.", output)
     client.assert_fully_replicated(3)
 
 
@@ -174,7 +174,8 @@ def on_last_broker(client: ScalingClient, statement: str) -> None:
 
 def test_rollback_to_one_broker_shrinks_the_cluster(client: ScalingClient) -> None:
     with client.losing_nothing("rollback from 3 to 1 broker"):
-        client.helm("rollback", "1", *WAIT_OPTIONS)
+        output = client.helm("rollback", "1", *WAIT_OPTIONS)
+    assert re.findall(r"removed ([\w@-]+)", output) == ["rabbit@mq-broker-2", "rabbit@mq-broker-1"]
     client.assert_fully_replicated(1)
 
 

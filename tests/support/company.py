@@ -8,17 +8,18 @@ from typing import Any
 from chartproof import RenderOptions, merge
 from rabbitmq_workers.cli.values.generate import chart_values
 from tests.support import company_app
-from tests.support.company_app import QUEUES, TEAMS
+from tests.support.company_app import JOBS_QUEUE, QUEUES, TEAMS
 
 OPTIONS = RenderOptions(release="order-platform-production")
 USER = "company-app-app"
 """The login of all three workers, as `workers values` names it."""
 OTHER_USERS = (*TEAMS, "storefront", "warehouse", "analytics", "customer-support")
+OWN_IMAGE = {"framework": "none", "image": {"repository": "example/orders", "tag": "1"}}
 
 
 def queues_of(team: str) -> list[str]:
-    """Return the ten queues of a team's worker."""
-    return [queue for queue in QUEUES if queue.startswith(team)]
+    """Return the queues of a team's worker."""
+    return [queue for queue in (*QUEUES, JOBS_QUEUE) if queue.startswith(team)]
 
 
 def values(**overrides: Any) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The app of company.py: 30 queues, 60 handlers and 12 periodic jobs."""
+"""The app of company.py: 60 handlers on 30 queues, and 12 periodic jobs on one more."""
 
 import logging
 from itertools import product
@@ -8,6 +8,7 @@ from rabbitmq_workers import App, Message
 SUBJECTS = ("invoice", "payment", "shipment", "customer", "refund")
 TEAMS = ("orders", "billing", "notifications")
 QUEUES = [".".join(words) for words in product(TEAMS, SUBJECTS, ("created", "cancelled"))]
+JOBS_QUEUE = "orders.reminders"
 JOBS = [
     f"send_{period}_{subject}_reminders"
     for period, subject in product(("daily", "weekly", "monthly"), SUBJECTS[:4])
@@ -26,5 +27,5 @@ app = App()
 for queue in QUEUES:
     app.consumer(queue, type="*")(record)
     app.consumer(queue, type="Failing", retries=1, backoff=[1])(fail)
-for job, queue in zip(JOBS, QUEUES, strict=False):
-    app.periodic("0 3 * * *", queue=queue, name=job)(lambda: None)
+for job in JOBS:
+    app.periodic("0 3 * * *", queue=JOBS_QUEUE, name=job)(lambda: None)

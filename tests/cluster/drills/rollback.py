@@ -42,7 +42,7 @@ rabbit_amqqueue:declare(
      {<<"x-queue-leader-locator">>, longstr, <<"client-local">>}],
     none, <<"drill">>).
 """
-REFUSAL = "the classic queue stray lives only on"
+REFUSAL = "queue stray. Take their messages out"
 
 
 @pytest.fixture

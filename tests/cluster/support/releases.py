@@ -98,11 +98,11 @@ def auditing_on_nodes(target: Target) -> Iterator[Ledger]:
 
 
 @contextmanager
-def loses_nothing(target: Target, audit: Audit = auditing_on_nodes) -> Iterator[None]:
+def loses_nothing(target: Target, audit: Audit = auditing_on_nodes) -> Iterator[Ledger]:
     """Check that messages flow before and after the block, and that none is lost in it."""
     with audit(target) as ledger:
         _wait_for_traffic(ledger)
-        yield
+        yield ledger
         _wait_for_traffic(ledger)
         result = ledger.settle(TIMEOUT_SECONDS)
     assert result.lost_lines() == []

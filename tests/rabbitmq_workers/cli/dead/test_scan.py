@@ -45,6 +45,16 @@ def test_scan_of_more_batches_than_the_broker_buffers_keeps_the_order(
     assert [body for _, body in harness.fetch(harness.queue)] == sent
 
 
+def test_scan_of_large_messages_holds_at_most_16_mib_in_a_batch(harness: WorkerHarness) -> None:
+    harness.publish(b"small", *[bytes(2 * 2**20)] * 25)
+    wait_until(lambda: harness.broker.depth(harness.queue) == 26)
+
+    with scanning(harness, harness.queue) as whole:
+        sizes = [sum(len(each.body) for each in batch) for batch in whole.batches()]
+
+    assert (max(sizes), whole.seen, whole.not_returned) == (16 * 2**20, 26, 0)
+
+
 def test_scan_takes_a_slow_message_and_gives_up_on_one_that_is_gone(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -80,7 +80,8 @@ def merge_similar(findings: Iterable[Finding]) -> list[Finding]:
 
     merged = []
     for common, group in groups.items():
-        if len(group) > MAX_LISTED:
+        # Name each deletion, because the broker has no trace of it.
+        if len(group) > MAX_LISTED and common.code != DELETED:
             merged.append(replace(common, subject=list_briefly([each.subject for each in group])))
         else:
             merged += group

@@ -139,14 +139,15 @@ def refusals(
 
     unhealthy = [queue.key for queue in placements if queue.is_replicated and not queue.is_healthy]
     if unhealthy:
-        yield f"lacking a replica or a leader: {list_briefly(unhealthy)}. Wait until `doctor` passes"
+        yield f"lacking a replica or leader: {list_briefly(unhealthy)}. Wait until `doctor` passes"
 
     classic = [queue for queue in placements if not queue.is_replicated]
     for node in leaving:
         if stranded := [queue.key for queue in classic if node in queue.nodes]:
             yield (
-                f"classic queues live only on {node}: {list_briefly(stranded)}. Take their messages "
-                "out with a shovel, and delete them or declare them on a broker that stays. "
+                f"classic queues live only on {node}: {list_briefly(stranded)}. "
+                "Take their messages out with a shovel. "
+                "Then delete them, or declare them on a broker that stays. "
                 "See docs/guides/chart/from-bitnami.md#move-messages-with-a-shovel"
             )
 
