@@ -40,6 +40,11 @@ class QueueGroup:
         return self.queues[0]
 
     @property
+    def delay_queues(self) -> list[Key]:
+        """The queues in which retries wait. They have no policy, claim or binding."""
+        return [queue for queue in self.queues[1:] if delay_target(queue.name)]
+
+    @property
     def wants_claim(self) -> bool:
         """Whether the release wants to own the queue."""
         if self.adopt is None:

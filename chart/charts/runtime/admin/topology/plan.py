@@ -32,6 +32,8 @@ ADD_ORDER = (
     # A policy needs the routes that it names, and a queue needs its policy before any message.
     "policy's binding",
     "policy",
+    # For each new policy, RabbitMQ matches every queue again. So declare these many queues late.
+    "delay queue",
     "binding",
     "disown",
     "import topology",
@@ -133,7 +135,8 @@ def make_plan(desired: Desired, actual: Actual) -> Plan:
     deletions = list(_deletions([*obsolete, *owned.superseded], actual))
 
     policy_exchanges = set(_policy_exchanges(wanted))
-    additions.sort(key=lambda change: _add_rank(change, policy_exchanges))
+    delay_queues = {queue for group in desired.queue_groups for queue in group.delay_queues}
+    additions.sort(key=lambda change: _add_rank(change, policy_exchanges, delay_queues))
     changes = [*additions, *sorted(deletions, key=_delete_rank)]
 
     leftovers = {key for key in obsolete if key.kind in ("queue", "vhost")}
@@ -195,12 +198,14 @@ def _policy_exchanges(wanted: Definitions) -> Iterator[Key]:
             yield Key("exchange", key.vhost, str(policy["definition"][setting]))
 
 
-def _add_rank(change: Change, policy_exchanges: set[Key]) -> int:
+def _add_rank(change: Change, policy_exchanges: set[Key], delay_queues: set[Key]) -> int:
     kind, vhost, name = change.key
     if change.action == "disown":
         return ADD_ORDER.index("disown")
     if marks.is_claim(change.new):
         return ADD_ORDER.index("claim")
+    if change.key in delay_queues:
+        return ADD_ORDER.index("delay queue")
     if kind == "binding" and Key("exchange", vhost, change.new["source"]) in policy_exchanges:
         return ADD_ORDER.index("policy's binding")
     if kind == "permission" and name == RECONCILER_USER:
