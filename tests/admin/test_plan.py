@@ -10,6 +10,7 @@ from admin.common.settings import RECONCILER_USER
 from admin.topology.actual import Actual
 from admin.topology.desired import Desired
 from admin.topology.marks import find_owned, mark, owner_exchange
+from admin.topology.objects import QueueGroup
 from admin.topology.plan import Plan, make_plan
 from admin.topology.policies import group_by_name, name_with_limits
 
@@ -121,3 +122,13 @@ def test_argument_that_the_policy_supplies_is_no_difference() -> None:
     assert plan([unlimited], [queue("a.dead")]).differences
     covered = [unlimited, policy("a.dead", **{"delivery-limit": -1})]
     assert not plan(covered, [queue("a.dead")]).differences
+
+
+def test_delay_queue_is_declared_after_the_policies_and_before_the_bindings() -> None:
+    queues = [queue("a"), queue("a.delay.5s")]
+    objects = marked(*queues, binding("events", "a"), policy("a", **{"max-length": 1}))
+    desired = Desired(objects, queue_groups=[QueueGroup(list(state(*queues)))])
+
+    changes = make_plan(desired, actual({})).changes
+
+    assert [change.key.kind for change in changes] == ["queue", "policy", "queue", "binding"]

@@ -67,7 +67,7 @@ def test_company_consumes_30_queues_with_one_login_and_only_its_own_with_one_eac
     with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
-        channel.basic_publish("events", QUEUES[0], "{}", BasicProperties(type="Failing"))
+        channel.basic_publish("events", QUEUES[0], "{}", BasicProperties(type="Unknown"))
         for queue in QUEUES:
             channel.basic_publish("events", queue, queue)
 

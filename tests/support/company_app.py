@@ -20,12 +20,12 @@ def record(message: Message) -> None:
 
 
 def fail() -> None:
-    raise RuntimeError("the ledger is closed")
+    raise RuntimeError("an unknown type")
 
 
 app = App()
 for queue in QUEUES:
-    app.consumer(queue, type="*")(record)
-    app.consumer(queue, type="Failing", retries=1, backoff=[1])(fail)
+    app.consumer(queue, type="Event")(record)
+    app.consumer(queue, type="*", retries=1, backoff=[1])(fail)
 for job in JOBS:
     app.periodic("0 3 * * *", queue=JOBS_QUEUE, name=job)(lambda: None)
