@@ -86,7 +86,7 @@ def mounted(
 def mounted_code(release: Release, name: str = "reconciler") -> dict[str, str]:
     """Return the files in a pod's volume `code`."""
     (volume,) = (each for each in pod_spec(release, name)["volumes"] if each["name"] == "code")
-    files = {}
+    files: dict[str, str] = {}
     for source in volume["projected"]["sources"]:
         data = release.get("ConfigMap", source["configMap"]["name"]).body["data"]
         files |= {item["path"]: data[item["key"]] for item in source["configMap"]["items"]}

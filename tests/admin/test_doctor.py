@@ -172,15 +172,16 @@ def declare_and_hang_up(deployment: Deployment, queue: str, seconds: float) -> N
         sleep(seconds)
 
 
-def break_a_declaration(deployment: Deployment) -> str:
-    """Hang up at different moments, until a queue is left without a leader. Return its name."""
+def break_declaration(deployment: Deployment, queue: str) -> None:
+    """Hang up at different moments, until that leaves the queue without a leader."""
     for attempt in range(100):
-        queue = f"cut-{attempt}"
         declare_and_hang_up(deployment, queue, 0.001 * 1.5 ** (attempt % 12))
-        sleep(0.3)
+        sleep(1)  # Nothing tells when RabbitMQ has given up.
         rows = deployment.get("queues", "quorum", "/", queue, "status")
         if rows and not rows[0]["Term"]:
-            return queue
+            return
+        if rows:
+            deployment.send("DELETE", "queues", "/", queue)
     raise AssertionError("RabbitMQ finished or dropped every declaration")
 
 
@@ -193,16 +194,16 @@ def test_queue_without_a_leader_is_an_error_until_its_advised_deletion_but_a_new
         return [finding for finding in doctor(deployment).findings if finding.code == "leader"]
 
     monkeypatch.setattr("admin.commands.queues.FIRST_ELECTION_SECONDS", 1)
-    queue = break_a_declaration(deployment)
-    deployment.upgrade({"queues": {queue: {"adopt": True}, "new": {}}})
+    break_declaration(deployment, "cut")
+    deployment.upgrade({"queues": {"cut": {"adopt": True}, "new": {}}})
 
     (finding,) = leaderless()
-    assert (finding.severity, finding.subject) == ("error", f"queue {queue}")
+    assert (finding.severity, finding.subject) == ("error", "queue cut")
 
     deployment.follow(finding)
     assert deployment.pod.reconcile() == []
     assert leaderless() == []
-    deployment.publish(queue)
+    deployment.publish("cut")
 
 
 @pytest.mark.parametrize(

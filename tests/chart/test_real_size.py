@@ -13,7 +13,10 @@ from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, RenderOptions, merge
 from chartproof import render as render_chart
 from chartproof.lint.release_size import secret_size
+from chartproof.lint.rules import name_fits_its_limits
 from devcluster import CHART
+from rabbitmq_workers import App
+from rabbitmq_workers.cli.values.generate import chart_values
 from tests.admin.pod import desired
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
@@ -94,6 +97,19 @@ def test_jobs_of_two_long_releases_fit_their_label_and_differ(render: Render) ->
     assert [len(name) <= 63 and "invoice-backfill" in name for name in names] == [True, True]
 
 
+def test_workers_per_queue_keep_their_queues_names_as_far_as_a_label_allows(render: Render) -> None:
+    app = App()
+    for queue in (*QUEUES, "q" * 100):
+        app.consumer(queue)(print)
+    wide = {"users": {"shop-app": {"permissions": {"/": {"read": ".*"}}}}}
+    values = chart_values(app, "shop:app", per_queue=True) | wide
+
+    release = render(values, options=company.OPTIONS)
+
+    assert release.get("Deployment", "on-notifications-shipment-cancelled")
+    assert list(name_fits_its_limits.check(release)) == []
+
+
 def test_permission_for_30_queues_matches_no_similar_name(release: Release) -> None:
     own = with_companions(*QUEUES, JOBS_QUEUE)
     similar = {other for name in own for other in (f"a{name}", f"{name}s", name.replace(".", "-"))}
@@ -124,9 +140,9 @@ def test_200_queues_without_a_listed_permission_are_refused_with_advice(
 
 def test_200_queues_with_the_guides_permission_need_no_names(render: Render) -> None:
     guide = yaml.safe_load(read_files("guides/chart/resources.md")["many-queues.yaml"])
-    release = render(merge(guide, {"workers": {"orders": {"role": "consumer", "queues": MANY}}}))
+    release = render(merge(guide, {"consumer": {"user": "shop-app", "queues": MANY}}))
 
-    assert permissions(release, "orders")["read"] == r"^orders\."
+    assert permissions(release, "shop-app")["read"] == r"^orders\."
     assert min(map(spare_bytes, release.manifests)) > 0
 
 

@@ -171,7 +171,7 @@ Usage: SCOPE
 {{- range $permission, $pattern := $patterns }}
 {{- if gt (len $pattern) 1024 }}
 {{- $isShared := eq $role "worker" }}
-- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024: give each worker its own `user`. If that is not enough, match the names with a short pattern, such as ^orders\. or .*, in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}; see docs/guides/chart/resources.md#many-queues
+- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024: give each worker its own `user`. If it has one, or you have many workers, match more of the names with a short pattern, such as ^orders\. or .*, in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}; see docs/guides/chart/resources.md#many-queues
 {{- end }}
 {{- end }}
 {{- end }}

@@ -225,7 +225,7 @@ def _explain_refusal(
     """Explain why QUEUE.dead can't be read, or return None to show the broker's error as it is."""
     reasons = {
         spec.NOT_FOUND: f"{queue} doesn't exist, or its broker is down",
-        spec.ACCESS_REFUSED: f"this user may not read {queue}",
+        spec.ACCESS_REFUSED: f"this user may not read {queue}; use the pod of its consumer",
     }
     reason = reasons.get(error.reply_code)
     if arguments.exact or reason is None:

@@ -26,7 +26,8 @@ from rabbitmq_workers.headers import (
 from rabbitmq_workers.message import Outgoing
 from rabbitmq_workers.telemetry import logs
 
-BATCH = 200
+BATCH = 32
+"""The most messages in a batch. More would be faster, but large ones can follow small ones."""
 BATCH_BYTES = 16 * 2**20
 """The bodies of one batch. A scan often runs in a consumer's pod, and shares its memory limit."""
 FRAME_OVERHEAD = 20

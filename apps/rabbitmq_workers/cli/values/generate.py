@@ -11,8 +11,8 @@ from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
 from rabbitmq_workers.consume.definitions import is_dead_letter_queue
 from rabbitmq_workers.errors import ConfigError
 
-MAX_WORKER_NAME = 20
-"""The longest worker name. Kubernetes allows 63 characters, including the release's name."""
+MAX_WORKER_NAME = 63
+"""The longest worker name, which the chart uses as a label's value."""
 
 Values = dict[str, Any]
 

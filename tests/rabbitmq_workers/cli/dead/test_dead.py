@@ -121,7 +121,7 @@ def test_redriven_letter_gets_all_its_retries_again(harness: WorkerHarness) -> N
 def test_reading_and_redriving_some_letters_keep_the_order_of_the_rest(
     harness: WorkerHarness,
 ) -> None:
-    planted = [f"m{number}" for number in range(2 * BATCH + 50)]
+    planted = [f"m{number}" for number in range(14 * BATCH + 2)]
     plant(harness, planted)
     for words in (["list"], ["show"], ["redrive", "--limit", "2"], ["redrive", "--id", "m300"]):
         assert dead(harness, *words).returncode == Exit.DRAINED
@@ -412,7 +412,7 @@ def test_invalid_option_exits_with_2_and_says_what_is_expected(option: str, expe
 
 @pytest.mark.slow
 def test_killed_redrive_loses_nothing_and_a_second_run_finishes(harness: WorkerHarness) -> None:
-    planted = [f"m{number}" for number in range(15 * BATCH)]
+    planted = [f"m{number}" for number in range(3000)]
     plant(harness, planted)
     variables = program.environment(MQ_URL=harness.broker.url())
     process, [output] = program.start(["dead", "redrive", harness.queue], variables)

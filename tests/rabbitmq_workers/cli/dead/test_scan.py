@@ -45,14 +45,19 @@ def test_scan_of_more_batches_than_the_broker_buffers_keeps_the_order(
     assert [body for _, body in harness.fetch(harness.queue)] == sent
 
 
-def test_scan_of_large_messages_holds_at_most_16_mib_in_a_batch(harness: WorkerHarness) -> None:
-    harness.publish(b"small", *[bytes(2 * 2**20)] * 25)
-    wait_until(lambda: harness.broker.depth(harness.queue) == 26)
+@pytest.mark.parametrize(("small", "mebibytes"), [(0, 16), (128, 32)])
+def test_scan_of_large_messages_keeps_its_batches_small_even_after_small_messages(
+    harness: WorkerHarness, small: int, mebibytes: int
+) -> None:
+    sent = [b""] * small + [bytes(2**20)] * 50
+    harness.publish(*sent)
+    wait_until(lambda: harness.broker.depth(harness.queue) == len(sent))
 
     with scanning(harness, harness.queue) as whole:
         sizes = [sum(len(each.body) for each in batch) for batch in whole.batches()]
 
-    assert (max(sizes), whole.seen, whole.not_returned) == (16 * 2**20, 26, 0)
+    assert max(sizes) <= mebibytes * 2**20
+    assert (whole.seen, whole.not_returned) == (len(sent), 0)
 
 
 def test_scan_takes_a_slow_message_and_gives_up_on_one_that_is_gone(
