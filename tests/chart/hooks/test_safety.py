@@ -77,7 +77,7 @@ def test_guards_need_no_object_that_the_upgrade_creates(release: Release) -> Non
     for pod in (*guard(release), *guard(release, "pre-rollback")):
         code, secrets, *_ = pod["volumes"]
         assert pod["serviceAccountName"] == "default"
-        assert code["configMap"]["name"] in hooks
+        assert {source["configMap"]["name"] for source in code["projected"]["sources"]} <= hooks
         sources = secrets["projected"]["sources"]
         assert all(each["optional"] for source in sources for each in source.values())
 

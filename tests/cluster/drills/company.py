@@ -61,6 +61,14 @@ def upgrade(client: ReleaseClient, setting: str, code: int = 0) -> str:
     return output
 
 
+def diagnosis(client: ReleaseClient) -> str:
+    """Return the output of `doctor`, which must not take an election for a broken queue."""
+    _, output = client.in_reconciler("-m", "admin", "doctor")
+    print(f"doctor: {len(output.splitlines())} lines")
+    assert "no leader" not in output
+    return output
+
+
 def wait_for_replicas(client: ReleaseClient, size: int) -> None:
     wait_for(lambda: {queue["replicas_online"] for queue in client.doctor()["queues"]} == {size})
 
@@ -77,6 +85,13 @@ def test_company_loses_nothing_from_one_broker_to_three_through_a_restart_and_ba
         assert client.revision() == 1
 
         upgrade(client, "broker.replicas=3")
+        wait_for_replicas(client, 3)
+
+        broker = max(client.broker_pods())
+        client.kubectl("exec", broker, "--", "rabbitmqctl", "stop_app")
+        wait_for(lambda: "more: only 2 of its 3 replicas are online" in diagnosis(client))
+        assert len(diagnosis(client).splitlines()) < 100
+        client.kubectl("exec", broker, "--", "rabbitmqctl", "start_app")
         wait_for_replicas(client, 3)
 
         before = set(client.broker_pods().values())

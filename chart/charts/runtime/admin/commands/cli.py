@@ -32,7 +32,7 @@ def _reconcile(settings: Settings, arguments: argparse.Namespace) -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     loop = Loop(Reconciler(settings))
-    with defer_sigterm():
+    with defer_sigterm():  # This keeps the signal away from the server's threads.
         Server(loop, arguments.host, arguments.port)
     loop.run()
 

@@ -32,7 +32,7 @@ ADD_ORDER = (
     # A policy needs the routes that it names, and a queue needs its policy before any message.
     "policy's binding",
     "policy",
-    # For each new policy, RabbitMQ matches every queue again. So declare these many queues late.
+    # RabbitMQ matches every queue again for each new policy, and most queues are delay queues.
     "delay queue",
     "binding",
     "disown",
