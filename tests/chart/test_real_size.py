@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from admin.topology.objects import delay_queue_names
-from chartproof import Chart, Release, RenderOptions, ValuesError, merge
+from chartproof import Chart, Release, RenderOptions, merge
 from chartproof import render as render_chart
 from chartproof.lint.release_size import secret_size
 from chartproof.lint.rules import name_fits_its_limits
@@ -108,11 +108,6 @@ def test_workers_per_queue_keep_their_queues_names_as_far_as_a_label_allows(rend
 
     assert release.get("Deployment", "on-notifications-shipment-cancelled")
     assert list(name_fits_its_limits.check(release)) == []
-
-
-def test_worker_name_that_fits_no_label_is_refused(render: Render) -> None:
-    with pytest.raises(ValuesError, match="63"):
-        render({"workers": {"w" * 64: {"role": "consumer"}}})
 
 
 def test_permission_for_30_queues_matches_no_similar_name(release: Release) -> None:

@@ -144,13 +144,11 @@ WITHOUT_PODS = (
     "--set=broker.nodeSelector.no=node,reconciler.nodeSelector.no=node",
     "--set=workerDefaults.nodeSelector.no=node",
 )
-JOB = f"workers.{'j' * 40}"
 LEFT_TO_THE_SERVER = [
     ("consumer.resources.requests.cpu=2,consumer.resources.limits.cpu=1", "cpu limit"),
     ("reconciler.resources.requests.cpu=2,reconciler.resources.limits.cpu=1", "cpu limit"),
     ("broker.service.ipFamilies={IPv4,IPv6}", "'RequireDualStack' or 'PreferDualStack'"),
     (f"workers.{'w' * 64}.role=consumer", "must be no more than 63"),
-    (f"{JOB}.role=producer,{JOB}.kind=Job,{JOB}.source=a:b", "must be no more than 63"),
 ]
 
 
@@ -180,6 +178,16 @@ def test_mistake_that_only_the_server_refuses_leaves_the_brokers_alone(
     assert error in client.helm("upgrade", CHART, *WITHOUT_PODS, f"--set={sets}", code=1)
     assert broker_objects() == before
     client.helm("upgrade", CHART, *WITHOUT_PODS)
+
+
+@pytest.mark.needs("helm3")
+def test_producer_job_with_a_long_name_is_accepted(client: ReleaseClient) -> None:
+    name = "j" * 40
+    sets = [f"--set=workers.{name}.{each}" for each in ("role=producer", "kind=Job", "source=a:b")]
+
+    client.helm("upgrade", CHART, *WITHOUT_PODS, *sets)
+
+    assert name in client.resource("job", name)
 
 
 @pytest.mark.parametrize("profile", ["", "external-broker"])
