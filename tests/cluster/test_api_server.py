@@ -180,14 +180,16 @@ def test_mistake_that_only_the_server_refuses_leaves_the_brokers_alone(
     client.helm("upgrade", CHART, *WITHOUT_PODS)
 
 
-@pytest.mark.needs("helm3")
-def test_producer_job_with_a_long_name_is_accepted(client: ReleaseClient) -> None:
+def test_producer_job_with_a_long_name_is_accepted(cluster: NodeCluster) -> None:
+    client = ReleaseClient(create_target(cluster, "long-job"))
     name = "j" * 40
     sets = [f"--set=workers.{name}.{each}" for each in ("role=producer", "kind=Job", "source=a:b")]
 
-    client.helm("upgrade", CHART, *WITHOUT_PODS, *sets)
+    client.helm("install", CHART, *WITHOUT_PODS, *sets)
+    job = client.resource("job", name)
+    delete_namespace(client.target)
 
-    assert name in client.resource("job", name)
+    assert name in job
 
 
 @pytest.mark.parametrize("profile", ["", "external-broker"])
