@@ -69,10 +69,10 @@ def test_real_broker_allows_same_version_and_refuses_downgrade(
     broker: Broker, guard: Guard, command: str
 ) -> None:
     url = f"http://127.0.0.1:{broker.management_port}"
-    assert guard(url, "4.3.6-management", command)[0] == 0
+    assert guard(url, f"{broker.version}-management", command)[0] == 0
     code, output = guard(url, "4.2.10", command)
     assert code == 1
-    assert "4.2.10 is older than the running 4.3.6" in output
+    assert f"4.2.10 is older than the running {broker.version}" in output
 
 
 @pytest.mark.needs("broker")

@@ -16,7 +16,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.programs import Program
 from tests.cluster.support.reader import FULLNAME, Reader, reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
-from tests.cluster.support.releases import delete_namespace
+from tests.cluster.support.releases import broker_version, delete_namespace
 from tests.docs.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
 
@@ -102,7 +102,7 @@ def test_runbook_clears_a_refused_downgrade_to_the_revision_that_helm_calls_depl
     client = ReleaseClient(after_failed_upgrade.target, helm)
 
     output = client.helm("rollback", "1", code=1)
-    assert "4.2.0 is older than the running 4.3.6" in output
+    assert f"4.2.0 is older than the running {broker_version(client.target)}" in output
     assert "runbooks.md#pending-rollback" in output
     assert statuses(client) == ["deployed", "failed", "pending-rollback"]
 

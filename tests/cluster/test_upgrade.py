@@ -22,6 +22,7 @@ from tests.cluster.support.reader import reader
 from tests.cluster.support.releases import (
     BROKERS,
     GENTLE_RATE,
+    broker_version,
     certificate,
     count_ready_pods,
     create_target,
@@ -220,8 +221,10 @@ def test_upgrade_to_one_broker_and_only_tls_loses_nothing(
         upgrade(upgraded, "--set", f"broker.replicas=1,{ONLY_TLS},{another_name}")
     assert certificate(upgraded, "tls") != old
     assert certificate(upgraded, "ca") == authority
-    assert re.search(r"-broker-0 +4\.3\.6 +1/1 +none +\d+ days left", helm_test(upgraded))
+    report = helm_test(upgraded)
     wait_for(lambda: len(Watch(upgraded).pods(BROKERS)) == 1)
+    version = re.escape(broker_version(upgraded))
+    assert re.search(rf"-broker-0 +{version} +1/1 +none +\d+ days left", report)
 
 
 def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) -> None:
@@ -229,7 +232,8 @@ def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) 
     before = [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)]
     # Turn the preflight off: the nodes lack this image, so it would fail before the guard runs.
     output = refused(upgraded, "broker.image.tag=4.2.10-management,broker.preflight.enabled=false")
-    assert "4.2.10 is older than the running 4.3.6: RabbitMQ can't be downgraded" in output
+    running = broker_version(upgraded)
+    assert f"4.2.10 is older than the running {running}: RabbitMQ can't be downgraded" in output
     assert [(name(pod), pod["metadata"]["uid"]) for pod in watch.pods(BROKERS)] == before
     assert "RabbitMQ can't be downgraded" in logs_of_the_guard(upgraded)
 

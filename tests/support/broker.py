@@ -171,6 +171,11 @@ class Broker:
         """Return whether the broker reports that it is ready for clients."""
         return self.ask("/api/health/checks/ready-to-serve-clients")[0] == 200
 
+    @property
+    def version(self) -> str:
+        """The version that the broker reports. It changes when Debian updates its package."""
+        return str(json.loads(self.ask("/api/overview")[1])["rabbitmq_version"])
+
     def ask(
         self, path: str, method: str = "GET", body: object = None, login: str = f"{LOGIN}:{LOGIN}"
     ) -> tuple[int, str]:

@@ -394,7 +394,8 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
     on_call.client.helm("rollback", "1", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
         on_call.run_runbook("Upgrade from RabbitMQ 4.2")
-    assert {broker["version"] for broker in on_call.client.doctor()["brokers"]} == {"4.3.6"}
+    (version,) = {broker["version"] for broker in on_call.client.doctor()["brokers"]}
+    assert version.startswith("4.3.")
 
 
 def old_broker_image(folder: Path) -> Image:

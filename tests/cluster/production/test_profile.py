@@ -18,7 +18,13 @@ from tests.benchmarks.chaos.release import Release
 from tests.cluster.production.conftest import BROKER, CHART, NAMESPACE, SIZES, PreservedState
 from tests.cluster.support.reader import RELEASE
 from tests.cluster.support.release_client import ReleaseClient
-from tests.cluster.support.releases import BROKERS, ask_broker, count_ready_pods, rabbitmqctl
+from tests.cluster.support.releases import (
+    BROKERS,
+    ask_broker,
+    broker_version,
+    count_ready_pods,
+    rabbitmqctl,
+)
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.words import Words
 
@@ -71,7 +77,8 @@ def test_helm_3_test_passes_behind_policies_and_kubectl_shows_its_logs(firewalle
     command = [KUBECTL.path(), "logs", "--all-containers", pod, *where]
     lines = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     assert tested.returncode == 0, lines
-    assert len(re.findall(r"-broker-\d +4\.3\.6 +3/3 +none +\d+ days left", lines)) == 3
+    version = re.escape(broker_version(firewalled))
+    assert len(re.findall(rf"-broker-\d +{version} +3/3 +none +\d+ days left", lines)) == 3
 
 
 def test_client_verifies_the_broker_and_refuses_another_ca(firewalled: Target) -> None:

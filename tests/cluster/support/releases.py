@@ -148,6 +148,11 @@ def rabbitmqctl(watch: Watch, *words: str) -> str:
     return ask_broker(watch, watch.pods(BROKERS)[-1], "rabbitmqctl", "--quiet", *words)
 
 
+def broker_version(target: Target) -> str:
+    """Return the version that a broker reports. The stand-in runs Debian's, whatever its tag."""
+    return rabbitmqctl(Watch(target), "version").strip()
+
+
 def ask_broker(watch: Watch, broker: Mapping[str, Any], *command: str) -> str:
     """Run one of RabbitMQ's CLI tools in a broker's pod, and return its output.
 
