@@ -2,22 +2,29 @@
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 from admin.brokers import tools
 from admin.brokers.cluster import Node
 from admin.brokers.pods import ordinal
-from admin.brokers.replicas import Placement, missing_replicas
+from admin.brokers.replicas import Placement, Replicas, missing_replicas
 from admin.brokers.tools import run_tool
 from admin.common.definitions import Key
 from admin.common.errors import ToolError
+from admin.common.management import Management
+from admin.common.settings import Login, Settings
 from admin.guard.shrink import refusals
+from tests.rabbitmq_workers.management import serving
 
 
 def queue(nodes: str, kind: str = "quorum", name: str = "q") -> Placement:
@@ -71,6 +78,43 @@ def test_scale_down_with_many_queues_in_its_way_gives_one_reason_for_each_cause(
     placements = [queue("c", "classic"), replace(queue("abc"), is_healthy=False)] * 100
     found = refusals([Node(name, running=True) for name in "abc"], placements, ["b", "c"])
     assert ["queue q, and 95 more. " in reason for reason in found] == [True, True]
+
+
+@pytest.mark.parametrize(
+    ("membership", "state", "expected"),
+    [("voter", "follower", True), ("promotable", "follower", False), ("voter", "noproc", False)],
+)
+def test_quorum_queue_has_caught_up_only_if_every_replica_votes_and_runs(
+    tmp_path: Path, membership: str, state: str, expected: bool
+) -> None:
+    replicas = [("voter", "leader"), ("voter", "follower"), (membership, state)]
+    status = [dict(zip(("Membership", "Raft State"), each, strict=True)) for each in replicas]
+
+    with serving({"/api/queues/quorum/%2F/q/status": (200, status)}) as url:
+        settings = Settings.from_environment({"MANAGEMENT_URL": url})
+        with closing(Management(settings, Login("guest", "guest"))) as api:
+            assert Replicas(api, tmp_path, "a").have_caught_up(queue("abc")) is expected
+
+
+@pytest.mark.parametrize(
+    ("readings", "expected"),
+    [
+        ([(7, 7, 7)], True),
+        ([(7, 7, 5), (9, 9, 7)], True),
+        ([(7, 7, 5), (9, 9, 6)], False),
+        ([(7, 7, "?")], False),
+        ([(7, 7, 5), (9, 9, "?")], False),
+    ],
+)
+def test_stream_has_caught_up_only_if_every_replica_reaches_the_first_readings_highest_offset(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, readings: list[Any], expected: bool
+) -> None:
+    outputs = (json.dumps([{"offset": offset} for offset in each]) for each in readings)
+    monkeypatch.setattr("admin.brokers.replicas.run_tool", lambda *_: next(outputs))
+
+    replicas = Replicas(Mock(Management), tmp_path, "a")
+
+    assert replicas.have_caught_up(queue("abc", "stream")) is expected
 
 
 @pytest.mark.parametrize(

@@ -94,7 +94,7 @@ def test_merge_does_not_modify_its_arguments(
 
 def test_later_files_win_and_null_removes_a_default(tmp_path: Path) -> None:
     first, second = tmp_path / "first.yaml", tmp_path / "second.yaml"
-    first.write_text("kept: first\nmap: {added: first}\n")
+    first.write_text("kept: first\nmap: {added: first, kept: first}\nremoved: first\n")
     second.write_text("map: {kept: second, removed: null}\nremoved: null\n")
     release = render(chart("values-seen"), load_values([first, second]))
     seen = json.loads(release.get("ConfigMap", "release-name").body["data"]["values"])

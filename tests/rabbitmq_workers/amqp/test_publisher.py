@@ -1,16 +1,19 @@
-"""A confirm has one outcome, and confirms can arrive in any order."""
+"""A confirm has one outcome, confirms can arrive in any order, and messages keep their order."""
 
 from __future__ import annotations
 
 import asyncio
 from functools import partial
+from unittest.mock import Mock
 
 from hypothesis import given
 from hypothesis import strategies as st
-from pika.spec import Basic
+from pika.channel import Channel
+from pika.spec import Basic, BasicProperties
 
 from rabbitmq_workers import RefusedError
-from rabbitmq_workers.amqp.publisher import Confirm, Unconfirmed
+from rabbitmq_workers.amqp.publisher import Confirm, ConfirmingPublisher, Publication, Unconfirmed
+from rabbitmq_workers.message import Outgoing
 
 
 def test_answer_to_a_closed_event_loop_does_not_raise() -> None:
@@ -75,3 +78,23 @@ def test_delivery_tags_restart_at_1_on_new_channel() -> None:
     assert sent.take_all() == ["a", "b"]
     sent.add("c")
     assert sent.settle(Basic.Ack(1)) == ["c"]
+
+
+def test_unconfirmed_messages_are_sent_again_in_order_and_before_waiting_ones() -> None:
+    publisher = ConfirmingPublisher(lambda _answered: None, max_unconfirmed=3, metrics=None)
+    for body in (b"1", b"2", b"3", b"4"):
+        publisher.waiting.append(Publication(Outgoing(body, BasicProperties()), "orders"))
+    assert flush_on_new_channel(publisher) == [b"1", b"2", b"3"]
+
+    publisher.detach()
+
+    assert flush_on_new_channel(publisher) == [b"1", b"2", b"3"]
+    assert [publication.message.body for publication in publisher.waiting] == [b"4"]
+
+
+def flush_on_new_channel(publisher: ConfirmingPublisher) -> list[bytes]:
+    """Return the bodies that a publisher sends on a channel that confirms none of them."""
+    channel = Mock(Channel)
+    channel.confirm_delivery.side_effect = lambda _on_confirm, callback: callback(None)
+    publisher.attach(channel, on_ready=publisher.flush)
+    return [call.args[2] for call in channel.basic_publish.call_args_list]
