@@ -30,9 +30,10 @@ XDIST_VARIABLES = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_X
 # package `workers`.
 collect_ignore = ["benchmarks"]
 
-# The duration of a Hypothesis example depends on the machine's load, so deadlines would be flaky.
-settings.register_profile("without deadline", deadline=None)
-settings.load_profile("without deadline")
+# Hypothesis's profile "ci" draws the same examples in every run, and has no time limits. So a test
+# can't fail by chance, or because the machine is busy.
+settings.load_profile("ci")
+settings.register_profile("random", derandomize=False)
 
 
 def pytest_configure() -> None:

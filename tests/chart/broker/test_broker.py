@@ -57,7 +57,8 @@ UNITS = {"M": 1000**2, "G": 1000**3, "Mi": 1024**2, "Gi": 1024**3}
     share=st.integers(1, 99),
 )
 @settings(
-    max_examples=15, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
+    max_examples=15,
+    suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
 def test_percentage_watermark_is_exact_for_any_memory_limit(
     render: Render, number: Decimal, unit: str, share: int

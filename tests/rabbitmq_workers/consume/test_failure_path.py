@@ -66,7 +66,7 @@ def test_good_messages_are_not_throttled_behind_failing_ones(
 ) -> None:
     harness.declare_delay_queues()
     harness.publish(*bodies)
-    consumer = start(harness, backoff=600)
+    consumer = start(harness, backoff=600, handler="long_grace:handle")
 
     consumer.until(lambda: len(handled(consumer)) == bodies.count(b"good"), "all good messages")
     assert not consumer.find("throttled")

@@ -125,8 +125,8 @@ def test_address_that_only_identifies_a_token_is_a_note(variable: str, severity:
     assert {finding.severity for finding in findings} == {severity}
 
 
-@pytest.mark.timeout(5)
-@pytest.mark.parametrize(("between", "after"), [(0, 0), (2, 0), (0, 100_000)])
+@pytest.mark.timeout(60)  # A quadratic pattern would take minutes.
+@pytest.mark.parametrize(("between", "after"), [(0, 0), (2, 0), (0, 300_000)])
 def test_host_setting_is_found_among_many_blank_lines(between: int, after: int) -> None:
     setting = "port: 81\n" + between * "\n" + "host: release-name-web\n"
     (message,) = check_address(setting + "a: 1\n" + after * "\n" + "end\n")

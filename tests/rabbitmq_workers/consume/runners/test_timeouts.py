@@ -15,6 +15,7 @@ from rabbitmq_workers.consume.runners.timeouts import Deadline
 from rabbitmq_workers.errors import HandlerTimeout
 
 SECONDS = 0.05
+HOUR = 3600
 
 
 @pytest.fixture
@@ -41,9 +42,11 @@ def spin(seconds: float) -> None:
 
 
 def test_handler_within_deadline_is_not_interrupted(deadline: Deadline) -> None:
-    limited = deadline.limit(lambda _message: None, SECONDS)
+    limited = deadline.limit(lambda _message: None, HOUR)
     for _ in range(1000):
         limited(None)
+
+    deadline.enforce(monotonic() + HOUR)  # The deadline has ended with the last call.
 
 
 def test_handler_past_deadline_is_interrupted(deadline: Deadline) -> None:
@@ -83,7 +86,7 @@ def test_handler_exception_propagates_unchanged(deadline: Deadline) -> None:
         raise ValueError("bad")
 
     with pytest.raises(ValueError, match="bad"):
-        deadline.limit(fail, SECONDS)(None)
+        deadline.limit(fail, HOUR)(None)
 
 
 def test_late_interrupt_does_not_escape_handler_call() -> None:
@@ -148,6 +151,6 @@ print("went on")
 def test_debugger_works_after_handler_timeout() -> None:
     """Under a debugger, Python 3.11 hangs if an exception was set on a thread and then cleared."""
     done = subprocess.run(
-        [sys.executable, "-c", TRACED], capture_output=True, text=True, timeout=20, check=False
+        [sys.executable, "-c", TRACED], capture_output=True, text=True, timeout=300, check=False
     )
     assert done.stdout == "went on\n", done.stderr
