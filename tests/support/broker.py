@@ -51,6 +51,8 @@ CACHE_CODE_PATH = """spawn(fun Wait() ->
     false -> timer:sleep(50), Wait()
   end
 end)"""
+WITH_CACHED_CODE_PATH = ("env", f"ERL_AFLAGS=-eval '{CACHE_CODE_PATH}'")
+"""The start of a command that runs the broker with that snippet."""
 
 
 class Broker:
@@ -59,7 +61,7 @@ class Broker:
     Without `installation`, it is the newest version available.
     """
 
-    command: tuple[str, ...] = ("env", f"ERL_AFLAGS=-eval '{CACHE_CODE_PATH}'", "rabbitmq-server")
+    command: tuple[str, ...] = (*WITH_CACHED_CODE_PATH, "rabbitmq-server")
     plugins: tuple[str, ...] = ("rabbitmq_management",)
     address = "127.0.0.1"
     vhost = "/"

@@ -17,7 +17,7 @@ from admin.reconciler.status import Status
 from chartproof import Release
 from devcluster.engines.processes import BROKER_HOME, SECRETS
 from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted
-from tests.support.broker import Broker
+from tests.support.broker import WITH_CACHED_CODE_PATH, Broker
 
 
 def erlang_settings(release: Release, folder: Path, addresses: str) -> list[str]:
@@ -105,7 +105,7 @@ class ChartBroker(Broker):
         files = self._release.get("ConfigMap", "broker").body["data"]
         cookie = mounted(self._release, self._existing_secrets, "broker")["erlang-cookie"]
         settings = self._node.settings
-        self.command = ("bash", str(settings / "start.sh"))
+        self.command = (*WITH_CACHED_CODE_PATH, "bash", str(settings / "start.sh"))
         (settings / "start.sh").write_text(files["start.sh"].replace(SECRETS, str(settings)))
         (settings / "join.sh").write_text(f"POD_NAME=broker-0\n{files['join.sh']}")
         (settings / "replicas").write_text("1")  # Run one broker, whatever broker.replicas is.
