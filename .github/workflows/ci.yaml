@@ -30,15 +30,21 @@ jobs:
       - if: matrix.target == 'test'
         run: make site
       - run: make ${{ matrix.target }}
-  # The job above runs without Kubernetes. This one installs the chart on kind, with the official images.
-  kind:
+  # The job above runs without Kubernetes. This one installs the chart on kind and k3d, with the official images.
+  cluster:
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        engine: [kind, k3d]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: make up ARGS="--engine kind"
+      - if: matrix.engine == 'k3d'
+        run: GOBIN="$HOME/.local/bin" go install github.com/k3d-io/k3d/v5@v5.8.3
+      - run: make up ARGS="--engine ${{ matrix.engine }}"
       - name: Install the chart's defaults, which need no worker image
         run: |
           build/devcluster/helm uninstall hello --wait

@@ -67,7 +67,8 @@ def test_k3d_creates_a_cluster_on_loopback_and_leaves_the_kubeconfig_of_the_user
     (create,) = (call for call in docker.calls() if " create " in call)
     assert re.fullmatch(
         r"k3d cluster create demo --wait --agents 2 --api-port 127\.0\.0\.1:\d+ "
-        "--kubeconfig-update-default=false --kubeconfig-switch-context=false",
+        "--kubeconfig-update-default=false --kubeconfig-switch-context=false "
+        f"--image rancher/k3s:v{DEFAULT_KUBERNETES}-k3s1",
         create,
     )
     assert (cluster.context, cluster.kubeconfig.read_text()) == ("k3d-demo", "apiVersion: v1\n")

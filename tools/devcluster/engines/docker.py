@@ -94,8 +94,9 @@ class K3dEngine(DockerEngine):
             options += ["--api-port", f"{LOOPBACK}:{api_port}"]
             # Leave the user's own kubeconfig alone.
             options += ["--kubeconfig-update-default=false", "--kubeconfig-switch-context=false"]
-            if version := requested_version():
-                options += ["--image", f"rancher/k3s:v{version}-k3s1"]
+            # Some builds of k3d default to Kubernetes 1.21, which the chart refuses.
+            version = requested_version() or DEFAULT_KUBERNETES
+            options += ["--image", f"rancher/k3s:v{version}-k3s1"]
             with progress.step("create the k3d cluster"):
                 run(["k3d", "cluster", "create", self.cluster, *options])
         elif description["serversRunning"] < description["serversCount"]:
