@@ -134,7 +134,7 @@ def test_status_shows_every_pod_ready(hello: Target) -> None:
 
 
 def test_second_make_up_upgrades_the_release(hello: Target) -> None:
-    assert rates(hello) == {"100"}
+    assert rates(hello) == {"10"}
     again = output(make("up", f"ARGS={shlex.join(GENTLE)}"))
     for step in ("upgrade the release", "run helm test", ", 0 lost"):
         assert step in again

@@ -68,10 +68,11 @@ def path_without(folder: Path, *programs: str) -> str:
     return str(folder)
 
 
+@pytest.mark.slow
 def test_up_without_any_engine_loses_nothing_on_loopback_says_why_and_leaves_no_process(
     logs: Path, tmp_path: Path
 ) -> None:
-    values = "consumer.replicas=2,consumer.handler=own:handle"
+    values = "producer.rate=100,consumer.replicas=2,consumer.handler=own:handle"
     values += f",workerDefaults.code.files.own\\.py={HANDLER}"
     command = [sys.executable, "-m", "devcluster", "up", "--set", values]
     environment = os.environ | {"PATH": path_without(tmp_path / "bin", "docker", "apt-get")}

@@ -5,6 +5,7 @@ import json
 from functools import partial
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from rich.console import Console
@@ -102,6 +103,25 @@ def test_silent_producer_or_lost_message_fails_the_step(
     with pytest.raises(ChartproofError, match=error):
         check_messages(render(chart, {}), ledger, progress)
     assert printed(progress).startswith("✗ watch the messages")
+
+
+@pytest.mark.parametrize(("rate", "expected"), [(100, "1,000"), (20, "300"), (2, "60")])
+def test_watch_ends_at_300_messages_but_lasts_10_to_30_seconds(
+    chart: Chart, progress: Progress, monkeypatch: pytest.MonkeyPatch, rate: int, expected: str
+) -> None:
+    monkeypatch.setattr(messages, "time", Mock())
+    ledger = Ledger()
+
+    def publish_for_a_second() -> None:
+        first, last = ledger.confirmed() + 1, ledger.confirmed() + rate
+        confirmed = {"event": "confirmed", "instance": "a", "through": last}
+        handled = {"event": "handled", "ranges": {"a": [[first, last]]}}
+        ledger.record(Line("pod/producer", json.dumps(confirmed), whole=True))
+        ledger.record(Line("pod/consumer", json.dumps(handled), whole=True))
+
+    result = check_messages(render(chart, {}), ledger, progress, publish_for_a_second)
+
+    assert result.startswith(f"Messages: {expected} confirmed")
 
 
 def test_make_command_has_only_the_options_that_differ_from_the_defaults(

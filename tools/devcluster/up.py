@@ -42,8 +42,8 @@ from devcluster.release.ledger import auditing
 from devcluster.release.messages import check_messages, workloads
 from devcluster.release.watch import connect
 
-# Publish fast enough that a loss would show during the short check.
-DEFAULT_VALUES = {"producer": {"rate": 100}}
+# The release runs on until `make down`. At 100 messages a second, it would take half a core.
+DEFAULT_VALUES = {"producer": {"rate": 10}}
 # The ledger reads the workers' audit lines.
 FIXED_VALUES = {"audit": True}
 

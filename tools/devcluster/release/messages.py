@@ -11,7 +11,10 @@ from chartproof.paths import fields
 from devcluster.progress import Progress
 from devcluster.release.ledger import Ledger, format_result
 
-WATCH_SECONDS = 10
+MIN_WATCH_SECONDS = 10
+MAX_WATCH_SECONDS = 30
+# A check of fewer messages could miss a loss.
+ENOUGH_MESSAGES = 300
 FIRST_MESSAGE_SECONDS = 60
 
 
@@ -35,7 +38,7 @@ def check_messages(
             time.sleep(1)
             poll()
             show(f"{ledger.confirmed():,} confirmed")
-            if second >= WATCH_SECONDS and (ledger.confirmed() or is_finite):
+            if _has_watched_enough(second, ledger.confirmed(), is_finite):
                 break
 
         show(f"waiting until all {ledger.confirmed():,} are handled")
@@ -50,6 +53,12 @@ def check_messages(
         raise ChartproofError(
             f"no message was confirmed in {FIRST_MESSAGE_SECONDS} s; see the producer's log"
         )
+
+
+def _has_watched_enough(seconds: int, confirmed: int, is_finite: bool) -> bool:
+    if confirmed >= ENOUGH_MESSAGES or is_finite:
+        return seconds >= MIN_WATCH_SECONDS
+    return confirmed > 0 and seconds >= MAX_WATCH_SECONDS
 
 
 def workloads(release: Release, command: str) -> list[Manifest]:
