@@ -35,7 +35,6 @@ LONGEST = (
     "test_autoscaling",
     "test_hung_handlers",
     "test_everything",
-    "test_migrating",
     "test_node",
     "test_gitops",
     "test_rollback",

@@ -1,4 +1,4 @@
-"""Plain pika clients for test_migrating.py. They run in a pod, and know nothing of this chart.
+"""Plain pika clients for the migration drill. They run in a pod, and know nothing of this chart.
 
 The script takes a function's name and a JSON list of its arguments, and prints the result as JSON.
 """

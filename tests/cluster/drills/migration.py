@@ -1,4 +1,4 @@
-"""Follows docs/guides/chart/from-bitnami.md, from a broker that is set up like Bitnami's.
+"""`make drills`: follows docs/guides/chart/from-bitnami.md, from a broker like Bitnami's.
 
 Run pytest with -s to see each step's output and the message counts.
 """
