@@ -424,3 +424,20 @@ def test_yaml_bomb_in_a_template_is_rejected(tmp_path: Path) -> None:
     levels = "".join(f"\na{n + 1}: &a{n + 1} [{f'*a{n}, ' * 9}]" for n in range(8))
     with pytest.raises(ManifestError, match="excessive aliasing"):
         render(write_chart(tmp_path, {"templates/a.yaml": f"a0: &a0 [x]{levels}"})).parse()
+
+
+def test_change_to_a_body_does_not_reach_the_next_render() -> None:
+    (first,) = render(chart("empty-files")).manifests
+    first.body["metadata"]["name"] = "changed"
+
+    (second,) = render(chart("empty-files")).manifests
+
+    assert second.name == "release-name"
+
+
+def test_separator_and_kind_count_only_at_the_start_of_a_line(tmp_path: Path) -> None:
+    template = "data:\n  a: |\n    ---\n    kind: Inner\n'kind': Outer\n---\nkind: Second\n"
+
+    release = render(write_chart(tmp_path / "shop", {"templates/a.yaml": template}))
+
+    assert [manifest.kind for manifest in release.manifests] == ["Outer", "Second"]

@@ -1,5 +1,6 @@
 """In-memory chart archives."""
 
+import gzip
 import io
 import re
 import tarfile
@@ -22,6 +23,20 @@ def repack(files: Files, change: Change) -> bytes:
     """Pack files after applying `change` to each."""
     changed = ((name, change(name, content)) for name, content in files.items())
     return pack_files((name, content) for name, content in changed if content is not None)
+
+
+def add_file(archive: bytes, path: str, content: bytes) -> bytes:
+    """Add a file at `path` within the chart, without unpacking the archive.
+
+    Joined gzip files read as one (RFC 1952, 2.2), so the new tar entry goes in front of the others.
+    """
+    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+        top = next(iter(tar)).name.partition("/")[0]
+
+    entry = tarfile.TarInfo(f"{top}/{path}")
+    entry.size = len(content)
+    padding = bytes(-len(content) % tarfile.BLOCKSIZE)
+    return gzip.compress(entry.tobuf() + content + padding) + archive
 
 
 def unpack_files(archive: bytes) -> Files:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import Any
 
-from chartproof.chart.helm.archive import pack_files, unpack_files
+from chartproof.chart.helm.archive import add_file
 from chartproof.paths import fields, leaves
 
 # Helm renders the deepest path first: see sortTemplates in pkg/engine/engine.go.
@@ -58,9 +58,7 @@ def is_conversion(name: str) -> bool:
 
 @lru_cache(maxsize=16)
 def _add_template(archive: bytes, script: str) -> bytes:
-    files = unpack_files(archive)
-    top = next(iter(files)).partition("/")[0]
-    return pack_files([*files.items(), (f"{top}/{_FILE}", script.encode())])
+    return add_file(archive, _FILE, script.encode())
 
 
 def _set_actions(value: Any, parent: str) -> Iterator[str]:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import pickle
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +19,8 @@ from chartproof.errors import ChartproofError, Place
 from chartproof.paths import FieldPath, Item, dig, fields, format_path
 
 HOOK = "helm.sh/hook"
-_PLAIN_KIND = re.compile(r"^kind:[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
+# Python searches much faster if a pattern starts with a literal, so check the line's start after it.
+_PLAIN_KIND = re.compile(r"kind:(?<=^kind:)[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
 
 
 class ManifestError(ChartproofError):
@@ -58,7 +60,7 @@ class Manifest:
     def body(self) -> dict[str, Any]:
         """The parsed object, or {} if there are only comments. Raises ManifestError."""
         try:
-            body = yamlio.load(self.text)
+            body = pickle.loads(_parse_and_pickle(self.text))  # noqa: S301 - our own pickle
         except yaml.YAMLError as error:
             raise self._invalid_yaml() from error
 
@@ -192,3 +194,12 @@ class Manifest:
 
     def __str__(self) -> str:
         return f"---\n# Source: {self.source}\n{self.text}\n"
+
+
+@lru_cache(maxsize=128)
+def _parse_and_pickle(text: str) -> bytes:
+    """Parse a document once, since most are the same in each render. Raises yaml.YAMLError.
+
+    The pickle gives each Manifest its own copy, which a test may change.
+    """
+    return pickle.dumps(yamlio.load(text))

@@ -63,7 +63,8 @@ HOOK_EVENTS = frozenset(
 ) | {"test", "test-success"}
 
 _RANKS = {kind: rank for rank, kind in enumerate(INSTALL_ORDER)}
-_SEPARATOR = re.compile(r"^---[ \t]*", re.MULTILINE)
+# Python searches much faster if a pattern starts with a literal, so check the line's start after it.
+_SEPARATOR = re.compile(r"---(?<=^---)[ \t]*", re.MULTILINE)
 _NOTES = "/templates/NOTES.txt"
 
 
