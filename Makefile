@@ -85,35 +85,32 @@ IN_GROUPS := --dist=loadgroup --no-loadscope-reorder
 # downloads and builds what the tests need.
 START_TIME := $(shell date +%s)
 WARN_IF_SLOW = @minutes=$$((($$(date +%s) - $(START_TIME)) / 60)); [ $$minutes -lt $(MINUTES) ] || \
-  echo "make $@ took $$minutes minutes; once all is built it should take $(MINUTES): see tests/README.md"
-
-# mypy uses only one core, so compile the tests at the same time.
-LINT_AND_COMPILE = +@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
+  echo "make $@ took $$minutes minutes; once all is built it should take less than $(MINUTES): see tests/README.md"
 
 ifdef ONLY
-test: .venv/ready ## lint, snapshots and the quick tests (7 minutes); select with ONLY="tests/chart -k ingress"
+test: .venv/ready ## snapshots and the main tests (1 to 3 minutes); select any tests with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
-# Lint only one case here. Linting all cases, including the generated ones, takes a minute, so
-# test-slow and test-all do that.
-test: MINUTES := 10
+# Each folder in tests/ holds the main tests of its subject, and its subfolders hold the details.
+test: MINUTES := 5
 test: .venv/ready
-	$(LINT_AND_COMPILE) LINT_CASES=--case=everything-on
-	$(PYTEST) --numprocesses=5 $(IN_GROUPS) -m "not slow"
-	@echo "Left to make test-slow and test-all: slow tests, and those that need Kubernetes, namespaces or other programs."
+	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" --ignore=tests/cluster --ignore-glob="tests/*/*/*"
+	@echo "Left out: lint, slow tests and the subfolders of tests/*/. To run those too: make test-slow"
+	@echo "Left out: the tests on Kubernetes. To run everything: make test-all"
 	$(WARN_IF_SLOW)
 endif
 
 # Run the cluster tests after the others: their many Helm releases would starve the heartbeat tests
 # of CPU. Run them even if the others failed, so that one run shows every failure.
-test-all: MINUTES := 35
-test-all: .venv/ready ## every test, including the slow ones (about 30 minutes)
-	$(LINT_AND_COMPILE)
+# mypy uses only one core, so compile the tests at the same time.
+test-all: MINUTES := 60
+test-all: .venv/ready ## lint and every test, also on Kubernetes (30 to 60 minutes)
+	@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
 	$(WARN_IF_SLOW)
 
-test-code: .venv/ready
+test-code: .venv/compiled
 	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster
 
 programs: .venv/ready
@@ -131,7 +128,7 @@ lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the 
 	$(BIN)/codespell *.md tests/README.md apps chart docs tools
 	PYTHONPATH=chart/charts/runtime $(BIN)/lint-imports --no-cache --no-logo
 	$(BIN)/mypy
-	$(BIN)/chartproof lint chart $(LINT_CASES)
+	$(BIN)/chartproof lint chart
 
 format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
@@ -147,9 +144,7 @@ vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade
 
 ##@ Now and then:
 
-test-slow: .venv/compiled ## the slow tests that need no cluster; skips those that lack a privilege
-	$(BIN)/chartproof lint chart
-	$(PYTEST) --numprocesses=4 $(IN_GROUPS) -m slow --ignore=tests/cluster
+test-slow: lint test-code ## lint and every test that needs no cluster (15 to 30 minutes); skips those that lack a privilege
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
 	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
@@ -167,7 +162,7 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
 	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
 
-drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (2 hours); select with ONLY=name
+drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (2 to 3 hours); select with ONLY=name
 	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/drills/*.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
 ##@ Benchmarks, which end with a line of JSON:

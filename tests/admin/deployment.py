@@ -37,7 +37,8 @@ class Deployment:
 
     def __init__(self, chart: Chart) -> None:
         self._chart = chart
-        self.broker = ChartBroker(self.render({}))
+        self._default_release = self.render({})
+        self.broker = ChartBroker(self._default_release)
         self.pod = self.broker.pod
         self.add_operator()
 
@@ -146,4 +147,4 @@ class Deployment:
 
         if self.get("vhosts", PRIVATE_VHOST):
             self.send("DELETE", "vhosts", PRIVATE_VHOST)
-        assert self.attempt({}) == []
+        assert self.broker.upgrade(self._default_release) == []

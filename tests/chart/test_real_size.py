@@ -51,6 +51,7 @@ def with_companions(*queues: str) -> set[str]:
     }
 
 
+@pytest.mark.slow
 def test_company_with_keda_and_monitoring_passes_lint(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

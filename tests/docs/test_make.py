@@ -103,18 +103,25 @@ def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> N
 
 @pytest.mark.parametrize("minutes", [0, 1000])
 def test_slow_test_run_warns_and_still_passes(minutes: int) -> None:
-    output = make("--silent", "test", "LINT_AND_COMPILE=", "PYTEST=true", f"MINUTES={minutes}")
+    output = make("--silent", "test", "PYTEST=true", f"MINUTES={minutes}")
     assert ("it should take" in output) == (minutes == 0)
 
 
-def test_github_workflow_runs_the_quick_and_the_slow_tests() -> None:
+def test_make_test_ends_with_the_commands_that_run_the_rest() -> None:
+    output = make("--silent", "test", "PYTEST=true")
+    assert re.findall(r"^Left out: .*: make (\S+)$", output, re.M) == ["test-slow", "test-all"]
+
+
+def test_github_workflow_runs_lint_and_every_test_that_needs_no_cluster() -> None:
     workflow = yamlio.load((REPOSITORY / ".github/workflows/ci.yaml").read_text("utf-8"))
     job = workflow["jobs"]["test"]
     printed = make("--dry-run", *job["strategy"]["matrix"]["target"])
 
     assert job["steps"][-1]["run"] == "make ${{ matrix.target }}"
-    assert '-m "not slow"' in printed
-    assert "-m slow" in printed
+    assert re.search(r"/mypy$", printed, re.M)
+    assert re.search(r"/chartproof lint chart$", printed, re.M)
+    # The line has no other option that selects tests.
+    assert re.search(r"-m pytest( --(?!ignore)\S+)* --ignore=tests/cluster$", printed, re.M)
 
 
 def test_modules_that_the_makefile_runs_exist() -> None:
@@ -136,6 +143,6 @@ def test_make_soak_workers_loses_nothing_in_a_few_seconds() -> None:
 
 @pytest.mark.slow
 def test_make_coverage_reports_only_partly_covered_files(clone: Path) -> None:
-    report = make("coverage", "ONLY=tests/rabbitmq_workers/amqp/test_publisher.py", folder=clone)
+    report = make("coverage", "ONLY=tests/rabbitmq_workers/test_confirms.py", folder=clone)
     assert re.search(r"^apps/rabbitmq_workers/consume/runners/timeouts.py +\d+ +\d+", report, re.M)
     assert "apps/rabbitmq_workers/__init__.py" not in report

@@ -59,6 +59,7 @@ def test_consumer_with_count_requeues_rest_without_failed_delivery(harness: Work
     assert not [properties for properties, _ in rest if failed_deliveries(properties)]
 
 
+@pytest.mark.slow
 def test_a_handler_slower_than_two_heartbeats_keeps_its_connection(harness: WorkerHarness) -> None:
     harness.produce(1)
     consumer = harness.start("run", count=1, heartbeat=1, seconds=4, handler="trial:slow")

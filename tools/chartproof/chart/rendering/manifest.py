@@ -19,7 +19,7 @@ from chartproof.errors import ChartproofError, Place
 from chartproof.paths import FieldPath, Item, dig, fields, format_path
 
 HOOK = "helm.sh/hook"
-# Python searches much faster if a pattern starts with a literal, so check the line's start after it.
+# The pattern starts with a literal, which Python finds much faster than a line's start.
 _PLAIN_KIND = re.compile(r"kind:(?<=^kind:)[ \t]*([A-Za-z]+)[ \t]*$", re.MULTILINE)
 
 

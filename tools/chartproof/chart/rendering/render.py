@@ -63,7 +63,7 @@ HOOK_EVENTS = frozenset(
 ) | {"test", "test-success"}
 
 _RANKS = {kind: rank for rank, kind in enumerate(INSTALL_ORDER)}
-# Python searches much faster if a pattern starts with a literal, so check the line's start after it.
+# The pattern starts with a literal, which Python finds much faster than a line's start.
 _SEPARATOR = re.compile(r"---(?<=^---)[ \t]*", re.MULTILINE)
 _NOTES = "/templates/NOTES.txt"
 

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart, Release, RenderOptions, load_values, render
+from tests.chart.installs.test_parent import with_aliases
 from tests.chart.support.pods import pod_specs, violations
-from tests.chart.test_parent import with_aliases
 
 OPENSHIFT = RenderOptions(api_versions=("security.openshift.io/v1",))
 EVERY_KIND_OF_POD = [

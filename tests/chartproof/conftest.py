@@ -1,4 +1,4 @@
-"""Shared fixtures for the publishing tests."""
+"""Shared fixtures for the tests that publish charts."""
 
 from collections.abc import Iterator
 from pathlib import Path

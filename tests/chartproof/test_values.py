@@ -71,6 +71,7 @@ SCALARS = st.from_regex(r"([a-z0-9.:/=-]|\\[,{}]){0,6}|null|true|-?[0-9]{1,4}", 
 LISTS = st.lists(SCALARS, min_size=1, max_size=3).map(lambda items: "{" + ",".join(items) + "}")
 
 
+@pytest.mark.slow
 @given(path=PATHS, value=st.one_of(SCALARS, LISTS))
 def test_set_alone_matches_helms_parser(path: str, value: str) -> None:
     # Skip expressions such as `a[0].b=`: Helm's parser drops an empty last value in a list item.

@@ -11,6 +11,8 @@ import pytest
 
 from chartproof import shell
 from chartproof.cli.main import COMMANDS
+from tests.chartproof.chart.test_private_repository import index, serving
+from tests.support.archives import packed
 from tests.support.charts import CHARTS
 from tests.support.command_line import CHARTPROOF, Run, runner
 from tests.support.inline import write_chart
@@ -112,6 +114,22 @@ def test_case_in_chartproof_yaml_needs_no_values_file(run: Run) -> None:
     out = run("render", CHARTS / "cases-with-options", "--case", "upgrade").out
     assert "kept: inline" in out
     assert 'isUpgrade: "true"' in out
+
+
+def test_dependencies_downloads_a_missing_subchart_once(run: Run, tmp_path: Path) -> None:
+    with serving() as site:
+        site.pages["/index.yaml"] = index({"1.0.0": "shop-1.0.0.tgz"})
+        site.pages["/shop-1.0.0.tgz"] = packed(tmp_path).read_bytes()
+        dependency = f"{{name: shop, version: 1.0.0, repository: '{site.url}'}}"
+        chart_yaml = f"apiVersion: v2\nname: mall\nversion: 1.0.0\ndependencies: [{dependency}]"
+        mall = write_chart(tmp_path / "mall", {"Chart.yaml": chart_yaml}).path
+
+        first = run("dependencies", mall)
+        second = run("dependencies", mall)
+
+    assert (first.code, first.out) == (0, f"{mall}/charts/shop-1.0.0.tgz\n")
+    assert (second.code, second.out) == (0, "")
+    assert "kind: ConfigMap" in run("render", mall).out
 
 
 def test_lint_tries_the_defaults_and_every_case(run: Run) -> None:
