@@ -234,7 +234,7 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
             jobs = next(it for it in doctor(running, monkeypatch).queues if it.name == "jobs")
             return jobs.ready, jobs.unacknowledged, jobs.delayed, jobs.dead
 
-        wait_until(lambda: figures() == (3, 1, 2, 1), within_s=20)
+        wait_until(lambda: figures() == (3, 1, 2, 1))
         wait_until(lambda: doctor(running, monkeypatch).healthy, every_s=0.5)
         report = doctor(running, monkeypatch)
     show_report(report)
@@ -302,9 +302,7 @@ def test_doctor_finds_drift_an_open_port_and_a_backlog_without_consumer(
     running.publish("jobs")
     ports = [running.broker.amqp_port]
     expected = ["refused", "plaintext", "consumers"]
-    wait_until(
-        lambda: codes(doctor(running, monkeypatch, closed_ports=ports)) == expected, within_s=20
-    )
+    wait_until(lambda: codes(doctor(running, monkeypatch, closed_ports=ports)) == expected)
 
 
 def test_doctor_finds_an_alarm(running: Deployment, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -33,7 +33,7 @@ def fail(broker: ChartBroker, queue: str, times: int) -> None:
 def receive(channel: Any, queue: str) -> tuple[int, dict[str, Any], bytes]:
     """Wait for a queue's next message, and return its delivery tag, headers and body."""
     method, properties, body = wait_until(
-        lambda: got if (got := channel.basic_get(queue))[0] else None, within_s=10
+        lambda: got if (got := channel.basic_get(queue))[0] else None
     )
     return method.delivery_tag, properties.headers or {}, body
 

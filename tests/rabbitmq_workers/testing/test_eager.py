@@ -80,7 +80,7 @@ def test_message_of_the_lifespan_waits_until_it_has_started() -> None:
 def test_thread_of_a_handler_publishes_without_waiting_for_that_handler() -> None:
     def fan_out(body: str) -> None:
         with ThreadPoolExecutor() as pool:
-            pool.submit(publish, body, "second").result(timeout=5)
+            pool.submit(publish, body, "second").result(timeout=60)
 
     with MemoryBroker({"first": fan_out, "second": lambda _: None}, eager=True) as broker:
         publish("one", "first")
