@@ -95,8 +95,9 @@ else
 test: MINUTES := 5
 test: .venv/ready
 	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" --ignore=tests/cluster --ignore-glob="tests/*/*/*"
-	@echo "Left out: lint, slow tests and the subfolders of tests/*/. To run those too: make test-slow"
-	@echo "Left out: the tests on Kubernetes. To run everything: make test-all"
+	@echo "These were the main tests. Lint, and the detailed and slow tests, were left out:"
+	@echo "  make test-slow  adds them (15 to 30 minutes)"
+	@echo "  make test-all   also adds the tests on Kubernetes (30 to 60 minutes)"
 	$(WARN_IF_SLOW)
 endif
 

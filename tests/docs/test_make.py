@@ -109,7 +109,8 @@ def test_slow_test_run_warns_and_still_passes(minutes: int) -> None:
 
 def test_make_test_ends_with_the_commands_that_run_the_rest() -> None:
     output = make("--silent", "test", "PYTEST=true")
-    assert re.findall(r"^Left out: .*: make (\S+)$", output, re.M) == ["test-slow", "test-all"]
+    advice = output.partition("left out:")[2]
+    assert re.findall(r"^  make (\S+)", advice, re.M) == ["test-slow", "test-all"]
 
 
 def test_github_workflow_runs_lint_and_every_test_that_needs_no_cluster() -> None:
