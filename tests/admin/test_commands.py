@@ -240,7 +240,8 @@ def test_doctor_reports_brokers_queues_and_warnings_without_a_secret(
     show_report(report)
     output = capsys.readouterr().out
     assert report.healthy
-    assert f"-broker-0 {running.broker.version} 1/1 none no TLS" in " ".join(output.split())
+    version = running.get("overview")["rabbitmq_version"]
+    assert f"-broker-0 {version} 1/1 none no TLS" in " ".join(output.split())
     assert "warning: values: broker.replicas is 1" in output
     assert "workers dead list jobs" in output
     assert not [secret for secret in AUTH.values() if secret in output + repr(report)]
