@@ -61,6 +61,13 @@ cases:
           auth: {existingSecret: broker-credentials}
     set: producer.enabled=false,tests.enabled=false # other cases show these pods
 
+  profile-broker-only:
+    values:
+      - profiles/broker-only.yaml
+      - broker:
+          auth: {existingSecret: broker-credentials}
+    set: users.app.password=app-password
+
   profile-external-broker:
     values: profiles/external-broker.yaml
     set: producer.enabled=false,tests.enabled=false

@@ -3,6 +3,7 @@
 {{- if .Values.broker.enabled }}
 {{- include "rabbitmq-workers.warnings.broker" . }}
 {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.policies" .) "more" "WARNING: and %d more about policies.") }}
+{{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.users" .) "more" "WARNING: and %d more about users.") }}
 {{- end }}
 {{- if .facts.hasReconciler }}
 {{- include "rabbitmq-workers.firstLines" (dict "text" (include "rabbitmq-workers.warnings.queues" .) "more" "WARNING: and %d more about queues.") }}
@@ -41,6 +42,14 @@ WARNING: broker.tls.enabled is false: your other broker.tls values have no effec
 {{- end }}
 {{- if and .extraPorts .tls.enabled (not .tls.plainListeners) (not (regexMatch "\\.ssl\\b" .extraConfig)) }}
 WARNING: broker.extraPorts has {{ (first .extraPorts).name }}, but broker.tls only covers AMQP, management and metrics. Add a TLS listener, such as mqtt.listeners.ssl.default, to broker.extraConfig.
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "rabbitmq-workers.warnings.users" -}}
+{{- range $name, $user := .Values.users }}
+{{- if not (or .tags (get $.facts.permissions $name)) }}
+WARNING: users.{{ $name }} has no permissions, tags or workers, so its clients get 530 NOT_ALLOWED. Set users.{{ $name }}.permissions, or remove the user.
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -16,7 +16,7 @@
 {{- $pod := (include "rabbitmq-workers.worker.template" . | fromYaml).spec }}
 {{- if $pod }}{{ include "rabbitmq-workers.checks.mounts" (dict "path" .path "pod" $pod) }}{{ end }}
 {{- end }}
-{{- if regexMatch `^workers\.(producer|consumer|test|code-check|worker-code|worker-installer|scaler|schedule|(reconciler|guard)(-topology)?|await|doctor|preflight|workers-dashboard|broker.*)$` .path }}
+{{- if regexMatch `^workers\.(producer|consumer|test|code-check|worker-(code|installer|queues)|scaler|schedule|(reconciler|guard)(-topology)?|await|doctor|preflight|workers-dashboard|broker.*)$` .path }}
 - {{ .path }}: that name is reserved for the chart's own objects: choose another name
 {{- end }}
 {{- end }}

@@ -15,8 +15,7 @@ spec:
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
-  {{- $usesOwnBroker := and .root.Values.broker.enabled (not .values.existingSecret) }}
-  {{- if or .hasFramework $usesOwnBroker .values.extraInitContainers }}
+  {{- if or .hasFramework .usesOwnBroker .values.extraInitContainers }}
   initContainers:
   {{- end }}
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
@@ -29,7 +28,7 @@ spec:
     {{- if .hasFramework }}
     - name: wait-for-broker
       {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 6 }}
-    {{- else if $usesOwnBroker }}
+    {{- else if .usesOwnBroker }}
     {{- include "rabbitmq-workers.worker.waitContainer" . | nindent 4 }}
     {{- end }}
   {{- with include "rabbitmq-workers.missingImage" .root }}

@@ -7,6 +7,7 @@
   own, values         the values that it sets itself, and the same merged over workerDefaults
   queues, vhost       its queues; vhost is empty if the external broker's URL sets it
   user, connection    its key in `.facts.users`; how it reaches the broker, see _login.tpl
+  usesOwnBroker       whether the chart connects it to the release's broker
   image, pullPolicy   its container image
   hasImage            whether it has a worker image; if not, it starts from the Python image
   hasFramework        whether it runs `workers`, and not its image's own program
@@ -43,6 +44,7 @@ fills that in. Workers with the placeholder start from the Python image.
       "codeFiles" $codeFiles
       "queues" (.values.queues | default (list .values.queue))
       "user" (.values.user | default "worker")
+      "usesOwnBroker" (and .root.Values.broker.enabled (not .values.existingSecret))
       "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
       "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage

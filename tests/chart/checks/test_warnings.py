@@ -56,6 +56,7 @@ def test_safe_values_get_no_warning(render_with: Render) -> None:
             "broker.extraPorts has mqtt, but broker.tls only covers AMQP, management and metrics",
         ),
         ([EXPOSED], "it exposes amqp, management, metrics unencrypted"),
+        (["users.app.password=a"], "users.app has no permissions, tags or workers"),
         (["queues.tset.prefetch=4"], "queues.tset.prefetch has no effect"),
         (["queueDefaults.deadLetter.enabled=false"], "queueDefaults.deadLetter.enabled is false"),
         (
@@ -145,9 +146,14 @@ def test_notes_name_the_administrator_of_an_existing_secret(
 
 @pytest.mark.parametrize(
     ("profile", "warned"),
-    [("ha", []), ("external-broker", []), ("dev", ["broker.replicas is 1"])],
+    [
+        ("ha", []),
+        ("external-broker", []),
+        ("dev", ["broker.replicas is 1"]),
+        ("broker-only", ["broker.replicas is 1"]),
+    ],
 )
-def test_only_the_dev_profile_gets_a_warning(
+def test_only_a_profile_with_one_broker_gets_a_warning(
     render: Render, chart: Chart, profile: str, warned: list[str]
 ) -> None:
     values = load_values(files=[chart.path / "profiles" / f"{profile}.yaml"], sets=[IMAGE])
@@ -168,3 +174,17 @@ def test_load_balancer_with_only_tls_ports_gets_no_warning_about_plain_listeners
     render_with: Render,
 ) -> None:
     assert warnings(render_with(*SAFE, EXPOSED, "broker.service.ports={amqps}")) == []
+
+
+@pytest.mark.parametrize(
+    "access", ["users.app.tags={monitoring}", "users.app.permissions./.read=a", "consumer.user=app"]
+)
+def test_user_with_some_access_gets_no_warning_and_the_notes_name_its_secret(
+    render_with: Render, access: str
+) -> None:
+    release = render_with(*SAFE, "users.app.password=a", access)
+    secret = release.get("Secret", "broker-user-app")
+
+    assert warnings(release) == []
+    assert f" {secret.name} " in release.notes
+    assert f"amqp://{secret.body['stringData']['host']}:5672" in release.notes

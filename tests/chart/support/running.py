@@ -113,6 +113,8 @@ class ChartBroker(Broker):
 
     def _configuration(self) -> str:
         settings = self._release.get("ConfigMap", "broker").body["data"]["10-chart.conf"]
-        prefixes = ("definitions.", "quorum_queue.")
+        prefixes = ("definitions.", "quorum_queue.", "deprecated_features.")
         kept = "".join(line for line in settings.splitlines(True) if line.startswith(prefixes))
-        return super()._configuration() + kept.replace(BROKER_HOME, str(self._node.home))
+        # Like the chart by default, ask for no client certificate.
+        tls = super()._configuration().replace("no_peer_cert = true", "no_peer_cert = false")
+        return tls + kept.replace(BROKER_HOME, str(self._node.home))

@@ -8,6 +8,8 @@ import pika
 import pytest
 
 from chartproof import Release, load_values
+from devcluster.engines.pods import read_variables
+from installer.wait_for_broker import declarable_queues
 from tests.admin.pod import desired
 from tests.chart.broker.test_access import may
 from tests.chart.checks.test_existing_secrets import cluster_with
@@ -23,6 +25,7 @@ OWN_IMAGES = (
     "consumer.image.repository=my-consumer,consumer.image.tag=v1",
 )
 OURS = "workers.ours.role=consumer,workers.ours.framework=rabbitmq-workers,workers.ours.user="
+WIDE = "users.app.permissions./.configure=.*"
 EXTERNAL = "broker.enabled=false,users.app=null,workerDefaults.user="
 SHARED = "externalBroker.existingSecret=a,externalBroker.management.existingSecret=b"
 MONITORED = "monitoring.podMonitor.enabled=true,monitoring.prometheusRule.enabled=true"
@@ -195,6 +198,32 @@ def test_rollout_watches_a_new_pod_only_if_it_has_no_readiness_probe(
 @pytest.mark.parametrize("sets", [[EXTERNAL, SHARED], ["consumer.existingSecret=mine"]])
 def test_worker_on_another_broker_has_no_init_container(own: Render, sets: list[str]) -> None:
     assert "initContainers" not in pod(own(*sets), "consumer")
+
+
+@pytest.mark.parametrize(
+    ("sets", "awaited"),
+    [
+        ([], ["test"]),
+        ([WIDE], ["other", "test"]),
+        ([WIDE, "consumer.queues={test,test.dead}"], ["other", "test", "test.dead"]),
+        ([WIDE, "queues.test.adopt=false,queues.other.adopt=false"], []),
+        ([WIDE, "vhosts={shop},queues.other.vhost=shop"], ["test"]),
+    ],
+)
+def test_pod_waits_for_the_releases_queues_that_its_login_could_declare(
+    own: Render, monkeypatch: pytest.MonkeyPatch, sets: list[str], awaited: list[str]
+) -> None:
+    release = own("tests.enabled=false,queues.other.type=quorum", *sets)
+    wait, _ = containers(pod(release, "producer"))
+    for name, text in read_variables(release, wait).items():
+        monkeypatch.setenv(name, text)
+
+    assert declarable_queues("/") == awaited
+
+
+def test_new_queue_or_permission_restarts_no_own_image(own: Render) -> None:
+    before, after = own(), own(WIDE, "queues.other.type=quorum")
+    assert before.get("Deployment", "consumer").body == after.get("Deployment", "consumer").body
 
 
 def test_init_container_is_not_root_if_the_pod_relies_on_the_user_of_its_image(own: Render) -> None:

@@ -20,6 +20,8 @@ data:
     anonymous_login_user = none
     # Lets a client declare one of the chart's quorum queues as a plain, classic or non-durable queue.
     quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true
+    # For Spring's samples and Celery before 5.7. Without it, a broker that has such a queue can't boot.
+    deprecated_features.permit.transient_nonexcl_queues = true
     definitions.import_backend = local_filesystem
     definitions.local.path = /var/lib/rabbitmq/reconciler.json
   15-tls.conf: |

@@ -75,11 +75,23 @@ spec:
             - '-I'
             - -c
           env:
+            - name: CONFIGURE
+              valueFrom:
+                configMapKeyRef:
+                  name: release-name-rabbitmq-workers-worker-queues
+                  key: configure.consumer
+                  optional: true
             - name: MQ_URL
               valueFrom:
                 secretKeyRef:
                   name: release-name-rabbitmq-workers-consumer
                   key: MQ_URL
+            - name: QUEUES
+              valueFrom:
+                configMapKeyRef:
+                  name: release-name-rabbitmq-workers-worker-queues
+                  key: queues
+                  optional: true
           image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:

@@ -76,11 +76,23 @@ spec:
             - '-I'
             - -c
           env:
+            - name: CONFIGURE
+              valueFrom:
+                configMapKeyRef:
+                  name: release-name-rabbitmq-workers-worker-queues
+                  key: configure.producer
+                  optional: true
             - name: MQ_URL
               valueFrom:
                 secretKeyRef:
                   name: feed-login
                   key: connection_string
+            - name: QUEUES
+              valueFrom:
+                configMapKeyRef:
+                  name: release-name-rabbitmq-workers-worker-queues
+                  key: queues
+                  optional: true
           image: docker.io/library/python:3.13-slim
           imagePullPolicy: IfNotPresent
           resources:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -10,7 +11,7 @@ from contextlib import contextmanager
 import pytest
 
 from devcluster.host.forward import free_ports
-from installer import wait_for_login
+from installer import wait_for_broker
 from tests.support.broker import Broker
 from tests.support.certificates import be_strict_like_python_3_13
 
@@ -19,7 +20,7 @@ pytestmark = pytest.mark.needs("broker")
 
 @contextmanager
 def waiting(port: int, **variables: str) -> Iterator[subprocess.Popen[str]]:
-    command = [sys.executable, "-IB", wait_for_login.__file__, "127.0.0.1", str(port)]
+    command = [sys.executable, "-IB", wait_for_broker.__file__, "127.0.0.1", str(port)]
     with subprocess.Popen(command, env=variables, stdout=subprocess.PIPE, text=True) as process:
         try:
             yield process
@@ -37,11 +38,11 @@ def test_login_on_python_3_13_trusts_an_authority_without_key_usage(
     broker: Broker, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     be_strict_like_python_3_13(monkeypatch)
-    monkeypatch.setattr(wait_for_login, "LOGIN_SECONDS", 1)
+    monkeypatch.setattr(wait_for_broker, "TIMEOUT_SECONDS", 1)
     for name, value in broker.tls().items():
         monkeypatch.setenv(f"MQ_{name.upper()}", str(value))
 
-    wait_for_login.wait_for_login("127.0.0.1", broker.amqps_port)
+    wait_for_broker.wait_for_broker("127.0.0.1", broker.amqps_port)
 
     assert capsys.readouterr().out == ""
 
@@ -53,7 +54,7 @@ def test_wait_ends_once_the_user_exists(broker: Broker) -> None:
         assert "refuses the login" in process.stdout.readline()
 
         broker.add_user("late", "a/b@c ü")
-        assert "without a login" not in process.stdout.read()
+        assert "starting anyway" not in process.stdout.read()
         assert process.wait() == 0
     broker.delete_user("late")
 
@@ -83,10 +84,51 @@ def test_wait_for_a_login_that_never_works_gives_up_without_the_password(
     reason: str,
 ) -> None:
     monkeypatch.setenv("MQ_URL", url)
-    monkeypatch.setattr(wait_for_login, "LOGIN_SECONDS", 0)
+    monkeypatch.setattr(wait_for_broker, "TIMEOUT_SECONDS", 0)
 
-    wait_for_login.wait_for_login(broker.address, broker.amqp_port)
+    wait_for_broker.wait_for_broker(broker.address, broker.amqp_port)
 
     output = capsys.readouterr().out
     assert reason in output
     assert "guest" not in output
+
+
+@pytest.mark.slow
+def test_wait_ends_once_the_last_queue_exists_and_declares_none(broker: Broker) -> None:
+    broker.declare("früh")
+    queues = json.dumps({broker.vhost: ["früh", "late"], "elsewhere": ["never"]})
+    with waiting(broker.amqp_port, MQ_URL=broker.url(), QUEUES=queues, CONFIGURE=".*") as process:
+        assert process.stdout
+        assert "hasn't declared the queue 'late'" in process.stdout.readline()
+
+        broker.declare("late", x_queue_type="quorum")
+        assert "starting anyway" not in process.stdout.read()
+        assert process.wait() == 0
+    broker.delete("früh")
+    broker.delete("late")
+
+
+@pytest.mark.needs("rabbitmq-4.3")
+@pytest.mark.parametrize(
+    ("pattern", "missing"),
+    [("^other$", []), ("^(?!mine)", []), (".*", ["mine"]), (r"\p{L}", ["mine"])],
+)
+def test_wait_skips_a_queue_that_the_values_or_the_broker_forbid(
+    broker: Broker,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    pattern: str,
+    missing: list[str],
+) -> None:
+    broker.add_user("narrow", "narrow", configure="^mine$", read_write="^mine$")
+    monkeypatch.setenv("MQ_URL", broker.url("narrow", "narrow", "/"))
+    monkeypatch.setenv("QUEUES", json.dumps({"/": ["forbidden", "mine"]}))
+    monkeypatch.setenv("CONFIGURE", pattern)
+    monkeypatch.setattr(wait_for_broker, "TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr("time.sleep", lambda _: None)
+
+    wait_for_broker.wait_for_broker(broker.address, broker.amqp_port)
+    broker.delete_user("narrow")
+
+    lines = capsys.readouterr().out.splitlines()
+    assert [line.split("'")[-2] for line in lines if "waiting" in line] == missing

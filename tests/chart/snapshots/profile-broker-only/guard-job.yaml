@@ -1,0 +1,113 @@
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: '<masked>'
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '1'
+  labels:
+    app.kubernetes.io/component: guard
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  activeDeadlineSeconds: 300
+  backoffLimit: 0
+  template:
+    metadata:
+      annotations:
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: guard
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: guard
+          command:
+            - python3
+            - -m
+            - admin.guard
+            - upgrade
+            - --version=4.3.6
+            - --keep-size
+          env:
+            - name: DEFAULT_ADMINISTRATOR
+              value: '<masked>'
+            - name: MANAGEMENT_URL
+              value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
+            - name: PYTHONPATH
+              value: /code
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      enableServiceLinks: false
+      restartPolicy: Never
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: default
+      terminationGracePeriodSeconds: 5
+      volumes:
+        - name: code
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-guard
+                  items: '<masked>'
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - configMap:
+                  name: release-name-rabbitmq-workers-broker
+                  items:
+                    - key: management-url
+                      path: management-url
+                    - key: replicas
+                      path: replicas
+                    - key: version
+                      path: version
+                  optional: true
+  ttlSecondsAfterFinished: 3600

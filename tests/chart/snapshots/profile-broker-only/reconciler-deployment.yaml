@@ -1,0 +1,143 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: release-name-rabbitmq-workers-reconciler
+  labels:
+    app.kubernetes.io/component: reconciler
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+spec:
+  progressDeadlineSeconds: 240
+  replicas: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: reconciler
+      app.kubernetes.io/instance: release-name
+      app.kubernetes.io/name: rabbitmq-workers
+  strategy:
+    type: Recreate
+  template:
+    metadata:
+      annotations:
+        checksum/code: '<masked>'
+        config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
+        sidecar.istio.io/nativeSidecar: 'true'
+      labels:
+        app.kubernetes.io/component: reconciler
+        app.kubernetes.io/instance: release-name
+        app.kubernetes.io/name: rabbitmq-workers
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: reconciler
+          command:
+            - python3
+            - -m
+            - admin
+            - reconcile
+          env:
+            - name: CHECKSUM
+              value: '<masked>'
+            - name: DEFAULT_ADMINISTRATOR
+              value: admin
+            - name: MANAGEMENT_URL
+              value: http://release-name-rabbitmq-workers-broker:15672
+            - name: PYTHONPATH
+              value: /code
+            - name: RECONCILER_URL
+              value: http://localhost:8080
+          image: docker.io/library/python:3.13-slim
+          imagePullPolicy: IfNotPresent
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: metrics
+            periodSeconds: 30
+            timeoutSeconds: 10
+          ports:
+            - name: metrics
+              containerPort: 8080
+          readinessProbe:
+            httpGet:
+              path: /matched
+              port: metrics
+            periodSeconds: 2
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 10m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: code
+              mountPath: /code/admin
+            - name: secrets
+              mountPath: /run/secrets/rabbitmq
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 999
+        runAsNonRoot: true
+        runAsUser: 999
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: release-name-rabbitmq-workers-broker
+      terminationGracePeriodSeconds: 30
+      volumes:
+        - name: code
+          projected:
+            sources:
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler
+                  items: '<masked>'
+              - configMap:
+                  name: release-name-rabbitmq-workers-reconciler-topology
+                  items: '<masked>'
+        - name: secrets
+          projected:
+            sources:
+              - secret:
+                  name: release-name-rabbitmq-workers-reconciler
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: erlang-cookie
+                      path: erlang-cookie
+                  optional: true
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: username
+                      path: users/administrator/username
+                    - key: password
+                      path: users/administrator/password
+                  optional: true
+              - secret:
+                  name: release-name-rabbitmq-workers-broker-user-app
+                  items:
+                    - key: username
+                      path: users/app/username
+                    - key: password
+                      path: users/app/password
+                  optional: true
+              - secret:
+                  name: broker-credentials
+                  items:
+                    - key: worker-username
+                      path: users/worker/username
+                    - key: worker-password
+                      path: users/worker/password
+                  optional: true
