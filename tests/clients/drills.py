@@ -1,4 +1,4 @@
-"""Node, Spring and Dramatiq behave as docs/guides/chart/clients.md says. Run by `make drills`."""
+"""`make drills`: the clients and layouts of docs/guides/chart/clients.md that CI leaves out."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ import json
 
 import pytest
 
+from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import node, python, spring
+from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
 from tests.clients.workers import Workers
+from tests.support.environments import python_with
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -57,3 +60,78 @@ def test_dramatiq_message_that_keeps_failing_ends_in_its_xq(workers: Workers) ->
     workers.wait_for_output("handled 1", "handled 2")
     dead = json.loads(workers.take("default.XQ")["payload"])
     assert (dead["args"], dead["options"]["retries"]) == (["bad"], 1)
+
+
+@pytest.mark.needs("maven")
+def test_spring_broadcast_reaches_an_anonymous_and_a_transient_queue(workers: Workers) -> None:
+    workers.install("spring.yaml")
+    workers.consume(spring())
+    workers.wait_for_output("Started Client")
+
+    workers.run([*spring(), "broadcast", "news"])
+
+    workers.wait_for_output("heard news", times=2)
+
+
+def celery(version: str) -> list[str]:
+    return [str(python_with(f"celery~={version}.0", pinned=False)), "-u", "-m", "celery_client"]
+
+
+@pytest.mark.needs("packages", "rabbitmq-4.3")
+@pytest.mark.parametrize(
+    ("version", "layout"), [*(("5.7", layout) for layout in LAYOUTS), ("5.5", "similar names")]
+)
+def test_celery_runs_each_task_once_before_and_after_the_fanout_recipe(
+    workers: Workers, version: str, layout: str
+) -> None:
+    for recipe in (BASE, BASE + FANOUT):
+        assert_each_task_runs_once(workers, celery(version), LAYOUTS[layout], recipe)
+
+
+@pytest.mark.needs("packages", "rabbitmq-4.3")
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_celery_5_3_runs_each_task_once(workers: Workers, layout: str) -> None:
+    assert_each_task_runs_once(workers, celery("5.3"), LAYOUTS[layout], BASE)
+
+
+@pytest.mark.needs("packages", "rabbitmq-4.3")
+@pytest.mark.parametrize(
+    ("version", "recipe"), [("5.3", BASE), ("5.7", BASE + FANOUT)], ids=["base", "fanout"]
+)
+def test_celery_with_the_rpc_backend_returns_a_result(
+    workers: Workers, version: str, recipe: str
+) -> None:
+    (workers.folder / "celeryconfig.py").write_text(f'result_backend = "rpc://"\n{recipe}')
+    workers.install("celery.yaml")
+    workers.consume(celery(version))
+
+    workers.run([*celery(version), "call", "7"])
+
+    assert "result 7" in workers.output
+
+
+@pytest.mark.needs("npm")
+def test_node_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    workers.install()
+    workers.turn_on_tls("Node")
+
+    assert_tls_is_verified(workers, node())
+    assert_public_cas_stay(workers, [*node(), "cas"])
+
+
+@pytest.mark.needs("maven")
+def test_spring_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    workers.install("spring.yaml")
+    workers.turn_on_tls("Spring")
+
+    assert_tls_is_verified(workers, spring())
+    assert_public_cas_stay(workers, [*spring(), "cas"])
+
+
+@pytest.mark.needs("packages")
+def test_dramatiq_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    workers.install("dramatiq.yaml")
+    workers.turn_on_tls("Dramatiq")
+
+    assert_tls_is_verified(workers, python("dramatiq_client"), "default")
+    assert_public_cas_stay(workers, python("public_cas"))

@@ -8,20 +8,22 @@ from pathlib import Path
 
 from chartproof.shell import run
 from devcluster.host.cache import cache_dir, once
+from devcluster.host.programs import Program
 from tests.support.environments import python_with
 
 PROGRAMS = Path(__file__).with_name("programs")
+NODE = Program("node", "nodejs", "24.16.0")  # Before 22.15, Node can't list the CAs that it trusts.
 
 
 def python(module: str) -> list[str]:
     """Return the command for a module of programs/python."""
-    return [str(python_with("celery", "dramatiq", "pika")), "-u", "-m", module]
+    return [str(python_with("celery", "dramatiq", "httpx", "pika")), "-u", "-m", module]
 
 
 def node() -> list[str]:
-    """Return the command for the amqplib program. It needs Node and npm."""
+    """Return the command for the amqplib program. It needs npm."""
     folder = _build("node", ["npm", "install", "--no-audit", "--ignore-scripts"])
-    return ["node", str(folder / "client.js")]
+    return [str(NODE.path()), str(folder / "client.js")]
 
 
 def spring() -> list[str]:

@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.admin.test_doctor import doctor
+from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import python
-from tests.clients.workers import Workers
+from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
+from tests.clients.workers import TLS_MOUNT, Workers
+from tests.docs.commands import inline_code
+from tests.docs.guide import read_page
 from tests.support.programs import go_client
 from tests.support.waiting import wait_until
 
@@ -69,3 +75,66 @@ def test_program_with_its_own_dead_letter_exchange_gets_its_failures_there(
     assert workers.take("failed")["payload"] == "bad"
     assert workers.deployment.get("queues", "/", "hello")["type"] == kind
     workers.reconcile()
+
+
+@pytest.mark.needs("packages")
+@pytest.mark.parametrize(
+    ("pattern", "consumers", "sent", "expected"),
+    [
+        ("work", ["one", "one"], ["a", "b", "c"], ["one got a", "one got b", "one got c"]),
+        ("fanout", ["a", "b"], ["news"], ["a got news", "b got news"]),
+        ("direct", ["a", "b"], ["c", "a", "b"], ["a got a", "b got b"]),
+        ("topic", ["a.*", "#.b"], ["c.c", "a.b"], ["#.b got a.b", "a.* got a.b"]),
+        ("rpc", ["server"], ["a"], ["caller got A", "server got a"]),
+    ],
+)
+def test_pattern_of_rabbitmqs_tutorials_works_with_the_guides_values(
+    workers: Workers, pattern: str, consumers: list[str], sent: list[str], expected: list[str]
+) -> None:
+    program = [*python("patterns"), pattern]
+    workers.install()
+    for key in consumers:
+        workers.start("consumer", [*program, "consume", key])
+    workers.wait_for_output("listening", times=len(consumers))
+
+    workers.produce(program, *sent)
+
+    workers.wait_for_output(*expected)
+    assert sorted(re.findall(r".+ got .+", workers.output)) == expected
+
+
+@pytest.mark.needs("packages", "rabbitmq-4.3")
+def test_celery_with_three_bare_queues_runs_each_task_once(workers: Workers) -> None:
+    for recipe in (BASE, BASE + FANOUT):
+        assert_each_task_runs_once(workers, python("celery_client"), LAYOUTS["bare queues"], recipe)
+
+
+@pytest.mark.needs("go")
+def test_go_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    workers.install()
+    workers.turn_on_tls("Go")
+
+    assert_tls_is_verified(workers, [str(go_client())])
+    assert_public_cas_stay(workers, [str(go_client()), "cas"])
+
+
+@pytest.mark.needs("packages")
+def test_pika_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    workers.install()
+    workers.turn_on_tls("pika")
+
+    assert_tls_is_verified(workers, [*python("patterns"), "work"])
+    assert_public_cas_stay(workers, python("public_cas"))
+
+
+@pytest.mark.needs("packages")
+def test_celery_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Workers) -> None:
+    page = read_page("guides/chart/clients.md")
+    (setting,) = (code for code in inline_code(page) if code.startswith("broker_use_ssl"))
+    setting = setting.replace(TLS_MOUNT, str(workers.folder))
+    (workers.folder / "celeryconfig.py").write_text(f"import ssl\n{BASE}{setting}")
+    workers.install("celery.yaml")
+    workers.turn_on_tls("Celery")
+
+    assert_tls_is_verified(workers, python("celery_client"), "celery")
+    assert_public_cas_stay(workers, python("public_cas"))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 from pathlib import Path
 from subprocess import Popen
 from typing import Any
@@ -15,10 +16,11 @@ from devcluster.engines.pods import pod_spec, read_variables
 from devcluster.host.process_group import ProcessGroup
 from tests.admin.deployment import Deployment
 from tests.clients.libraries import PROGRAMS
-from tests.docs.guide import read_files
+from tests.docs.guide import File, read_page, steps
 from tests.support.waiting import wait_until
 
 TIMEOUT_SECONDS = 180
+TLS_MOUNT = "/run/secrets/broker-tls"
 
 
 class Workers:
@@ -26,29 +28,51 @@ class Workers:
 
     def __init__(self, deployment: Deployment, folder: Path) -> None:
         self.deployment = deployment
-        self._folder = folder
+        self.folder = folder
         self._log = folder / "workers.log"
         self._log.touch()
         self._processes = ProcessGroup()
 
-        own = read_files("getting-started/own-images.md")
-        for name, text in (own | read_files("guides/chart/clients.md")).items():
-            (folder / name).write_text(text)
+        pages = read_page("getting-started/own-images.md") + read_page("guides/chart/clients.md")
+        for step in steps(pages):
+            if isinstance(step, File):
+                step.write(folder)
 
     @property
     def output(self) -> str:
         """What the programs have printed so far."""
         return self._log.read_text()
 
+    def clear_output(self) -> None:
+        """Forget what the programs have printed so far."""
+        self._log.write_text("")
+
     def install(self, *files: str, **values: Any) -> None:
         """Deploy with the guide's own.yaml, overridden by its other `files` and then `values`."""
         merged: dict[str, Any] = {}
         for name in ("own.yaml", *files):
-            merged = merge(merged, yaml.safe_load((self._folder / name).read_text()))
+            merged = merge(merged, yaml.safe_load((self.folder / name).read_text()))
 
-        self._release = self.deployment.render(merge(merged, values))
+        self._values = merge(merged, values)
+        self._release = self.deployment.render(self._values)
         self.deployment.broker.deploy(self._release)
         self.reconcile()
+
+    def turn_on_tls(self, client: str) -> None:
+        """Give the programs the guide's tls.yaml, without the lines for other clients."""
+        lines = (self.folder / "tls.yaml").read_text().splitlines()
+        kept = [line for line in lines if "#" not in line or client in line.partition("#")[2]]
+        values = yaml.safe_load("\n".join(kept))
+        if not values["workerDefaults"]["env"]:
+            del values["workerDefaults"]
+
+        # Helm would find the generated password in the cluster.
+        values["users"] = {"app": {"password": self.deployment.broker.password("app")}}
+        self._release = self.deployment.render(merge(self._values, values))
+
+    def mount_ca(self, certificate: Path) -> None:
+        """Put a CA into `folder`, which stands in for TLS_MOUNT."""
+        shutil.copy(certificate, self.folder / "ca.crt")
 
     def reconcile(self) -> None:
         """Run one pass of the reconciler, and expect no warnings or errors."""
@@ -57,8 +81,11 @@ class Workers:
 
     def produce(self, program: list[str], *bodies: str) -> None:
         """Publish these bodies with a program, and expect it to succeed."""
-        process = self.start("producer", [*program, "produce", *bodies])
-        assert process.wait(TIMEOUT_SECONDS) == 0, self.output
+        self.run([*program, "produce", *bodies])
+
+    def run(self, command: list[str]) -> None:
+        """Run a command as the producer, and expect it to succeed."""
+        assert self.start("producer", command).wait(TIMEOUT_SECONDS) == 0, self.output
 
     def consume(self, program: list[str]) -> None:
         """Start a program's consumer."""
@@ -73,7 +100,7 @@ class Workers:
         }
         variables = image | self._variables(worker)
         with self._log.open("ab") as log:
-            return self._processes.start(command, variables, self._folder, log)
+            return self._processes.start(command, variables, self.folder, log)
 
     def wait_for_output(self, *texts: str, times: int = 1) -> None:
         """Wait until the programs have printed each text that many times."""
@@ -96,6 +123,8 @@ class Workers:
         variables = read_variables(self._release, container)
 
         broker = self.deployment.broker
-        url = re.sub(r"@[^/]+", f"@{broker.address}:{broker.amqp_port}", variables["MQ_URL"])
-        expanded = {name: text.replace("$(MQ_URL)", url) for name, text in variables.items()}
-        return expanded | {"MQ_URL": url}
+        port = broker.amqps_port if variables["MQ_URL"].startswith("amqps") else broker.amqp_port
+        url = re.sub(r"@[^/]+", f"@localhost:{port}", variables["MQ_URL"])
+        for name, text in variables.items():
+            variables[name] = text.replace("$(MQ_URL)", url).replace(TLS_MOUNT, str(self.folder))
+        return variables | {"MQ_URL": url}

@@ -11,7 +11,7 @@ import pytest
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
-from tests.cluster.support.own_images import FULLNAME, PAGE, load_images
+from tests.cluster.support.own_images import FULLNAME, PAGE, load_images, queue_types
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for
 from tests.docs.commands import shell_lines
@@ -99,9 +99,12 @@ def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
 def test_version_that_crashes_fails_the_upgrade_and_replaces_no_pod(user: Reader) -> None:
     healthy = consumer_pods(user)
     upgrade = "helm upgrade own ./chart -f own.yaml --set 'consumer.command={/client,crash}'"
+    upgrade += " --set producer.queue=added"  # The producer declares it as soon as it starts.
 
     assert f"{FULLNAME}-consumer" in user.run(f"{upgrade} --wait --timeout 45s", code=1)
     assert consumer_pods(user) > healthy
+    wait_for(lambda: "added" in queue_types(user))
+    assert queue_types(user)["added"] == "quorum"
 
     user.run("helm rollback own --wait")
     wait_for_messages_in_three_consumers(user)
@@ -121,4 +124,4 @@ def test_messages_flow_again_after_tls_is_turned_on(user: Reader) -> None:
 
     wait_for_messages_in_three_consumers(user)
     assert consumer_url(user).startswith("amqps://")
-    assert "without a login" not in user.run(f"kubectl logs -c wait-for-broker {CONSUMERS}")
+    assert "starting anyway" not in user.run(f"kubectl logs -c wait-for-broker {CONSUMERS}")

@@ -12,16 +12,18 @@ from devcluster.host.cache import cache_dir, once
 from scripts.vendor import CONSTRAINTS
 
 
-def python_with(*libraries: str) -> Path:
+def python_with(*libraries: str, pinned: bool = True) -> Path:
     """Return a Python that has these libraries, at the versions in constraints.lock.
 
     To pin a new one, add it to the group `elsewhere` in pyproject.toml and run `make vendor`.
+    Turn `pinned` off to get another version.
     """
 
     def install(folder: Path) -> None:
         venv.create(folder, symlinks=True)
         pip = [sys.executable, "-m", "pip", "--python", str(folder)]
-        run([*pip, "install", "--quiet", "--constraint", CONSTRAINTS, *libraries])
+        constraints = [f"--constraint={CONSTRAINTS}"] if pinned else []
+        run([*pip, "install", "--quiet", *constraints, *libraries])
 
     inputs = (sys.version, libraries, CONSTRAINTS.read_text())
     digest = hashlib.sha256(repr(inputs).encode()).hexdigest()[:12]

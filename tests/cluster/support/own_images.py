@@ -11,6 +11,7 @@ from chartproof.shell import run
 from devcluster.engines import docker
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.debian import install_missing
+from tests.cluster.support.reader import Reader
 from tests.docs.guide import Command, read_page, section, steps
 from tests.support import programs
 from tests.support.make import make
@@ -43,3 +44,9 @@ def load_images(cluster: NodeCluster, consumer_command: str = "consume") -> None
         words = step.words.removeprefix("make ").split()
         result = make(*words, DEVCLUSTER_NAME=cluster.layout.name)
         assert result.returncode == 0, result.stdout + result.stderr
+
+
+def queue_types(user: Reader) -> dict[str, str]:
+    """Return the type of each queue on the guide's broker, by name."""
+    listed = user.run(f"kubectl exec {FULLNAME}-broker-0 -- rabbitmqctl -s list_queues name type")
+    return dict(line.split("\t") for line in listed.splitlines() if "\t" in line)

@@ -3,9 +3,11 @@
 //
 //	client produce [BODY...]   publishes the bodies with confirms, or else five messages a second
 //	client consume             acknowledges JSON, requeues "retry", and rejects anything else
+//	client cas                 prints how many CAs an HTTPS request trusts
 package main
 
 import (
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"log"
@@ -30,6 +32,10 @@ func main() {
 		produce(channel, queue.Name, os.Args[2:])
 	case "consume":
 		consume(channel, queue.Name)
+	case "cas":
+		pool, err := x509.SystemCertPool()
+		check(err)
+		fmt.Println("trusts", len(pool.Subjects()))
 	default:
 		log.Fatalf("unknown command %q", os.Args[1])
 	}

@@ -1,4 +1,5 @@
 // The commands of ../go/main.go, on amqplib. The consumer also nacks the body "nack".
+import tls from "node:tls";
 import amqp from "amqplib";
 
 const [command, ...bodies] = process.argv.slice(2);
@@ -22,6 +23,9 @@ function handle(message) {
 if (command === "produce") {
   for (const body of bodies) channel.sendToQueue(queue, Buffer.from(body));
   await channel.waitForConfirms();
+  await connection.close();
+} else if (command === "cas") {
+  console.log("trusts", tls.getCACertificates().length);
   await connection.close();
 } else {
   await channel.prefetch(1);

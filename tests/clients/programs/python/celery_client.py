@@ -1,23 +1,46 @@
-"""A Celery task that fails on anything but a number. The guide provides celeryconfig.py.
+"""A Celery project. The tests write its celeryconfig.py, from the guide's.
 
-`produce BODY...` sends a task for each body; "later" has a countdown of an hour.
+produce BODY...   sends `handle` for each body; "later" has a countdown of an hour
+send KIND...      sends the task of each queue in QUEUES, as "plain", "countdown..." or "retry"
+call BODY         prints the result of `handle`
+consume           runs a worker
 """
 
+import os
 import sys
 
-from celery import Celery
+from celery import Celery, Task
+
+QUEUES = os.getenv("QUEUES", "celery").split(",")
 
 app = Celery(config_source="celeryconfig")
 
 
 @app.task(name="handle", autoretry_for=(ValueError,), max_retries=1, default_retry_delay=2)
-def handle(body: str) -> None:
-    """Print the number."""
+def handle(body: str) -> int:
+    """Print the number, and fail on anything else."""
     print(f"handled {int(body)}")
+    return int(body)
 
 
-if sys.argv[1] == "consume":
-    app.worker_main(["worker"])
-else:
-    for body in sys.argv[2:]:
-        handle.apply_async([body], countdown=3600 if body == "later" else None)
+def report(task: Task, kind: str) -> None:
+    """Print each run. The kind "retry" runs a second time."""
+    print(f"ran {task.name} {kind} {task.request.retries}")
+    if kind == "retry" and not task.request.retries:
+        raise task.retry(countdown=1)
+
+
+tasks = [app.task(report, name=f"for-{queue}", bind=True) for queue in QUEUES]
+
+match sys.argv[1:]:
+    case ["produce", *bodies]:
+        for body in bodies:
+            handle.apply_async([body], countdown=3600 if body == "later" else None)
+    case ["send", *kinds]:
+        for kind in kinds:
+            for task in tasks:
+                task.apply_async([kind], countdown=1 if kind.startswith("countdown") else None)
+    case ["call", body]:
+        print("result", handle.delay(body).get(timeout=60))
+    case ["consume"]:
+        app.worker_main(["worker", "--loglevel=info", "--queues", ",".join(QUEUES)])

@@ -6,7 +6,8 @@ import sys
 import dramatiq
 from dramatiq.brokers.rabbitmq import RabbitmqBroker
 
-dramatiq.set_broker(RabbitmqBroker(url=os.environ["MQ_URL"], confirm_delivery=True))
+url = os.getenv("AMQP_URL", os.environ["MQ_URL"])
+dramatiq.set_broker(RabbitmqBroker(url=url, confirm_delivery=True))
 
 
 @dramatiq.actor(max_retries=1, min_backoff=1000)
