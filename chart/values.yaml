@@ -78,7 +78,8 @@ broker:
     scalerUsername: scaler
     # -- KEDA's password; generated once if empty
     scalerPassword: ""
-    # -- Shared secret that authenticates brokers to each other; generated once if empty
+    # -- Shared secret that authenticates brokers to each other; generated once if empty. It also
+    # gives an administrator's login, so guard it like that password
     erlangCookie: ""
     # Keys in the existing Secret. If worker and administrator share keys, they are one user.
     secretKeys:
@@ -696,6 +697,7 @@ monitoring:
       families:
         - queue_coarse_metrics
         - queue_consumer_count
+        - queue_delivery_metrics
       # -- Virtual hosts to scrape; all if empty
       vhosts: []
     # -- Target relabeling rules, as in a ServiceMonitor
@@ -724,7 +726,7 @@ monitoring:
     labels: {}
     # -- Annotations of the PrometheusRule
     annotations: {}
-    # -- Labels added to every alert, for routing
+    # -- Labels added to every alert, for routing. They override its `namespace` and `release`
     alertLabels: {}
     # -- Runbook URL; each alert appends its name as the anchor
     runbookUrl: docs/operations/alerts.md

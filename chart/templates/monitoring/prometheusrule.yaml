@@ -22,6 +22,9 @@ counts that the reconciler exports.
 */ -}}
 {{- $isReconcilerScraped := and .facts.hasReconciler (or .Values.monitoring.serviceMonitor.enabled $rule.selectors.reconciler) -}}
 {{- $hasQueueMetrics := and .Values.broker.enabled .Values.monitoring.serviceMonitor.detailed.enabled -}}
+{{- /* Alertmanager routes by labels, and merges alerts whose labels are equal. */ -}}
+{{- $labels := merge (dict) $rule.alertLabels (dict "namespace" .Release.Namespace "release" .Release.Name) -}}
+{{- $brokerPages := `alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical"` -}}
 {{- /* Values for the $placeholders in charts/runtime/alerts. */ -}}
 {{- $replicas := .facts.replicas -}}
 {{- $placeholders := dict
@@ -31,17 +34,19 @@ counts that the reconciler exports.
       "workers" $workers
       "reconciler" $reconciler
       "cronJobs" (printf "namespace=%q,cronjob=~%q" .Release.Namespace (join "|" $cronJobs))
+      "outage" (printf "ALERTS{%s,namespace=%q,release=%q}" $brokerPages $labels.namespace $labels.release)
       "replicas" (toString $replicas)
       "majority" (add1 (div $replicas 2) | toString)
       "delayedRetryQueues" (join "|" $delayedRetry | quote)
       "absentWorkers" (join " or " $absent) -}}
 {{- /*
 Which alerts apply to this release, by the `to` field of each alert. `queues` means that per-queue
-metrics are scraped.
+metrics are scraped, and `deliveries` that they include acknowledgements.
 */ -}}
 {{- $subjects := dict
       "broker" .Values.broker.enabled
       "queues" (.facts.isShared | ternary $isReconcilerScraped $hasQueueMetrics)
+      "deliveries" (and $hasQueueMetrics (has "queue_delivery_metrics" .Values.monitoring.serviceMonitor.detailed.families))
       "reconciler" $isReconcilerScraped
       "workers" .facts.frameworkWorkers
       "schedules" $cronJobs
@@ -71,7 +76,7 @@ spec:
           expr: {{ quote .expr }}
           for: {{ quote .for }}
           labels:
-            {{- merge (dict "severity" .severity) $rule.alertLabels | toYaml | nindent 12 }}
+            {{- merge (dict "severity" .severity) $labels | toYaml | nindent 12 }}
           annotations:
             summary: {{ quote .summary }}
             description: {{ quote .description }}

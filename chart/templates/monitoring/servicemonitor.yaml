@@ -36,7 +36,9 @@ spec:
       relabelings:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with $monitor.metricRelabelings }}
+      {{- /* Both report rabbitmq_identity_info. RabbitMQ's own dashboards join on it, and fail on a duplicate. */}}
+      {{- $keepDetailed := dict "action" "keep" "sourceLabels" (list "__name__") "regex" "rabbitmq_(detailed|cluster)_.+" }}
+      {{- with concat ($isDetailed | ternary (list $keepDetailed) list) $monitor.metricRelabelings }}
       metricRelabelings:
         {{- toYaml . | nindent 8 }}
       {{- end }}

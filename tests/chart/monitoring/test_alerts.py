@@ -6,6 +6,7 @@ import json
 import subprocess
 from collections import ChainMap
 from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -131,6 +132,7 @@ WELL: Series = {
     **everywhere("rabbitmq_connections_opened_total", growing(60)),
     **holding("test", ready=10000, unacked=5),
     **queue("consumers", constant(1)),
+    **queue("messages_acked_total", growing(96)),
     **holding("test.dead"),
     **cron_job(
         created=constant(0),
@@ -153,14 +155,42 @@ WELL: Series = {
     **worker("handler_seconds_bucket", growing(100), "consumer", le="+Inf"),
 }
 GONE = f"_x{MINUTES}"
+STALLED = queue("messages_acked_total", constant(7))
+STREAM = {
+    **holding("log", ready=16000),
+    **on_one(
+        "rabbitmq_detailed_queue_info",
+        constant(1),
+        vhost="/",
+        queue="log",
+        queue_type="rabbit_stream_queue",
+    ),
+}
+BLOCKED = {**worker("blocked", constant(1)), **worker("ready", constant(0))}
 FAULTS: dict[str, tuple[Series, set[str]]] = {
     "one of three brokers is away": (
-        on_one("rabbitmq_identity_info", GONE, **IDENTITY),
+        {
+            **everywhere("rabbitmq_unreachable_cluster_peers_count", constant(1)),
+            **{name: GONE for name in WELL if 'pod="b-0"' in name},
+        },
         {"RabbitMQBrokerMissing"},
     ),
     "all brokers are away": (
-        everywhere("rabbitmq_identity_info", GONE, **IDENTITY),
+        {
+            **{name: GONE for name in WELL if 'job="broker"' in name},
+            **worker("ready", constant(0)),
+            **worker("confirmed_total", constant(5)),
+            DRIFT: constant(1),
+        },
         {"RabbitMQBrokerMissing", "RabbitMQQuorumLost"},
+    ),
+    "a broker that is leaving still runs": (
+        {series("rabbitmq_identity_info", job="broker", pod="b-3", **IDENTITY): constant(1)},
+        set(),
+    ),
+    "a disk alarm blocks the producer": (
+        {**on_one("rabbitmq_alarms_free_disk_space_watermark", constant(1)), **BLOCKED},
+        {"RabbitMQDiskAlarm", "WorkerBlocked"},
     ),
     "the broker refuses a policy": ({DRIFT: constant(1)}, {"RabbitMQDrift"}),
     "a policy is edited by hand": (
@@ -221,6 +251,26 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
     ),
     "messages pile up": (queue("messages_ready", constant(10001)), {"RabbitMQQueueBacklog"}),
     "nobody consumes": (queue("consumers", constant(0)), {"RabbitMQQueueUnconsumed"}),
+    "the consumer never acknowledges": (STALLED, {"RabbitMQQueueStalled"}),
+    "the consumer hangs, and times out every 30 minutes": (
+        {**STALLED, **queue("consumers", "0 1x28 " * 4 + "0")},
+        {"RabbitMQQueueStalled"},
+    ),
+    "the consumer nacks everything": (
+        {**holding("own", others=137), **queue("consumers", constant(1), "own")},
+        {"RabbitMQQueueStalled"},
+    ),
+    "a queue is idle": ({**STALLED, **holding("test"), **queue("consumers", constant(1))}, set()),
+    "a job has run for 30 minutes": (queue("messages_acked_total", "0+1x90 90x29"), set()),
+    "the consumer acknowledges automatically": (
+        {**STALLED, **queue("messages_delivered_total", growing(1))},
+        set(),
+    ),
+    "a stream's consumer has caught up": (
+        {**STREAM, **queue("consumers", constant(1), "log")},
+        set(),
+    ),
+    "nobody reads a stream": (STREAM, set()),
     "many messages wait in each delay queue": (
         dict(ChainMap(*(dict(holding(name, ready=20000)) for name in delay_queues("test")))),
         set(),
@@ -367,7 +417,12 @@ def firing(folder: Path, release: Release, given: Series) -> set[str]:
             }
         ],
     }
-    cases = {"rule_files": ["rules.yaml"], "evaluation_interval": "5m", "tests": [test]}
+    cases = {
+        "rule_files": ["rules.yaml"],
+        "evaluation_interval": "5m",
+        "group_eval_order": [group["name"] for group in groups["groups"]],
+        "tests": [test],
+    }
     (folder / "tests.yaml").write_text(json.dumps(cases))
     done = subprocess.run(
         [PROMTOOL.path(), "test", "rules", "tests.yaml"],
@@ -412,11 +467,12 @@ def test_release_on_an_external_broker_alerts_on_the_reconcilers_counts(
     before = firing(tmp_path, release, WELL)
     after = firing(tmp_path, release, {**WELL, **backlog, **count("messages", 1, "test.dead")})
     assert before == set()
+    assert "WorkersNotReady" in firing(tmp_path, release, {**WELL, **BLOCKED}), "nothing else pages"
     assert after == {"RabbitMQQueueBacklog", "RabbitMQQueueUnconsumed", "RabbitMQDeadLetters"}
 
 
 @pytest.mark.needs("promtool")
-def test_dashboard_shows_delay_queues_only_as_their_queues_delayed(
+def test_dashboard_counts_neither_delayed_messages_nor_streams_as_ready(
     render: Render, tmp_path: Path
 ) -> None:
     release = render({"monitoring": {"dashboards": {"enabled": True}}})
@@ -425,12 +481,21 @@ def test_dashboard_shows_delay_queues_only_as_their_queues_delayed(
 
     scraped = {"namespace": "chosen", "service": "chosen"}
     counts = {"test": 1, **dict.fromkeys(delay_queues("test"), 10)}
-    given = {series("rabbitmq_queue_messages_ready", **scraped): 41}
+    given = {series("rabbitmq_queue_messages_ready", **scraped): 16_041}
     for metric in ("rabbitmq_detailed_queue_messages", "rabbitmq_detailed_queue_messages_ready"):
         given |= {series(metric, **scraped, queue=name): count for name, count in counts.items()}
 
-    def shows(title: str, labels: str, value: int) -> dict[str, Any]:
-        expression = panels[title]["targets"][0]["expr"].replace("$queue", ".+")
+    detailed = partial(series, **scraped)
+    given |= {
+        detailed("rabbitmq_detailed_queue_messages", queue="own"): 140,
+        detailed("rabbitmq_detailed_queue_messages_ready", queue="own"): 0,
+        detailed("rabbitmq_detailed_queue_messages_unacked", queue="own"): 3,
+        detailed("rabbitmq_detailed_queue_messages_ready", queue="log"): 16_000,
+        detailed("rabbitmq_detailed_queue_info", queue="log", queue_type="rabbit_stream_queue"): 1,
+    }
+
+    def shows(title: str, labels: str, value: int, chosen: str = "test.*") -> dict[str, Any]:
+        expression = panels[title]["targets"][0]["expr"].replace("$queue", chosen)
         samples = [{"labels": labels, "value": value}]
         return {"expr": promql.filled(expression), "exp_samples": samples}
 
@@ -441,10 +506,32 @@ def test_dashboard_shows_delay_queues_only_as_their_queues_delayed(
             shows("Messages ready", "{}", 1),
             shows("Ready, by queue", '{queue="test"}', 1),
             shows("Delayed, by queue", '{target="test"}', 40),
+            shows("Delayed, by queue", '{target="own"}', 137, chosen="own"),
         ],
     }
-    (tmp_path / "tests.yaml").write_text(json.dumps({"tests": [test]}))
-    command: Words = [PROMTOOL.path(), "test", "rules", tmp_path / "tests.yaml"]
+    assert_promtool_passes(tmp_path, test)
+
+
+@pytest.mark.needs("promtool")
+def test_no_tile_is_green_when_its_pods_are_gone(render: Render, tmp_path: Path) -> None:
+    dashboards = metrics.dashboards(render({"monitoring": {"dashboards": {"enabled": True}}}))
+    tiles = [it for each in dashboards.values() for it in each["panels"] if it["type"] == "stat"]
+
+    queries = []
+    for tile in tiles:
+        (target,) = tile["targets"]
+        # Grafana also gives "No data" the colour of the first step.
+        colour = tile["fieldConfig"]["defaults"]["thresholds"]["steps"][0]["color"]
+        assert (target["instant"], target.get("range"), colour != "green") == (True, None, True)
+
+        samples = [{"labels": "{}", "value": 0}] if colour == "red" else []
+        queries.append({"expr": promql.filled(target["expr"]), "exp_samples": samples})
+    assert_promtool_passes(tmp_path, {"interval": "1m", "promql_expr_test": queries})
+
+
+def assert_promtool_passes(folder: Path, test: dict[str, Any]) -> None:
+    (folder / "tests.yaml").write_text(json.dumps({"tests": [test]}))
+    command: Words = [PROMTOOL.path(), "test", "rules", folder / "tests.yaml"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
 

@@ -22,6 +22,7 @@ KUBE_STATE_METRICS = {
     "kube_cronjob_status_last_schedule_time": {"cronjob"},
     "kube_cronjob_status_last_successful_time": {"cronjob"},
 }
+PROMETHEUS = {"ALERTS": {"alertname", "alertstate", "severity", "release"}}
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +33,9 @@ def watched() -> Release:
 
 @pytest.fixture(scope="module")
 def exported(watched: Release) -> metrics.LabelsByMetric:
-    return {**metrics.exported_metrics(metrics.scraped_paths(watched)), **KUBE_STATE_METRICS}
+    return (
+        metrics.exported_metrics(metrics.scraped_paths(watched)) | KUBE_STATE_METRICS | PROMETHEUS
+    )
 
 
 @pytest.mark.needs("broker")

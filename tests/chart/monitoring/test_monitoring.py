@@ -42,7 +42,9 @@ def test_detailed_endpoint_gets_its_own_label(render: Render) -> None:
     assert (aggregated["path"], detailed["path"]) == ("/metrics", "/metrics/detailed")
     assert "relabelings" not in aggregated
     assert {"targetLabel": "endpoint", "replacement": "detailed"} in detailed["relabelings"]
-    assert detailed["params"] == {"family": ["queue_coarse_metrics", "queue_consumer_count"]}
+    assert detailed["params"] == {
+        "family": ["queue_coarse_metrics", "queue_consumer_count", "queue_delivery_metrics"]
+    }
 
 
 def test_disabling_detailed_metrics_removes_the_per_queue_alerts(render: Render) -> None:
@@ -86,6 +88,17 @@ def test_alerts_select_the_labels_of_the_charts_monitors(render: Render) -> None
         assert (reconciler if "_reconciler_" in alert["expr"] else matchers) in alert["expr"]
 
 
+def test_every_alert_names_its_namespace_and_release(render: Render) -> None:
+    labels = [alert["labels"] for alert in metrics.alerts(monitored(render))]
+    assert {(it["namespace"], it["release"]) for it in labels} == {("default", "release-name")}
+
+
+def test_stalled_alert_is_left_out_if_acknowledgements_are_not_scraped(render: Render) -> None:
+    monitor = {**ON, "detailed": {"families": ["queue_coarse_metrics", "queue_consumer_count"]}}
+    release = render({"monitoring": {"serviceMonitor": monitor, "prometheusRule": ON}})
+    assert named(monitored(render)).keys() - named(release).keys() == {"RabbitMQQueueStalled"}
+
+
 def test_alerts_use_custom_selectors(render: Render) -> None:
     selectors = {"broker": 'job="rabbitmq", cluster=~"a|\\"b"', "workers": 'job!="",team="x"'}
     watched = {"prometheusRule": {"enabled": True, "selectors": selectors}}
@@ -115,11 +128,18 @@ def test_alert_can_be_tuned_or_disabled(render: Render) -> None:
         "ConsumerSlow": {"threshold": 0.5},
         "RabbitMQConnectionChurn": {"enabled": False},
     }
-    rule = {**ON, "alerts": changes, "alertLabels": {"team": "orders"}}
+    rule = {**ON, "alerts": changes, "alertLabels": {"team": "orders", "namespace": "shop"}}
     changed = named(render({"monitoring": {"prometheusRule": rule, "serviceMonitor": ON}}))
     backlog = changed["RabbitMQQueueBacklog"]
     assert backlog["expr"].endswith("> 2500000")
-    assert (backlog["for"], backlog["labels"]) == ("1h", {"severity": "critical", "team": "orders"})
+    assert backlog["for"] == "1h"
+    assert backlog["labels"] == {
+        "severity": "critical",
+        "team": "orders",
+        "namespace": "shop",
+        "release": "release-name",
+    }
+    assert 'namespace="shop",release="release-name"' in changed["WorkersNotReady"]["expr"]
     assert changed["ConsumerSlow"]["expr"].endswith("> 0.5")
     assert changed.keys() == named(monitored(render)).keys() - {"RabbitMQConnectionChurn"}
 

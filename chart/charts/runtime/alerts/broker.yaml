@@ -1,5 +1,6 @@
 # Broker alerts for RabbitMQ 4.3; docs/operations/alerts.md is the runbook. monitoring/prometheusrule.yaml
 # fills in the $placeholders, and installs an alert only if the component in `to` is enabled.
+# `unless on () $outage` keeps a symptom quiet while its cause has paged somebody.
 - alert: RabbitMQBrokerMissing
   to: broker
   expr: (count(rabbitmq_identity_info{$broker,rabbitmq_endpoint="aggregated"}) or vector(0)) < $replicas
@@ -14,13 +15,16 @@
   severity: critical
   summary: The cluster has lost its quorum
   description: '{{ $value }} of $replicas brokers are reporting metrics, but quorum queues need $majority to accept or deliver messages.'
+# Brokers also count a stopped peer as unreachable, so subtract the missing ones.
 - alert: RabbitMQPeerUnreachable
   to: broker
-  expr: max by (pod) (rabbitmq_unreachable_cluster_peers_count{$broker}) > 0
+  expr: |
+    max by (pod) (rabbitmq_unreachable_cluster_peers_count{$broker} > 0)
+    - scalar($replicas - count(rabbitmq_identity_info{$broker,rabbitmq_endpoint="aggregated"})) > 0
   for: 2m
   severity: critical
   summary: A broker cannot reach its peers
-  description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
+  description: '{{ $labels.pod }} cannot reach {{ $value }} of the running brokers.'
 - alert: RabbitMQMemoryAlarm
   to: broker
   expr: max by (pod) (rabbitmq_alarms_memory_used_watermark{$broker}) > 0
@@ -104,9 +108,14 @@
   severity: warning
   summary: An upgrade is incomplete
   description: 'The brokers are running {{ $value }} versions of RabbitMQ.'
+# A stream reports every message that it keeps as ready.
 - alert: RabbitMQQueueBacklog
   to: queues
-  expr: max by (vhost, queue) ($counts_messages_ready{$queues,queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > $threshold
+  expr: |
+    max by (vhost, queue) (
+      $counts_messages_ready{$queues,queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}
+      unless on (vhost, queue) rabbitmq_detailed_queue_info{$queues,queue_type="rabbit_stream_queue"}
+    ) > $threshold
   for: 15m
   threshold: 10000
   severity: warning
@@ -117,10 +126,25 @@
   expr: |
     max by (vhost, queue) ($counts_messages_ready{$queues,queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
     and max by (vhost, queue) ($counts_consumers{$queues}) == 0
+    unless on (vhost, queue) rabbitmq_detailed_queue_info{$queues,queue_type="rabbit_stream_queue"}
   for: 15m
   severity: warning
   summary: A queue has messages but no consumers
   description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), which has no consumer.'
+# `delivered_total` counts automatic acknowledgements. A job may take 30 minutes. RabbitMQ then cancels its consumer, whose
+# short absence must not restart the wait.
+- alert: RabbitMQQueueStalled
+  to: deliveries
+  expr: |
+    max by (vhost, queue) ($counts_messages{$queues} - $counts_messages_unacked{$queues}) > 0
+    and on (vhost, queue) max_over_time($counts_consumers{$queues}[5m]) > 0
+    unless on (vhost, queue) rate($counts_messages_acked_total{$queues}[5m]) > 0
+    unless on (vhost, queue) rate($counts_messages_delivered_total{$queues}[5m]) > 0
+    unless on (vhost, queue) rabbitmq_detailed_queue_info{$queues,queue_type="rabbit_stream_queue"}
+  for: 35m
+  severity: warning
+  summary: A queue's consumers finish nothing
+  description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), but its consumers acknowledge none.'
 - alert: RabbitMQDeadLetters
   to: queues
   expr: max by (vhost, queue) ($counts_messages{$queues,queue=~".+[.]dead"}) > $threshold
@@ -146,7 +170,7 @@
   description: '{{ $value }} messages cannot leave {{ $labels.queue }} (virtual host {{ $labels.vhost }}). Their next queue is full, missing or down.'
 - alert: RabbitMQDrift
   to: reconciler
-  expr: sum(rabbitmq_reconciler_drift{$reconciler}) > 0
+  expr: sum(rabbitmq_reconciler_drift{$reconciler}) > 0 unless on () $outage
   for: 10m
   severity: warning
   summary: The broker doesn't match the values

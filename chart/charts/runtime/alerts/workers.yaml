@@ -8,14 +8,14 @@
   description: 'No {{ $labels.worker }} pod is reporting metrics.'
 - alert: WorkersNotReady
   to: workers
-  expr: max by (worker) (workers_ready{$workers}) == 0
+  expr: max by (worker) (workers_ready{$workers}) == 0 unless on () $outage
   for: 5m
   severity: critical
   summary: A worker has no ready pods
   description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
 - alert: WorkerNotReady
   to: workers
-  expr: workers_ready{$workers} == 0
+  expr: workers_ready{$workers} == 0 unless on () $outage
   for: 10m
   severity: warning
   summary: A worker pod is not ready
@@ -40,6 +40,7 @@
   expr: |
     sum by (worker, pod) (rate(workers_published_total{$workers}[5m])) > 0
     unless sum by (worker, pod) (rate(workers_confirmed_total{$workers}[5m])) > 0
+    unless on () $outage
   for: 5m
   severity: critical
   summary: The broker is not confirming messages

@@ -1,0 +1,143 @@
+"""`make drills`: the alerts and tiles, with a real broker, Prometheus and Alertmanager."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from string import Template
+from time import monotonic
+from typing import Any
+
+import pytest
+from pika.adapters.blocking_connection import BlockingChannel
+
+from chartproof import Chart, RenderOptions, render
+from tests.chart.support import metrics
+from tests.support.prometheus import SECONDS_PER_MINUTE, monitoring
+from tests.support.waiting import wait_until
+
+pytestmark = [
+    pytest.mark.needs("broker", "rabbitmq-4.3", "promtool", "namespaces"),
+    pytest.mark.timeout(900),
+]
+
+NAMESPACES = ("prod", "staging")
+ON, OFF = {"enabled": True}, {"enabled": False}
+# No reconciler runs here, and the broker shares its disk with other programs.
+ALERTS = {"RabbitMQReconcilerMissing": OFF, "RabbitMQDiskFillsUp": OFF}
+VALUES = {
+    "producer": OFF,
+    "consumer": OFF,
+    "monitoring": {
+        "serviceMonitor": ON,
+        "dashboards": ON,
+        "prometheusRule": {**ON, "alerts": ALERTS},
+    },
+}
+LONG_JOB_SECONDS = 29 * SECONDS_PER_MINUTE
+QUORUM = {"x-queue-type": "quorum"}
+PAUSED_RETRIES = {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 5000}
+
+
+class Consumers:
+    """One queue and consumer for each behaviour. `nacks` and `hangs` are the broken ones."""
+
+    def __init__(self, channel: BlockingChannel) -> None:
+        self._channel = channel
+        self._is_cured = False
+        self._hung_tag = 0
+
+        channel.basic_qos(prefetch_count=1)
+        self._consume("nacks", 20, PAUSED_RETRIES)
+        self._consume("hangs", 20, QUORUM)
+        self._consume("idle", 0, QUORUM)
+        self._consume("long", 20, QUORUM)
+        self._consume("auto", 20, QUORUM, auto_ack=True)
+
+        channel.basic_qos(prefetch_count=1000)
+        from_start = {"x-stream-offset": "first"}
+        self._consume("stream", 16_000, {"x-queue-type": "stream"}, arguments=from_start)
+
+    def run_until(self, condition: Callable[[], object]) -> None:
+        """Handle messages until the condition is true."""
+
+        def step() -> object:
+            self._channel.basic_publish("", "auto", b"")
+            self._channel.connection.sleep(1)
+            return condition()
+
+        wait_until(step, 240)
+
+    def cure(self) -> None:
+        """Let the broken consumers acknowledge."""
+        self._is_cured = True
+        self._channel.basic_ack(self._hung_tag)
+
+    def _consume(self, queue: str, count: int, declared: dict[str, Any], **options: Any) -> None:
+        self._channel.queue_declare(queue, durable=True, arguments=declared)
+        for _ in range(count):
+            self._channel.basic_publish("", queue, b"")
+        self._channel.basic_consume(queue, self._handle, **options)
+
+    def _handle(self, channel: BlockingChannel, delivery: Any, *_: object) -> None:
+        queue, tag = delivery.routing_key, delivery.delivery_tag
+        if queue == "nacks" and not self._is_cured:
+            channel.basic_nack(tag)
+        elif queue == "hangs" and not self._is_cured:
+            self._hung_tag = tag
+        elif queue == "long":
+            channel.connection.call_later(LONG_JOB_SECONDS, partial(channel.basic_ack, tag))
+        elif queue != "auto":
+            channel.basic_ack(tag)
+
+
+def test_stalled_consumers_and_an_outage_alert_each_team_and_health_alerts_nobody(
+    chart: Chart, tmp_path: Path
+) -> None:
+    releases = {name: render(chart, VALUES, RenderOptions(namespace=name)) for name in NAMESPACES}
+    service = releases["prod"].get("Service", "broker").name
+    panels = metrics.panels(metrics.dashboards(releases["prod"])["rabbitmq-workers-broker.json"])
+
+    def read_panels(kind: str) -> dict[str, list[float]]:
+        queries = {it["title"]: it["targets"][0]["expr"] for it in panels if it["type"] == kind}
+        variables = {
+            "namespace": "prod",
+            "service": service,
+            "queue": ".+",
+            "__rate_interval": "10s",
+        }
+        return {
+            title: servers.query(Template(text).safe_substitute(variables))
+            for title, text in queries.items()
+        }
+
+    def each_team_has(*alerts: tuple[str, str]) -> bool:
+        return all(servers.alerts(name) == set(alerts) for name in NAMESPACES)
+
+    with (
+        metrics.PrometheusBroker() as broker,
+        monitoring(tmp_path, releases, broker.metrics_port) as servers,
+        broker.channel() as channel,
+    ):
+        consumers = Consumers(channel)
+        end = monotonic() + 2 * LONG_JOB_SECONDS
+        consumers.run_until(lambda: monotonic() > end)
+        stalled = [("RabbitMQQueueStalled", queue) for queue in ("nacks", "hangs")]
+        consumers.run_until(lambda: each_team_has(*stalled))
+        consumers.run_until(lambda: max(read_panels("timeseries")["Delayed, by queue"]) == 20)
+
+        consumers.cure()
+        consumers.run_until(each_team_has)
+        fired = servers.query('max_over_time(ALERTS{alertstate="firing",queue!=""}[1h])')
+        assert len(fired) == len(stalled) * len(NAMESPACES)
+        assert servers.query('rabbitmq_identity_info{namespace="prod"}') == [1]
+        tiles = read_panels("stat")
+        assert (tiles["Brokers"], tiles["Alarms"]) == ([1], [0])
+        assert 0 < tiles["Messages ready"][0] <= 60
+
+        broker.stop()
+        outage = [("RabbitMQQuorumLost", ""), ("RabbitMQBrokerMissing", "")]
+        wait_until(lambda: each_team_has(*outage), every_s=1)
+        assert read_panels("stat") == {title: [] for title in tiles} | {"Brokers": [0]}
+        assert servers.alerts("nobody") == set()
