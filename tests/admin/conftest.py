@@ -39,3 +39,9 @@ def add_service(chart: Chart, deployment: Deployment) -> Iterator[Callable[..., 
     yield add
     for service in services:
         service.pod.close()
+
+
+@pytest.fixture(autouse=True)
+def no_wait_for_the_network(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep a hook from waiting ten seconds for each broker that a test has stopped."""
+    monkeypatch.setattr("admin.common.management.NETWORK_SECONDS", 0)

@@ -290,3 +290,11 @@ def test_expired_ca_gets_the_renewal_command_only_if_the_chart_generated_it(tmp_
     (ours,) = broker_findings(broker, replace(release, has_generated_certificate=True))
     assert (theirs.code, "delete" in theirs.next_step) == ("certificate", False)
     assert "`kubectl delete --namespace shop secret mq-broker-tls`" in ours.next_step
+
+
+@needs_broker
+def test_weak_cookie_is_reported_by_doctor_but_not_in_the_public_status(
+    deployment: Deployment,
+) -> None:
+    assert deployment.upgrade({"broker": {"auth": {"erlangCookie": "secretcookie"}}}) == []
+    assert "cookie" in [finding.code for finding in doctor(deployment).findings]

@@ -7,7 +7,7 @@ import shutil
 import socket
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
@@ -15,9 +15,10 @@ import pytest
 from admin.brokers.lease import Lease, current_holder
 from admin.commands import cli
 from admin.common.errors import AdminError
-from admin.common.management import Management
+from admin.common.management import NETWORK_SECONDS, Management
 from admin.common.settings import Login, Settings
 from admin.guard.__main__ import main
+from devcluster.host.forward import free_ports
 from tests.admin.pod import pod_spec
 from tests.admin.services import Service, consuming
 from tests.rabbitmq_workers.management import answers_of, serving
@@ -98,6 +99,22 @@ def test_refused_upgrade_lists_every_reason(guard: Guard) -> None:
     assert "upgrade refused; the brokers are unchanged\n- " in output
     for reason in ("upgrade to 4.2, then to 4.3", "feature flags: new.", "not running: rabbit@1"):
         assert reason in output
+
+
+@pytest.mark.parametrize("command", ["upgrade", "rollback"])
+def test_downgrade_is_refused_although_the_first_connections_are(
+    guard: Guard, monkeypatch: pytest.MonkeyPatch, command: str
+) -> None:
+    (port,) = free_ports(1)
+    api = serving(fake_api_answers("4.3.6"), port=port)
+    monkeypatch.setattr("admin.common.management.NETWORK_SECONDS", NETWORK_SECONDS)
+
+    with ExitStack() as stack:
+        # The port opens while the guard waits.
+        monkeypatch.setattr("admin.common.management.sleep", lambda _: stack.enter_context(api))
+        code, output = guard(f"http://127.0.0.1:{port}", "4.2.10", command)
+
+    assert (code, "4.2.10 is older than the running 4.3.6" in output) == (1, True)
 
 
 def test_refused_rollback_says_how_to_recover(guard: Guard) -> None:

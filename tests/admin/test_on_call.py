@@ -14,7 +14,7 @@ from pika.exceptions import ConnectionClosedByBroker, NackError
 from admin.common.findings import DELETED, EDITED, REFUSED
 from admin.common.management import Management
 from admin.reconciler import deletions
-from tests.admin.deployment import AUTH, Deployment, Values
+from tests.admin.deployment import Deployment, Values
 from tests.admin.services import Service, consuming
 from tests.admin.test_commands import deploy, metric
 from tests.docs.guide import Command, read_page, section, steps
@@ -222,38 +222,25 @@ def test_pause_without_a_login_fails_with_the_reason(deployment: Deployment) -> 
 
 
 def test_leaked_password_stays_locked_out_by_the_runbook(deployment: Deployment) -> None:
-    def type_(command: Command) -> None:
-        program, *words = shlex.split(command.words.partition(" -- ")[2])
-        if program == "rabbitmqctl":
-            broker.ctl(*words)
-            return
+    def rabbitmqctl(command: Command) -> None:
+        broker.ctl(*shlex.split(command.words.partition(" rabbitmqctl ")[2].partition(" 2>&1")[0]))
 
-        code, output = deployment.pod.run(*words[2:])
-        assert code == 0
-        assert all(line in output for line in command.shows)
-
-    broker, leaked = deployment.broker, AUTH["workerPassword"]
+    broker, leaked = deployment.broker, "leaked"
     runbook = section(read_page("operations/runbooks.md"), "Leaked password")
-    pause, lock_out, upgrade, resume, _ = (it for it in steps(runbook) if isinstance(it, Command))
-    deployment.pod.start()
+    upgrade, wait, close, _ = (it for it in steps(runbook) if isinstance(it, Command))
+    deployment.upgrade({"broker": {"auth": {"workerPassword": leaked}}})
     deployment.publish("test")
 
     # Connect first: the commands must close a connection that is already open.
     with pytest.raises(ConnectionClosedByBroker), broker.connection("worker", leaked) as thief:  # noqa: PT012
         assert thief.channel().basic_get("test")[2] == b"0"
-        type_(pause)
-        type_(lock_out)
+        assert "broker.auth.workerPassword=" in upgrade.words
+        deployment.upgrade({"broker": {"auth": {"workerPassword": "new"}}})
+        with pytest.raises(AssertionError, match=wait.words.split("'")[1]):
+            rabbitmqctl(wait)
+        rabbitmqctl(close)
         thief.process_data_events(30)
 
-    restart_reconciler(deployment)
-    assert not broker.accepts("worker", leaked)
-
-    assert "broker.auth.workerPassword=" in upgrade.words
-    deploy(deployment, {"broker": {"auth": {"workerPassword": "new"}}})
-    assert deployment.pod.run("wait")[0] == 0
-    assert not broker.accepts("worker", leaked)
-
-    type_(resume)
     assert not broker.accepts("worker", leaked)
     with broker.connection("worker", "new") as worker:
         channel = worker.channel()

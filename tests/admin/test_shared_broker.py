@@ -479,7 +479,8 @@ def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
     shop: Service, billing: Service, channel: BlockingChannel
 ) -> None:
     odd = 'a"\\b'
-    shop.upgrade(consuming(**{odd: {"maxLength": 9}}))
+    values = consuming(**{odd: {"maxLength": 9}, "log": {"type": "stream"}})
+    shop.upgrade(values)
     billing.upgrade(consuming("invoices", invoices=bound("#")))
     channel.basic_publish("amq.topic", "a", b"x")
     for queue in (f"{odd}.dead", "invoices.dead"):
@@ -504,6 +505,10 @@ def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
         f"{odd}.dead": 1,
         f"{shop.owner}.helm-test": 0,
     }
+
+    shop.secrets["rabbitmq-management"]["management_url"] = "http://127.0.0.1:1"
+    shop.pod.deploy(shop.render(values), shop.secrets)
+    wait_until(lambda: "reconciler_queue_" not in ask(shop.pod.port, "/metrics")[1], every_s=0.5)
 
 
 def test_policymaker_cannot_control_the_release_that_runs_the_broker(

@@ -82,7 +82,7 @@ def test_first_install_delivers_messages_without_a_restart(user: Reader) -> None
 
     pods = Watch(Target(user.target.cluster, user.target.namespace, "own")).statuses()
     assert [pod.restarts for pod in pods if pod.component in ("producer", "consumer")] == [0] * 4
-    wait_for(lambda: "healthy, and the broker matches the values" in user.run(DOCTOR))
+    wait_for(lambda: "healthy, and match the values" in user.run(DOCTOR))
 
 
 def test_rejected_message_is_listed_and_sent_back(user: Reader) -> None:
@@ -116,7 +116,7 @@ def test_new_password_reaches_the_restarted_pods(user: Reader) -> None:
 
     wait_for_messages_in_three_consumers(user)
     assert f"`{consumer_url(user)}`" in section(PAGE, "Change the password")
-    assert "The release is healthy" in user.run("helm test own --logs")
+    assert "The brokers and queues are healthy" in user.run("helm test own --logs")
 
 
 def test_messages_flow_again_after_tls_is_turned_on(user: Reader) -> None:

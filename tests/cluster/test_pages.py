@@ -57,7 +57,7 @@ def test_the_notes_show_commands_that_work(demo: Reader) -> None:
     typed = [line.strip() for line in notes.splitlines() if re.match(r"  (kubectl|helm) ", line)]
     assert [line.split()[1] for line in typed] == ["logs", "get", "port-forward", "exec", "test"]
     logs, secret, _, doctor, test = typed
-    assert "The release is healthy" in demo.run(doctor)
+    assert "The brokers and queues are healthy" in demo.run(doctor)
     assert "Hello World" in demo.run(logs.replace(" --follow", ""))
     assert len(demo.run(secret)) > 10
     assert test == f"helm test --namespace {demo.target.namespace} {RELEASE}"
@@ -79,11 +79,19 @@ def test_the_commands_of_the_alerts_work_in_and_around_a_brokers_pod(demo: Reade
     for command in sorted(it for it in typed if it.startswith("rabbitmq")):
         assert demo.run(within.replace("rabbitmqctl ...", command)), command
     filled = {"kubectl logs --previous": f"kubectl logs --previous {CONSUMER} -c consumer"}
+    errors = broker_errors(demo)
     restart_consumer(demo)
+    demo.run(f"helm test {RELEASE}")
+    assert broker_errors(demo) == errors
+
     # Skip the CronJob commands, since this release has no CronJob. test_tutorial.py covers that.
     typed = {it for it in typed if "cronjob" not in it}
     for command in sorted(it for it in typed if it.startswith("kubectl") and it != within):
         assert demo.run(filled.get(command, command)), command
+
+
+def broker_errors(demo: Reader) -> list[str]:
+    return re.findall(r"\[error\].*", demo.run(f"kubectl logs {BROKER}"))
 
 
 def restart_consumer(demo: Reader) -> None:

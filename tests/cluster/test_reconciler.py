@@ -135,7 +135,7 @@ def test_release_without_workers_passes_helm_test_with_its_warnings(
 ) -> None:
     report = without_workers.helm("test", "--logs")
     assert "warning: values: broker.replicas is 1" in report
-    assert "The release is healthy" in report
+    assert "The brokers and queues are healthy" in report
 
 
 def test_upgrade_that_the_broker_refuses_is_rolled_back(without_workers: UpgradeClient) -> None:

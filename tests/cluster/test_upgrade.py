@@ -195,7 +195,7 @@ def test_upgrade_of_three_brokers_to_tls_loses_nothing(upgraded: Target) -> None
     report = helm_test(upgraded)
     assert report.count(" days left") == 3
     assert report.count("Succeeded") >= 2, "doctor's pod, and the one that publishes and consumes"
-    assert "The release is healthy" in report
+    assert "The brokers and queues are healthy" in report
 
 
 def test_workers_of_an_external_broker_upgrade_and_roll_back_without_loss(

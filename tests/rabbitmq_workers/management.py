@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 
 @contextmanager
 def serving(
-    answers: dict[str, tuple[int, Any]], certificate: tuple[Path, Path] | None = None
+    answers: dict[str, tuple[int, Any]], certificate: tuple[Path, Path] | None = None, port: int = 0
 ) -> Iterator[str]:
     """Serve `answers`, a status and JSON for each path, and yield the URL. Other paths get 404.
 
@@ -36,7 +36,7 @@ def serving(
         def log_message(self, *_arguments: object) -> None:
             """Don't log requests."""
 
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+    with ThreadingHTTPServer(("127.0.0.1", port), Handler) as server:
         url = f"http://127.0.0.1:{server.server_port}"
         if certificate:
             context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)

@@ -29,6 +29,7 @@ from devcluster.host import standin
 from devcluster.host.programs import Program
 from devcluster.release.watch import COMPONENT, name
 from tests.cluster.support.nodes import private_cluster
+from tests.cluster.support.probe_pods import start_probe_pod
 from tests.cluster.support.reader import FULLNAME, Reader, reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import (
@@ -54,6 +55,16 @@ BACKLOG = (
 )
 SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *WAIT_OPTIONS)
 OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")
+THIEF = f"""
+import contextlib, time, pika
+while True:
+    time.sleep(0.5)
+    with contextlib.suppress(pika.exceptions.AMQPError):
+        url = pika.URLParameters("amqp://worker:leaked@{BROKER}")
+        channel = pika.BlockingConnection(url).channel()
+        channel.basic_consume("test.dead", print, consumer_tag="thief")
+        channel.start_consuming()
+"""
 
 
 class OnCall:
@@ -75,7 +86,7 @@ class OnCall:
         chart = self.reader.folder / "chart"
         self.client.helm("install", chart, *values, f"--set={sets}", *options, *WAIT_OPTIONS)
 
-    def run_section(self, page: str, heading: str) -> Iterator[str]:
+    def run_section(self, page: str, heading: str, skip: int = 0) -> Iterator[str]:
         """Run a section's commands, each after the definitions at the top of its page.
 
         Yields each command before it runs, so that a test can act between two commands.
@@ -83,7 +94,7 @@ class OnCall:
         text = read_page(f"operations/{page}")
         definitions = steps(text.partition("\n## ")[0])
         prelude = "".join(f"{step.words}; " for step in definitions if isinstance(step, Command))
-        for step in steps(section(text, heading)):
+        for step in list(steps(section(text, heading)))[skip:]:
             if not isinstance(step, Command):
                 (self.reader.folder / step.name).write_text(step.text)
                 continue
@@ -92,9 +103,9 @@ class OnCall:
             print(f"$ {step.words}\n{printed}")
             assert all(line in printed for line in step.shows)
 
-    def run_runbook(self, heading: str) -> None:
-        """Run all commands under a heading of runbooks.md."""
-        list(self.run_section("runbooks.md", heading))
+    def run_runbook(self, heading: str, skip: int = 0) -> None:
+        """Run the commands under a heading of runbooks.md, except the first `skip`."""
+        list(self.run_section("runbooks.md", heading, skip))
 
     def upgrade(self, sets: str, *options: str, code: int = 0) -> str:
         """Change some values, and return what Helm printed."""
@@ -223,14 +234,34 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
     run([*in_node, "umount", "--lazy", disk])
 
 
-def test_leaked_password_is_replaced_under_traffic(on_call: OnCall) -> None:
-    on_call.install(1, f"{FLOWING},broker.auth.workerPassword=leaked")
-    login = ("exec", f"{BROKER}-0", "--", "rabbitmqctl", "authenticate_user", "worker", "leaked")
-    assert on_call.client.run(KUBECTL, *login)[0] == 0
+@pytest.mark.parametrize("source", ["values", "secret"])
+def test_leaked_password_is_replaced_under_traffic_and_its_thief_cut_off(
+    on_call: OnCall, source: str
+) -> None:
+    def store(password: str) -> None:
+        data = {"password": "admin", "worker-password": password, "erlang-cookie": "C" * 32}
+        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mine"}}
+        on_call.kubectl("apply", "--filename=-", text=json.dumps({**secret, "stringData": data}))
+
+    def thief_consumes() -> bool:
+        return "thief" in on_call.kubectl(
+            "exec", f"{BROKER}-0", "--", "rabbitmqctl", "list_consumers"
+        )
+
+    store("leaked")
+    auth = "workerPassword=leaked" if source == "values" else "existingSecret=mine"
+    on_call.install(1, f"{FLOWING},broker.auth.{auth}")
+    thief = start_probe_pod(on_call.cluster, on_call.target.namespace, "thief")
+    thief.exec(["sh", "-c", 'python -c "$0" > /dev/null 2>&1 &', THIEF])
+    wait_for(thief_consumes)
 
     with loses_nothing(on_call.target):
-        on_call.run_runbook("Leaked password")
-    assert on_call.client.run(KUBECTL, *login)[0] != 0
+        if source == "secret":
+            store("new")
+        on_call.run_runbook("Leaked password", skip=int(source == "secret"))
+
+    assert not thief_consumes()
+    wait_for(lambda: "invalid credentials" in on_call.kubectl("logs", f"{BROKER}-0", "--since=2s"))
 
 
 def test_rollback_ends_an_interrupted_upgrade_that_broke_a_broker(on_call: OnCall) -> None:

@@ -11,6 +11,7 @@ from contextlib import closing
 from admin.common.errors import AdminError, LoginError
 from admin.common.findings import show, show_findings
 from admin.common.login import connect, login_finding
+from admin.common.management import wait_for_network
 from admin.common.settings import Settings
 from admin.topology.actual import read_actual
 from admin.topology.desired import read_desired
@@ -21,6 +22,7 @@ def admit(settings: Settings) -> bool:
     """Print what keeps the values from being applied. Return False to refuse the revision."""
     try:
         release = settings.release()
+        wait_for_network(settings.address())
         with closing(connect(settings, release)) as api:
             desired = read_desired(settings, release, api.version())
             plan = make_plan(desired, read_actual(api, release))

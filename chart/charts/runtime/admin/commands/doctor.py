@@ -26,6 +26,7 @@ from admin.topology.overrides import override_findings
 POLL_INTERVAL = 2.0
 STATISTICS_SECONDS = 15.0
 """How long a new broker or queue may take to have statistics."""
+MIN_COOKIE_LENGTH = 16
 NO_STATISTICS = "no statistics; is the metrics collector off in rabbitmq.conf?"
 NEVER_CHECKED = "the workers' pods and handlers; see `kubectl get pods`"
 BROKER_COLUMNS = ("BROKER", "VERSION", "MEMBERS", "ALARMS", "CERTIFICATE")
@@ -72,7 +73,7 @@ def examine(settings: Settings) -> Report:
     release = settings.release()
     status = revision_status(settings)
     findings = [Finding("warning", "values", "values", text) for text in release.warnings]
-    findings += status.findings
+    findings += [*status.findings, *_cookie_warnings(settings)]
 
     unchecked = []
     if any(finding.subject in ("reconciler", "brokers", "login") for finding in status.drift):
@@ -108,6 +109,15 @@ def examine(settings: Settings) -> Report:
     findings = list(dict.fromkeys(findings))
     healthy = not unchecked and not _has_errors(findings)
     return Report(healthy, brokers, queues, findings, unchecked)
+
+
+def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
+    """Warn of a weak cookie. The reconciler must not, because its /status needs no login."""
+    cookie = settings.read("erlang-cookie")
+    if cookie and len(cookie) < MIN_COOKIE_LENGTH:
+        message = "it is short enough to guess, and it gives an administrator's login"
+        step = f"Use at least {MIN_COOKIE_LENGTH} random characters."
+        yield Finding("warning", "cookie", "the Erlang cookie", message, step)
 
 
 def _read_queues(
@@ -151,8 +161,11 @@ def _verdict(report: Report) -> str:
 
     warnings = (finding for finding in report.findings if finding.severity == "warning")
     if any(warning.code != "values" for warning in warnings):
-        return "The release is healthy, apart from the warnings above."
-    return "The release is healthy, and the broker matches the values."
+        return "The brokers and queues are healthy, apart from the warnings above."
+    return (
+        "The brokers and queues are healthy, and match the values."
+        " Consumers' progress was not checked."
+    )
 
 
 def _broker_row(broker: Broker) -> Sequence[object]:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
-from time import monotonic
+from time import monotonic, sleep
 from typing import Any
 from urllib.parse import SplitResult, quote, urlsplit
 
@@ -30,6 +30,8 @@ READ_TIMEOUT = 60.0
 """Seconds. An import of many definitions is slow."""
 MAX_IDLE_SECONDS = 2.0
 """Reconnect after this many idle seconds, because the broker closes an idle connection after 5."""
+NETWORK_SECONDS = 10.0
+"""How long network policies, such as k3s's, may refuse a new pod's connections."""
 MAX_REASON_LENGTH = 500
 DEFAULT_PORTS = {"http": 80, "https": 443}
 
@@ -169,6 +171,29 @@ def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Manag
 
     names = " and ".join(dict.fromkeys(login.username for login in logins))
     raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
+
+
+def wait_for_network(*urls: str) -> None:
+    """Wait up to NETWORK_SECONDS until one of these management URLs can be reached.
+
+    Without this, a hook's new pod could take running brokers for stopped ones.
+    """
+    deadline = monotonic() + NETWORK_SECONDS
+    while all(map(_is_blocked, urls)) and monotonic() < deadline:
+        sleep(0.5)
+
+
+def _is_blocked(address: str) -> bool:
+    """Return whether connecting fails in a way that waiting may cure."""
+    try:
+        url = _parse_url(address)
+        port = url.port or DEFAULT_PORTS[url.scheme]
+        socket.create_connection((url.hostname, port), CONNECT_TIMEOUT).close()
+    except InputError:
+        return False
+    except OSError as error:
+        return error.errno != socket.EAI_NONAME
+    return False
 
 
 def _expiry(certificate: Any, trusted: Sequence[Any]) -> float:

@@ -17,7 +17,7 @@ from admin.brokers.pods import existing_hosts
 from admin.common.command_line import add_timeout, run_command
 from admin.common.errors import ApiError, LoginError, UnreachableError, describe_error
 from admin.common.findings import CREDENTIALS, PENDING_ROLLBACK, show
-from admin.common.management import log_in
+from admin.common.management import log_in, wait_for_network
 from admin.common.settings import Settings
 from admin.guard.shrink import check_size_is_kept, removes_brokers, shrink
 from admin.guard.upgrade import check_rollback, check_upgrade
@@ -85,8 +85,9 @@ def _find_brokers(settings: Settings) -> Settings:
     An upgrade can change the URL, for example by turning TLS on, so try the last revision's first.
     If that revision failed, the brokers may never have used its URL, so fall back to the new one.
     """
-    url = settings.recorded("management-url")
-    if url in ("", settings.management_url):
+    url = settings.recorded("management-url") or settings.management_url
+    wait_for_network(url, settings.management_url)
+    if url == settings.management_url:
         return settings
 
     previous = replace(settings, management_url=url)

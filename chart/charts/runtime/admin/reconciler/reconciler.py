@@ -10,7 +10,7 @@ from time import monotonic
 from admin.brokers.cluster import Node, Version, read_nodes
 from admin.brokers.pods import ordinal
 from admin.common.definitions import IMPORT_ROLE, Body, Key, of_kind
-from admin.common.errors import ApiError, InputError
+from admin.common.errors import AdminError, ApiError, InputError
 from admin.common.findings import REFUSED, SILENT_BROKER, WAITING, Finding, show
 from admin.common.login import connect
 from admin.common.management import Management, log_in, path
@@ -61,9 +61,13 @@ class Reconciler:
         """
         release = self.settings.release()
         if release.is_external:
-            with closing(connect(self.settings, release)) as api:
-                desired = read_desired(self.settings, release, api.version())
-                return self._run_pass(api, desired, release, nodes=[])
+            try:
+                with closing(connect(self.settings, release)) as api:
+                    desired = read_desired(self.settings, release, api.version())
+                    return self._run_pass(api, desired, release, nodes=[])
+            except AdminError:
+                self.queues = []  # Old counts would pass for current ones.
+                raise
 
         desired = read_desired(self.settings, release)
         with closing(self._log_in()) as api:

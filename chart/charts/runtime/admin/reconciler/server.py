@@ -104,7 +104,8 @@ def metrics(loop: Loop) -> Iterator[str]:
         {"": loop.matched_at},
     )
 
-    queues = loop.reconciler.queues
+    # A stream counts every message that it keeps as ready, which would look like a backlog.
+    queues = [queue for queue in loop.reconciler.queues if queue.get("type") != "stream"]
     for name, (field, description) in QUEUE_METRICS.items():
         samples = {_labels(queue): queue[field] for queue in queues if field in queue}
         if samples:

@@ -14,8 +14,6 @@ from admin.common.settings import ADMINISTRATOR, RECONCILER_USER, Login, Release
 from admin.topology import imports, marks
 from admin.topology.objects import QueueGroup, build_topology, find_queue_groups
 
-MIN_COOKIE_LENGTH = 16
-
 
 @dataclass
 class Desired:
@@ -53,7 +51,6 @@ def read_desired(settings: Settings, release: Release, version: str = "") -> Des
     if values.get("importSecret"):
         _add_import(desired, values["importSecret"], settings.read("import.json"))
 
-    desired.findings += _cookie_warnings(settings)
     return desired
 
 
@@ -138,13 +135,6 @@ def _whitespace_warnings(user: Body, login: Login) -> Iterator[Finding]:
             message = f"the {part} begins or ends with a newline or space, and clients must send it"
             step = "If that is a mistake, store it again with `printf %s` instead of `echo`."
             yield Finding("warning", "whitespace", user["path"], message, step)
-
-
-def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
-    if len(settings.read("erlang-cookie")) < MIN_COOKIE_LENGTH:
-        message = "it is short enough to guess, and the reconciler's password is derived from it"
-        step = f"Use at least {MIN_COOKIE_LENGTH} random characters."
-        yield Finding("warning", "cookie", "the Erlang cookie", message, step)
 
 
 def _add_import(desired: Desired, secret: str, text: bytes) -> None:
