@@ -105,6 +105,10 @@ class QueueOptions(ConsumerOptions, total=False):
     dead_letter_routing_key: Annotated[str, Field(default="", max_length=255)]
     """Routing key for dead letters; without an exchange, a queue's name."""
 
+    inspect_queue: Annotated[bool, Field(default=True)]
+    """Warn at the start if the queue would drop messages. The broker logs that check as an error,
+    so the chart turns it off for the queues that it manages."""
+
     throttle_rate: Annotated[float, Field(default=20, ge=0, allow_inf_nan=False)]
     """Attempts per second in an outage: after ten failures and ten more seconds without a success,
     or ten failed last attempts; 0: no limit."""

@@ -25,6 +25,8 @@ Decoder: TypeAlias = Callable[[Message], object]
 TYPE_ATTRIBUTE = "__message_type__"
 MAX_FIELDS = 5
 """The most invalid fields that an error message names."""
+MAX_ERRORS = 1000
+"""With more errors, it names none: pydantic can only list them all, at 2 kB of memory each."""
 
 
 def message_type(name: str) -> Callable[[Class], Class]:
@@ -229,12 +231,18 @@ def _decode_text(message: Message) -> str:
 
 def _is_malformed(error: ValidationError) -> bool:
     """Return True if the body as a whole can't be parsed, whatever its fields should be."""
+    if error.error_count() > MAX_ERRORS:
+        return False
+
     first = error.errors(include_input=False)[0]
     return not first["loc"] and first["type"] in ("json_invalid", "string_unicode")
 
 
 def _format_errors(error: ValidationError) -> str:
     """Format pydantic's errors as `items.0.price: Field required`."""
+    if error.error_count() > MAX_ERRORS:
+        return f"it has {error.error_count()} errors"
+
     lines = []
     for details in error.errors(include_input=False)[:MAX_FIELDS]:
         path = ".".join(map(str, details["loc"]))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import tracemalloc
 from codecs import BOM_UTF8
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -21,6 +23,8 @@ from rabbitmq_workers import (
     Message,
     Publishing,
 )
+from rabbitmq_workers.errors import InvalidPayloadError
+from rabbitmq_workers.payloads import JsonDecoder
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
 
@@ -264,3 +268,18 @@ def test_publish_refuses_unsupported_payload_type(payload: Any) -> None:
 def test_publish_many_refuses_a_single_iterable_payload(payload: Any) -> None:
     with MemoryBroker(), pytest.raises(TypeError, match="use publish"):
         rabbitmq_workers.publish_many(payload, "orders")
+
+
+def test_body_with_thousands_of_errors_is_refused_without_listing_them() -> None:
+    body = json.dumps({"id": 1, "items": [{}] * 5000}).encode()
+    decode, message = JsonDecoder(Order), Message(body)
+
+    tracemalloc.start()
+    try:
+        with pytest.raises(InvalidPayloadError, match="is not Order: it has 5000 errors"):
+            decode(message)
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+
+    assert peak < 1_000_000

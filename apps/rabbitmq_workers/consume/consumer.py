@@ -212,7 +212,7 @@ class Consumer(Role, ABC):
 
         session.channel.add_on_cancel_callback(self._on_broker_cancel)
         session.channel.add_on_close_callback(self._on_channel_closed)
-        if not self._is_inspected:
+        if self._options["inspect_queue"] and not self._is_inspected:
             self._is_inspected = True
             inspect_queue(session)
 

@@ -27,7 +27,7 @@ Usage: root
 */}}
 {{- define "rabbitmq-workers.broker.memory" -}}
 {{- $limit := include "rabbitmq-workers.bytes" (dig "limits" "memory" nil .facts.resources.broker) -}}
-{{- $given := .Values.broker.memoryWatermark -}}
+{{- $given := include "rabbitmq-workers.text" .Values.broker.memoryWatermark -}}
 {{- $watermark := include "rabbitmq-workers.bytes" $given -}}
 {{- if and (hasSuffix "%" $given) $limit -}}
 {{- $watermark = div (mul (int64 $limit) (trimSuffix "%" $given | int64)) 100 | toString -}}

@@ -41,9 +41,11 @@ pod template: it deletes a broker, and then can't create the replacement.
 
 {{- define "rabbitmq-workers.checks.memory" -}}
 {{- $memory := .facts.memory }}
-{{- $watermark := .Values.broker.memoryWatermark }}
+{{- $watermark := include "rabbitmq-workers.text" .Values.broker.memoryWatermark }}
 {{- $limit := dig "limits" "memory" "not set" .facts.resources.broker | include "rabbitmq-workers.text" }}
-{{- if not $memory.watermark }}
+{{- if not (regexMatch "^([1-9][0-9]?%|[0-9]+([kMGT]|[KMGT]i)?)$" $watermark) }}
+- broker.memoryWatermark is {{ $watermark }}: expected a percentage such as 60%, or a whole-number quantity such as 2Gi
+{{- else if not $memory.watermark }}
 - broker.memoryWatermark is {{ $watermark }} of broker.resources.limits.memory, which is {{ $limit }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if lt (int64 $memory.watermark) (mul 64 1024 1024) }}
 - broker.memoryWatermark is {{ $watermark }}, which is {{ $memory.watermark }} bytes, but an idle broker uses over 64Mi: the broker would accept no messages; use a value such as 60%, and check the unit of broker.resources.limits.memory, {{ $limit }}
@@ -59,7 +61,9 @@ pod template: it deletes a broker, and then can't create the replacement.
 {{- $smallest := div (mul 3 .facts.memory.freeDisk) 2 }}
 {{- $setting := regexFind `(?m)^\s*disk_free_limit\.absolute\s*=\s*\S+` .Values.broker.extraConfig | trim }}
 {{- $ownLimit := regexFind `[^\s=]+$` $setting | trimSuffix "B" | include "rabbitmq-workers.bytes" | int64 }}
-{{- if lt $size $smallest }}
+{{- if not $size }}
+- broker.persistence.size is {{ $persistence.size }}: expected a quantity such as 8Gi
+{{- else if lt $size $smallest }}
 - broker.persistence.size is {{ $persistence.size }}, but the broker blocks publishers unless {{ .facts.memory.freeDisk }} bytes stay free: use at least {{ divf $smallest 1048576 | ceil }}Mi, or lower broker.memoryWatermark or broker.resources.limits.memory
 {{- else if ge $ownLimit $size }}
 - broker.extraConfig has {{ $setting }}, not below broker.persistence.size, {{ $persistence.size }}: the broker would always block publishers; lower the limit or use a larger volume

@@ -1,5 +1,5 @@
 {{/*
-Checks externalBroker. The URL is checked here and not in the schema, because a schema error would
+Checks externalBroker. Its URLs are checked here and not in the schema, because a schema error would
 print the password.
 */}}
 {{- define "rabbitmq-workers.checks.externalBroker" -}}
@@ -26,6 +26,10 @@ print the password.
 {{- if $withoutBroker }}
 - broker.enabled is false, so the workers have no broker: set externalBroker.url, externalBroker.existingSecret or {{ join " and " $withoutBroker }}
 {{- end }}
+{{- end }}
+
+{{- if not (regexMatch "^(https?://[^@/?# ]+(/[^@?# ]*)?)?$" $external.management.url) }}
+- externalBroker.management.url is not of the form https://host:15671: put a login in externalBroker.management.existingSecret instead
 {{- end }}
 
 {{- $key := empty $external.url | ternary "url" "password" }}

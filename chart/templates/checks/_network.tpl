@@ -109,7 +109,7 @@ because a load balancer's address and node ports can't move with them.
 - networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from: external clients would be blocked; add them there
 {{- end }}
 {{- else }}
-{{- with $values.externalBroker.management.url }}
+{{- with regexFind "^[^@]*$" $values.externalBroker.management.url }}
 {{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
 {{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
 - networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of externalBroker.management.url: the reconciler would be blocked; add the port

@@ -78,6 +78,7 @@ Usage: dict "worker" SCOPE "name" NAME
 {{- $root := .worker.root -}}
 {{- $entry := dict -}}
 {{- if $root.facts.hasReconciler -}}
+{{- if dig .name "adopt" true $root.Values.queues }}{{ $_ := set $entry "MQ_INSPECT_QUEUE" false }}{{ end -}}
 {{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $root "name" .name) | fromJson -}}
 {{- with $target.exchange }}{{ $_ := set $entry "MQ_DEAD_LETTER_EXCHANGE" . }}{{ end -}}
 {{- with $target.routingKey }}{{ $_ := set $entry "MQ_DEAD_LETTER_ROUTING_KEY" . }}{{ end -}}

@@ -399,3 +399,32 @@ def test_policy_that_would_delete_messages_is_refused_until_corrected(
     with pytest.raises(ValuesError, match=error):
         render_with(policy)
     assert render_with(policy, f"policies.p.{correction}").manifests
+
+
+@pytest.mark.parametrize(
+    ("values", "example"),
+    [
+        ({"broker": {"resources": {"limits": {"memory": "2GB"}}}}, "2Gi"),
+        ({"consumer": {"resources": {"limits": {"memory": "512mb"}}}}, "512Mi"),
+        ({"reconciler": {"resources": {"requests": {"cpu": "2 cores"}}}}, "500m"),
+        ({"broker": {"persistence": {"size": "8GB"}}}, "8Gi"),
+        ({"broker": {"memoryWatermark": 0.6}}, "60%"),
+    ],
+)
+def test_quantity_in_another_notation_is_refused_with_an_example(
+    render: Render, values: dict[str, object], example: str
+) -> None:
+    assert [error for error in refusals(render, values) if example not in error] == []
+
+
+@pytest.mark.parametrize("login", ["deployer:8472", "deployer:8472/more"])
+def test_login_in_the_management_url_is_refused_without_an_echo(
+    render_with: Render, login: str
+) -> None:
+    url = f"externalBroker.management.url=https://{login}@mq.example.com"
+    shared = "externalBroker.management.existingSecret=a,networkPolicy.enabled=true"
+    errors = str(refusals(render_with, EXTERNAL, EXTERNAL_LOGIN, shared, url))
+
+    assert "externalBroker.management.url is not of the form" in errors
+    assert "8472" not in errors
+    assert "mq.example.com" not in errors

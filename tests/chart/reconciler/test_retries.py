@@ -225,3 +225,17 @@ def test_a_consumer_dead_letters_to_where_the_broker_would(
 def test_a_consumer_of_dead_letters_retries_forever(render: Render) -> None:
     release = render({"consumer": {"queues": ["test.dead"]}})
     assert variables(release, EVERYTHING) == {"MQ_RETRIES": "-1"}
+
+
+@pytest.mark.parametrize(
+    ("values", "expected"),
+    [
+        ({}, {"MQ_INSPECT_QUEUE": "false"}),
+        ({"queues": {"test": {"adopt": False}}}, {}),
+        ({"broker": {"enabled": False}, "externalBroker": {"existingSecret": "mine"}}, {}),
+    ],
+)
+def test_worker_inspects_only_a_queue_that_the_chart_does_not_manage(
+    render: Render, values: Values, expected: Values
+) -> None:
+    assert variables(render(values), ("MQ_INSPECT_",)) == expected

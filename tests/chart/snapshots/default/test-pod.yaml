@@ -35,6 +35,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -127,6 +129,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -179,6 +183,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES

@@ -27,6 +27,8 @@ spec:
           expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) or vector(0)) < 5'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQQuorumLost
@@ -37,16 +39,22 @@ spec:
           expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
           for: 2m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: RabbitMQPeerUnreachable
           annotations:
-            description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
+            description: '{{ $labels.pod }} cannot reach {{ $value }} of the running brokers.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqpeerunreachable'
             summary: A broker cannot reach its peers
-          expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{job="rabbitmq"}) > 0'
+          expr: |-
+            max by (pod) (rabbitmq_unreachable_cluster_peers_count{job="rabbitmq"} > 0)
+            - scalar(5 - count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"})) > 0
           for: 2m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: RabbitMQMemoryAlarm
@@ -57,6 +65,8 @@ spec:
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{job="rabbitmq"}) > 0'
           for: 1m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: RabbitMQDiskAlarm
@@ -67,6 +77,8 @@ spec:
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{job="rabbitmq"}) > 0'
           for: 1m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: RabbitMQMemoryHigh
@@ -79,6 +91,8 @@ spec:
             > 85
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQDiskFillsUp
@@ -93,6 +107,8 @@ spec:
             ) < 0
           for: 30m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQFileDescriptorsHigh
@@ -103,6 +119,8 @@ spec:
           expr: '100 * max by (pod) (rabbitmq_process_open_fds{job="rabbitmq"} / rabbitmq_process_max_fds{job="rabbitmq"}) > 80'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQErlangProcessesHigh
@@ -113,6 +131,8 @@ spec:
           expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{job="rabbitmq"} / rabbitmq_erlang_processes_limit{job="rabbitmq"}) > 80'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQMessagesUnroutable
@@ -123,6 +143,8 @@ spec:
           expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{job="rabbitmq"}[10m])) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQLoginsFail
@@ -133,6 +155,8 @@ spec:
           expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{job="rabbitmq"}[10m])) > 10'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQVersionsDiffer
@@ -143,6 +167,8 @@ spec:
           expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{job="rabbitmq"})) > 1'
           for: 1h
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQQueueBacklog
@@ -150,9 +176,15 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > 250000'
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}
+              unless on (vhost, queue) rabbitmq_detailed_queue_info{job="rabbitmq",queue_type="rabbit_stream_queue"}
+            ) > 250000
           for: 30m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: RabbitMQQueueUnconsumed
@@ -163,8 +195,11 @@ spec:
           expr: |-
             max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="rabbitmq",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{job="rabbitmq"}) == 0
+            unless on (vhost, queue) rabbitmq_detailed_queue_info{job="rabbitmq",queue_type="rabbit_stream_queue"}
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQDeadLetters
@@ -175,6 +210,8 @@ spec:
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{job="rabbitmq",queue=~".+[.]dead"}) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQMessagesStuck
@@ -190,6 +227,8 @@ spec:
             ) > 0
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQDrift
@@ -197,9 +236,11 @@ spec:
             description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqdrift'
             summary: 'The broker doesn''t match the values'
-          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="orders-reconciler"}) > 0'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="orders-reconciler"}) > 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQPolicyEdited
@@ -210,6 +251,8 @@ spec:
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="orders-reconciler",reason="edited"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQReconcilerPaused
@@ -220,6 +263,8 @@ spec:
           expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="orders-reconciler"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: RabbitMQReconcilerMissing
@@ -230,6 +275,8 @@ spec:
           expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="orders-reconciler"})'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
     - name: orders-workers
@@ -242,6 +289,8 @@ spec:
           expr: 'absent(workers_ready{job="workers",worker="producer"}) or absent(workers_ready{job="workers",worker="consumer"})'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: WorkersNotReady
@@ -249,9 +298,11 @@ spec:
             description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workersnotready'
             summary: A worker has no ready pods
-          expr: 'max by (worker) (workers_ready{job="workers"}) == 0'
+          expr: 'max by (worker) (workers_ready{job="workers"}) == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: WorkerNotReady
@@ -259,9 +310,11 @@ spec:
             description: '{{ $labels.pod }} is running but not ready.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#workernotready'
             summary: A worker pod is not ready
-          expr: 'workers_ready{job="workers"} == 0'
+          expr: 'workers_ready{job="workers"} == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: WorkerBlocked
@@ -272,6 +325,8 @@ spec:
           expr: 'max by (worker) (workers_blocked{job="workers"}) > 0'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: WorkerSessionsEnd
@@ -282,6 +337,8 @@ spec:
           expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="workers"}[15m])) > 5'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: ProducerUnconfirmed
@@ -292,8 +349,11 @@ spec:
           expr: |-
             sum by (worker, pod) (rate(workers_published_total{job="workers"}[5m])) > 0
             unless sum by (worker, pod) (rate(workers_confirmed_total{job="workers"}[5m])) > 0
+            unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
             team: orders
         - alert: ProducerReturned
@@ -304,6 +364,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_returned_total{job="workers"}[10m])) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: ProducerRefused
@@ -314,6 +376,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_nacked_total{job="workers"}[10m])) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: ConsumerFails
@@ -327,6 +391,8 @@ spec:
             > 5
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
         - alert: ConsumerSlow
@@ -337,6 +403,8 @@ spec:
           expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="workers"}[10m]))) > 10'
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
             team: orders
     - name: orders

@@ -32,6 +32,10 @@ spec:
       scrapeTimeout: 20s
     - interval: 1m
       metricRelabelings:
+        - action: keep
+          regex: 'rabbitmq_(detailed|cluster)_.+'
+          sourceLabels:
+            - __name__
         - action: drop
           regex: 'erlang_.*'
           sourceLabels:

@@ -29,7 +29,7 @@ data:
   MQ_POOL: processes
   MQ_PREFETCH: '300'
   MQ_QUEUE: orders.urgent
-  MQ_QUEUES: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
+  MQ_QUEUES: '{"orders.urgent":{"MQ_BACKOFF":[1,30],"MQ_INSPECT_QUEUE":false,"MQ_MAX_MESSAGES_PER_PROCESS":1000}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '85'

@@ -43,6 +43,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -140,6 +142,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -199,6 +203,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '30'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES

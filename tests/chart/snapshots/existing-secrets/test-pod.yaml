@@ -35,6 +35,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -133,6 +135,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -188,6 +192,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES

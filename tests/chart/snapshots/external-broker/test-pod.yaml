@@ -35,6 +35,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -91,6 +93,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES
@@ -145,6 +149,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: orders.new.helm-test
         - name: MQ_QUEUES

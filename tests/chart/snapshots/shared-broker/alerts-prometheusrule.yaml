@@ -20,9 +20,15 @@ spec:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/operations/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}
+              unless on (vhost, queue) rabbitmq_detailed_queue_info{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue_type="rabbit_stream_queue"}
+            ) > 10000
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQQueueUnconsumed
           annotations:
@@ -32,8 +38,11 @@ spec:
           expr: |-
             max by (vhost, queue) (rabbitmq_reconciler_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_reconciler_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) == 0
+            unless on (vhost, queue) rabbitmq_detailed_queue_info{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue_type="rabbit_stream_queue"}
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQDeadLetters
           annotations:
@@ -43,6 +52,8 @@ spec:
           expr: 'max by (vhost, queue) (rabbitmq_reconciler_queue_messages{namespace="default",service="release-name-rabbitmq-workers-reconciler",queue=~".+[.]dead"}) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQMessagesStuck
           annotations:
@@ -57,15 +68,19 @@ spec:
             ) > 0
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQDrift
           annotations:
             description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqdrift'
             summary: 'The broker doesn''t match the values'
-          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQPolicyEdited
           annotations:
@@ -75,6 +90,8 @@ spec:
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQReconcilerPaused
           annotations:
@@ -84,6 +101,8 @@ spec:
           expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQReconcilerMissing
           annotations:
@@ -93,6 +112,8 @@ spec:
           expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
     - name: release-name-rabbitmq-workers-workers
       rules:
@@ -104,24 +125,30 @@ spec:
           expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: WorkersNotReady
           annotations:
             description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
             runbook_url: 'docs/operations/alerts.md#workersnotready'
             summary: A worker has no ready pods
-          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
+          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: WorkerNotReady
           annotations:
             description: '{{ $labels.pod }} is running but not ready.'
             runbook_url: 'docs/operations/alerts.md#workernotready'
             summary: A worker pod is not ready
-          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
+          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: WorkerBlocked
           annotations:
@@ -131,6 +158,8 @@ spec:
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: WorkerSessionsEnd
           annotations:
@@ -140,6 +169,8 @@ spec:
           expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ProducerUnconfirmed
           annotations:
@@ -149,8 +180,11 @@ spec:
           expr: |-
             sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
             unless sum by (worker, pod) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: ProducerReturned
           annotations:
@@ -160,6 +194,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ProducerRefused
           annotations:
@@ -169,6 +205,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ConsumerFails
           annotations:
@@ -181,6 +219,8 @@ spec:
             > 5
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ConsumerSlow
           annotations:
@@ -190,4 +230,6 @@ spec:
           expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning

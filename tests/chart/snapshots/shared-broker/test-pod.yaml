@@ -35,6 +35,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES
@@ -85,6 +87,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES
@@ -133,6 +137,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: default.release-name-rabbitmq-workers.helm-test
         - name: MQ_QUEUES

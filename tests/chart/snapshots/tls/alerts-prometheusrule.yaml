@@ -23,6 +23,8 @@ spec:
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQQuorumLost
           annotations:
@@ -32,15 +34,21 @@ spec:
           expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 2'
           for: 2m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: RabbitMQPeerUnreachable
           annotations:
-            description: '{{ $labels.pod }} cannot reach {{ $value }} of the other brokers.'
+            description: '{{ $labels.pod }} cannot reach {{ $value }} of the running brokers.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqpeerunreachable'
             summary: A broker cannot reach its peers
-          expr: 'max by (pod) (rabbitmq_unreachable_cluster_peers_count{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
+          expr: |-
+            max by (pod) (rabbitmq_unreachable_cluster_peers_count{namespace="default",service="release-name-rabbitmq-workers-broker"} > 0)
+            - scalar(3 - count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"})) > 0
           for: 2m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: RabbitMQMemoryAlarm
           annotations:
@@ -50,6 +58,8 @@ spec:
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: RabbitMQDiskAlarm
           annotations:
@@ -59,6 +69,8 @@ spec:
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: RabbitMQMemoryHigh
           annotations:
@@ -70,6 +82,8 @@ spec:
             > 85
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQDiskFillsUp
           annotations:
@@ -83,6 +97,8 @@ spec:
             ) < 0
           for: 30m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQFileDescriptorsHigh
           annotations:
@@ -92,6 +108,8 @@ spec:
           expr: '100 * max by (pod) (rabbitmq_process_open_fds{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_process_max_fds{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQErlangProcessesHigh
           annotations:
@@ -101,6 +119,8 @@ spec:
           expr: '100 * max by (pod) (rabbitmq_erlang_processes_used{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_erlang_processes_limit{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 80'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQMessagesUnroutable
           annotations:
@@ -110,6 +130,8 @@ spec:
           expr: 'sum(increase(rabbitmq_global_messages_unroutable_dropped_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQLoginsFail
           annotations:
@@ -119,6 +141,8 @@ spec:
           expr: 'sum by (protocol) (increase(rabbitmq_auth_attempts_failed_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[10m])) > 10'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQConnectionChurn
           annotations:
@@ -128,6 +152,8 @@ spec:
           expr: 'sum(rate(rabbitmq_connections_opened_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m])) > 5'
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQVersionsDiffer
           annotations:
@@ -137,15 +163,23 @@ spec:
           expr: 'count(count by (rabbitmq_version) (rabbitmq_build_info{namespace="default",service="release-name-rabbitmq-workers-broker"})) > 1'
           for: 1h
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQQueueBacklog
           annotations:
             description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}).'
             runbook_url: 'docs/operations/alerts.md#rabbitmqqueuebacklog'
             summary: Messages are piling up in a queue
-          expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}) > 10000'
+          expr: |-
+            max by (vhost, queue) (
+              rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h))"}
+              unless on (vhost, queue) rabbitmq_detailed_queue_info{namespace="default",service="release-name-rabbitmq-workers-broker",queue_type="rabbit_stream_queue"}
+            ) > 10000
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQQueueUnconsumed
           annotations:
@@ -155,8 +189,27 @@ spec:
           expr: |-
             max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{namespace="default",service="release-name-rabbitmq-workers-broker",queue!~"celery_delayed_.+|.+[.](dead|delay[.](5s|1m|10m|6h)|helm-test)"}) > 0
             and max by (vhost, queue) (rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}) == 0
+            unless on (vhost, queue) rabbitmq_detailed_queue_info{namespace="default",service="release-name-rabbitmq-workers-broker",queue_type="rabbit_stream_queue"}
           for: 15m
           labels:
+            namespace: default
+            release: release-name
+            severity: warning
+        - alert: RabbitMQQueueStalled
+          annotations:
+            description: '{{ $value }} messages are waiting in {{ $labels.queue }} (virtual host {{ $labels.vhost }}), but its consumers acknowledge none.'
+            runbook_url: 'docs/operations/alerts.md#rabbitmqqueuestalled'
+            summary: 'A queue''s consumers finish nothing'
+          expr: |-
+            max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker"} - rabbitmq_detailed_queue_messages_unacked{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0
+            and on (vhost, queue) max_over_time(rabbitmq_detailed_queue_consumers{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m]) > 0
+            unless on (vhost, queue) rate(rabbitmq_detailed_queue_messages_acked_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m]) > 0
+            unless on (vhost, queue) rate(rabbitmq_detailed_queue_messages_delivered_total{namespace="default",service="release-name-rabbitmq-workers-broker"}[5m]) > 0
+            unless on (vhost, queue) rabbitmq_detailed_queue_info{namespace="default",service="release-name-rabbitmq-workers-broker",queue_type="rabbit_stream_queue"}
+          for: 35m
+          labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQDeadLetters
           annotations:
@@ -166,6 +219,8 @@ spec:
           expr: 'max by (vhost, queue) (rabbitmq_detailed_queue_messages{namespace="default",service="release-name-rabbitmq-workers-broker",queue=~".+[.]dead"}) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQMessagesStuck
           annotations:
@@ -180,15 +235,19 @@ spec:
             ) > 0
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQDrift
           annotations:
             description: 'The reconciler has {{ $value }} reasons why it cannot apply the values. Its log lists them.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqdrift'
             summary: 'The broker doesn''t match the values'
-          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
+          expr: 'sum(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQPolicyEdited
           annotations:
@@ -198,6 +257,8 @@ spec:
           expr: 'sum(rabbitmq_reconciler_unmanaged{namespace="default",service="release-name-rabbitmq-workers-reconciler",reason="edited"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQReconcilerPaused
           annotations:
@@ -207,6 +268,8 @@ spec:
           expr: 'max(rabbitmq_reconciler_paused{namespace="default",service="release-name-rabbitmq-workers-reconciler"}) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: RabbitMQReconcilerMissing
           annotations:
@@ -216,6 +279,8 @@ spec:
           expr: 'absent(rabbitmq_reconciler_drift{namespace="default",service="release-name-rabbitmq-workers-reconciler"})'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
     - name: release-name-rabbitmq-workers-workers
       rules:
@@ -227,24 +292,30 @@ spec:
           expr: 'absent(workers_ready{job="default/release-name-rabbitmq-workers-workers",worker="consumer"})'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: WorkersNotReady
           annotations:
             description: 'No {{ $labels.worker }} pod has a usable connection to the broker.'
             runbook_url: 'docs/operations/alerts.md#workersnotready'
             summary: A worker has no ready pods
-          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0'
+          expr: 'max by (worker) (workers_ready{job="default/release-name-rabbitmq-workers-workers"}) == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: WorkerNotReady
           annotations:
             description: '{{ $labels.pod }} is running but not ready.'
             runbook_url: 'docs/operations/alerts.md#workernotready'
             summary: A worker pod is not ready
-          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0'
+          expr: 'workers_ready{job="default/release-name-rabbitmq-workers-workers"} == 0 unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: WorkerBlocked
           annotations:
@@ -254,6 +325,8 @@ spec:
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: WorkerSessionsEnd
           annotations:
@@ -263,6 +336,8 @@ spec:
           expr: 'max by (worker, queue, reason) (increase(workers_disconnects_total{job="default/release-name-rabbitmq-workers-workers"}[15m])) > 5'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ProducerUnconfirmed
           annotations:
@@ -272,8 +347,11 @@ spec:
           expr: |-
             sum by (worker, pod) (rate(workers_published_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
             unless sum by (worker, pod) (rate(workers_confirmed_total{job="default/release-name-rabbitmq-workers-workers"}[5m])) > 0
+            unless on () ALERTS{alertname=~"RabbitMQ(QuorumLost|DiskAlarm|MemoryAlarm)",alertstate="firing",severity="critical",namespace="default",release="release-name"}
           for: 5m
           labels:
+            namespace: default
+            release: release-name
             severity: critical
         - alert: ProducerReturned
           annotations:
@@ -283,6 +361,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_returned_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 0m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ProducerRefused
           annotations:
@@ -292,6 +372,8 @@ spec:
           expr: 'sum by (worker) (increase(workers_nacked_total{job="default/release-name-rabbitmq-workers-workers"}[10m])) > 0'
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ConsumerFails
           annotations:
@@ -304,6 +386,8 @@ spec:
             > 5
           for: 10m
           labels:
+            namespace: default
+            release: release-name
             severity: warning
         - alert: ConsumerSlow
           annotations:
@@ -313,4 +397,6 @@ spec:
           expr: 'histogram_quantile(0.99, sum by (worker, queue, handler, le) (rate(workers_handler_seconds_bucket{job="default/release-name-rabbitmq-workers-workers"}[10m]))) > 10'
           for: 15m
           labels:
+            namespace: default
+            release: release-name
             severity: warning

@@ -25,10 +25,16 @@ spec:
             key: ca.crt
         serverName: rabbitmq.example.com
     - interval: 30s
+      metricRelabelings:
+        - action: keep
+          regex: 'rabbitmq_(detailed|cluster)_.+'
+          sourceLabels:
+            - __name__
       params:
         family:
           - queue_coarse_metrics
           - queue_consumer_count
+          - queue_delivery_metrics
       path: /metrics/detailed
       port: metrics-tls
       relabelings:

@@ -21,7 +21,7 @@ data:
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_QUEUE: thumbnails
-  MQ_QUEUES: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_RETRIES":3}}'
+  MQ_QUEUES: '{"thumbnails":{"MQ_BACKOFF":[0.5,30],"MQ_INSPECT_QUEUE":false,"MQ_RETRIES":3}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -21,7 +21,7 @@ data:
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_QUEUE: invoices
-  MQ_QUEUES: '{"invoices":{}}'
+  MQ_QUEUES: '{"invoices":{"MQ_INSPECT_QUEUE":false}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

@@ -22,7 +22,7 @@ data:
   MQ_LOG_FORMAT: json
   MQ_LOG_LEVEL: info
   MQ_QUEUE: mails
-  MQ_QUEUES: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead"}}'
+  MQ_QUEUES: '{"mails":{"MQ_DEAD_LETTER_ROUTING_KEY":"invoices.dead","MQ_INSPECT_QUEUE":false}}'
   MQ_REFUSAL_GRACE: '180'
   MQ_SECRETS_DIR: /run/secrets/rabbitmq
   MQ_SHUTDOWN_TIMEOUT: '25'

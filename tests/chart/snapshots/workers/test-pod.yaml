@@ -35,6 +35,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -135,6 +137,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
@@ -185,6 +189,8 @@ spec:
           value: ''
         - name: MQ_HEARTBEAT
           value: '10'
+        - name: MQ_INSPECT_QUEUE
+          value: 'false'
         - name: MQ_QUEUE
           value: test.helm-test
         - name: MQ_QUEUES
