@@ -113,7 +113,7 @@ class ConsumerSpec:
             own = resolve(worker, handler.options, entry)
             if handler.is_periodic:
                 own["timeout"] = own["timeout"] or PERIODIC_TIMEOUT
-            resolved.append(replace(handler, options=own))
+            resolved.append(handler.with_options(own))
         spec = replace(self, handlers=tuple(resolved))
 
         options = resolve(worker, self.options, entry)

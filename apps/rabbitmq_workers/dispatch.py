@@ -14,7 +14,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from itertools import combinations, product
+from itertools import combinations, pairwise, product
 
 from rabbitmq_workers import payloads
 from rabbitmq_workers.errors import ConfigError, UnknownTypeError
@@ -102,19 +102,22 @@ class HandlerTable:
         self, queue: str, specs: Sequence[HandlerSpec], exchange_types: Mapping[str, str]
     ) -> None:
         self.handlers = _create_handlers(queue, specs, exchange_types)
-        for first, second in combinations(self.handlers, 2):
+        for first, second in pairwise(self.handlers):
             _check_sibling(first, second)
             _check_sibling(second, first)
-            _check_distinct(first, second)
 
         self._by_type: dict[str, list[Handler]] = {}
         for handler in self.handlers:
             for kind in handler.types:
                 self._by_type.setdefault(kind, []).append(handler)
+        self._untyped = [each for each in self.handlers if not each.types]
+
+        for alike in (*self._by_type.values(), self._untyped):
+            for first, second in combinations(alike, 2):
+                _check_distinct(first, second)
 
         self._catch_alls = self._by_type.pop(ANY_TYPE, [])
         self._specific = [each for each in self.handlers if each not in self._catch_alls]
-        self._untyped = [each for each in self.handlers if not each.types]
         self._has_keys = any(each.keys for each in self.handlers)
 
     def find(self, message: Message) -> Handler | None:
@@ -250,11 +253,8 @@ def _check_sibling(one: Handler, other: Handler) -> None:
 
 
 def _check_distinct(first: Handler, second: Handler) -> None:
-    """Refuse two handlers that neither their types nor their keys tell apart."""
+    """Refuse two handlers that share a type, or have none, unless their keys tell them apart."""
     shared = [kind for kind in first.types if kind in second.types]
-    if (first.types or second.types) and not shared:
-        return
-
     if first.keys and second.keys:
         if first.keys.cover(second.keys) or second.keys.cover(first.keys):
             raise ConfigError(

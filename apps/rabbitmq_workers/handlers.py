@@ -11,7 +11,7 @@ from contextlib import (
     contextmanager,
     suppress,
 )
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from inspect import Parameter
 from typing import Any, TypeAlias, TypeVar, get_args, get_origin
@@ -118,6 +118,12 @@ class HandlerSpec:
         if has_no_parameter or (self.is_periodic and _needs_no_argument(self.function)):
             return Signature(takes_nothing=True)
         return Signature.from_handler(self.function)
+
+    def with_options(self, options: QueueOptions) -> HandlerSpec:
+        """Return a copy with other options. It shares the signature, which is slow to build."""
+        changed = replace(self, options=options)
+        vars(changed)["signature"] = self.signature
+        return changed
 
     def check(self) -> None:
         """Raise ConfigError, with its name and location, if the function can't be a handler."""

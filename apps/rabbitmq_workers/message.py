@@ -103,6 +103,16 @@ class Message:
         return decode_short_string(self.properties.type)
 
     @property
+    def reply_to(self) -> str | None:
+        """The queue for a reply, if the publisher wants one."""
+        return decode_short_string(self.properties.reply_to)
+
+    @property
+    def correlation_id(self) -> str | None:
+        """Matches a reply to its request."""
+        return decode_short_string(self.properties.correlation_id)
+
+    @property
     def headers(self) -> Mapping[str, Any]:
         """The headers; empty when there are none."""
         return self.properties.headers or {}

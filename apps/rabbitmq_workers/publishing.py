@@ -7,12 +7,12 @@ import copy
 import os
 import threading
 import weakref
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from contextvars import ContextVar
 from dataclasses import replace
 from functools import cache, partial
 from random import Random
-from typing import Self, Unpack
+from typing import Protocol, Self, Unpack
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, check_text, encode_message
@@ -26,7 +26,15 @@ from rabbitmq_workers.telemetry.tracing import trace_publish
 TIMEOUT = 10.0
 """Seconds to wait for a confirm. It is below a web server's usual request timeout of 30."""
 
-replacements: list[Sender] = []
+
+class Replacement(Sender, Protocol):
+    """A sender for tests, which may run the handlers before the publisher continues."""
+
+    after_send: Callable[[], None]
+    after_send_async: Callable[[], Awaitable[None]]
+
+
+replacements: list[Replacement] = []
 """For `rabbitmq_workers.testing`: the last sender here gets all that the process publishes."""
 replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
 """For `rabbitmq_workers.testing`: captures what a handler publishes, even after its test."""
@@ -141,6 +149,9 @@ class Publisher:
         message = _with_properties(body, properties)
         [publication] = self._encode([message], routing_key, exchange, mandatory)
         self._sender.send([publication])
+        if replacements:
+            await replacements[-1].after_send_async()
+
         try:
             await self._wait_async(publication.confirm, timeout)
         except PublishError as shared:
@@ -183,6 +194,9 @@ class Publisher:
     ) -> None:
         publications = self._encode(bodies, routing_key, exchange, mandatory)
         self._sender.send(publications)
+        if replacements:
+            replacements[-1].after_send()
+
         try:
             self._wait(publications, timeout)
         except PublishError as shared:

@@ -27,7 +27,7 @@ from pydantic_core import from_json
 from typing_extensions import TypedDict  # pydantic needs this one before Python 3.12.
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.amqp.encoding import JSON, encode_json
+from rabbitmq_workers.amqp.encoding import JSON, check_no_form, encode_json
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
 from rabbitmq_workers.handlers import HandlerSpec, Signature, UndefinedNameError, resolve_annotation
 from rabbitmq_workers.message import Message, Properties
@@ -42,6 +42,12 @@ Returned = TypeVar("Returned")
 NAMED = (Parameter.POSITIONAL_OR_KEYWORD, Parameter.KEYWORD_ONLY)
 SIMPLE_TYPES = (bool, int, float, str)
 """A task's parameter needs no annotation if its default has one of these types."""
+
+
+class SendOptions(Properties, total=False):
+    """What `using` takes: the fields of `Publishing`, and the `timeout` of `publish`."""
+
+    timeout: float | None
 
 
 class TaskSpec(HandlerSpec):
@@ -79,7 +85,7 @@ class TaskSpec(HandlerSpec):
                 f" top{loader.defined_at(self.function)}"
             )
 
-    @property
+    @cached_property
     def _takes_message(self) -> bool:
         parameters = loader.parameters(self.function)
         if not parameters or parameters[0].annotation is Parameter.empty:
@@ -90,10 +96,10 @@ class TaskSpec(HandlerSpec):
 class TaskSender(Generic[Sent]):
     """Sends calls of one task to its queue."""
 
-    def __init__(self, queue: str, spec: TaskSpec, properties: Properties) -> None:
+    def __init__(self, queue: str, spec: TaskSpec, options: SendOptions) -> None:
         self._queue = queue
         self._spec = spec
-        self._properties = properties
+        self._options = options
 
     def send(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
         """Have a worker run the task, and return once the broker has confirmed the message.
@@ -105,19 +111,22 @@ class TaskSender(Generic[Sent]):
                 JSON. Nothing was sent.
             PublishError: The broker has not confirmed the message, as with `publish`.
         """
-        publish(self._encode(args, kwargs), self._queue, **self._properties)
+        publish(self._encode(args, kwargs), self._queue, **self._options)
 
     async def send_async(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
         """Like `send`, without blocking the asyncio event loop."""
-        await publish_async(self._encode(args, kwargs), self._queue, **self._properties)
+        await publish_async(self._encode(args, kwargs), self._queue, **self._options)
 
-    def using(self, **properties: Unpack[Properties]) -> TaskSender[Sent]:
-        """Return a sender whose messages have these fields of `Publishing`, such as `delay`."""
-        known = list(Properties.__annotations__)
-        if unknown := [name for name in properties if name not in known]:
+    def using(self, **options: Unpack[SendOptions]) -> TaskSender[Sent]:
+        """Return a sender whose messages have these fields of `Publishing`, such as `delay`.
+
+        `timeout` is how many seconds `send` waits for the broker. It doesn't limit the task.
+        """
+        known = list(SendOptions.__annotations__)
+        if unknown := [name for name in options if name not in known]:
             raise TypeError(f"using() has no option {unknown[0]!r}; {suggest(unknown[0], known)}")
 
-        return TaskSender(self._queue, self._spec, self._properties | properties)
+        return TaskSender(self._queue, self._spec, self._options | options)
 
     def _encode(self, args: tuple[object, ...], kwargs: dict[str, object]) -> bytes:
         """Return the body of a call. Raises TypeError if a worker would refuse it."""
@@ -226,6 +235,8 @@ def _encode_arguments(arguments: dict[str, object]) -> bytes:
         b'"%s":%s' % (name.encode(), encode_json(argument, name))
         for name, argument in arguments.items()
     ]
+    for name, argument in arguments.items():
+        check_no_form(argument, name)
     return b"{%s}" % b",".join(members)
 
 

@@ -8,19 +8,29 @@ import json
 import os
 import subprocess
 import sys
+import time
+import tomllib
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from uuid import uuid4
 
 import asyncpg  # type: ignore[import-untyped]
 import pytest
+import yaml
 from pika import BasicProperties
 
+from devcluster import REPOSITORY
+from devcluster.host.process_group import ProcessGroup
+from devcluster.host.programs import Program
 from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.guide import File, read_files, read_page
+from tests.docs.projects import copy_project
 from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.rabbitmq_workers.test_pythons import RELEASES
 from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.environments import python_with
 from tests.support.postgres import Postgres
 from tests.support.waiting import wait_until
 
@@ -31,6 +41,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespa
 
 PAGE = read_page("guides/workers/databases.md")
 RECIPES = read_files("guides/workers/databases.md")
+TASKS_SETTING = RECIPES.pop("store/settings.py")
 OTHER_CONNECTIONS = """
 from pg_stat_activity where pid <> pg_backend_pid() and backend_type = 'client backend'
 """
@@ -102,6 +113,22 @@ def count_sales(month):
     return 10 * month
 """,
 }
+WEB_SETTINGS = """\
+SECRET_KEY = "secret"
+ROOT_URLCONF = "store.urls"
+MIDDLEWARE = ["django.middleware.common.CommonMiddleware"]
+"""
+ENQUEUE = """\
+import contextlib, datetime, worker
+from django.db import transaction
+from store.native import add, add_async, describe
+
+with contextlib.suppress(RuntimeError), transaction.atomic():
+    transaction.on_commit(lambda: add.enqueue(404))
+    raise RuntimeError
+with transaction.atomic():
+    transaction.on_commit(lambda: [{calls}])
+"""
 START_REPORT = """\
 import time, worker
 from django.db import transaction
@@ -187,7 +214,8 @@ class Shop:
         self.folder = folder
         self.broker = broker
         self.workers: list[WorkerProcess] = []
-        self._environment = {
+        self.interpreter = sys.executable
+        self.environment = {
             "PYTHONPATH": str(folder),
             "FOLDER": str(folder),
             "DJANGO_SETTINGS_MODULE": "store.settings",
@@ -196,23 +224,23 @@ class Shop:
         }
 
     def python(self, *words: str) -> str:
-        """Run Python in the project, and return its standard error."""
+        """Run Python in the project, and return its output."""
         done = subprocess.run(
-            [sys.executable, *words],
+            [self.interpreter, *words],
             cwd=self.folder,
-            env=os.environ | self._environment,
+            env=os.environ | self.environment,
             capture_output=True,
             text=True,
             timeout=120,
         )
-        assert done.returncode == 0, done.stderr
-        return done.stderr
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout + done.stderr
 
     def start(self, module: str = "worker", **environment: str) -> WorkerProcess:
         """Start a worker that retries quickly, and wait until it consumes."""
         settings = {"health_port": 0, "backoff": 0.2}
         worker = WorkerProcess(
-            f"run {module}:app", settings, None, **self._environment, **environment
+            f"run {module}:app", settings, None, **self.environment, **environment
         )
         self.workers.append(worker)
         worker.wait_for("connected")
@@ -255,6 +283,21 @@ def shop(tmp_path: Path, postgres: Postgres, broker: Broker) -> Iterator[Shop]:
 
 @pytest.fixture
 def django_shop(shop: Shop) -> Shop:
+    shop.python("-m", "django", "migrate", "--run-syncdb")
+    return shop
+
+
+@pytest.fixture
+def django_6_shop(shop: Shop) -> Shop:
+    """Add samples/django and the backend's setting, on Python 3.12 with pytest-django."""
+    workers = tomllib.loads((REPOSITORY / "apps/pyproject.toml").read_text())["project"]
+    libraries = ["django>=6", "psycopg[binary]", "pytest-django", *workers["dependencies"]]
+    base = Program("python", "python", RELEASES["3.12"]).path()
+    shop.interpreter = str(python_with(*libraries, base=str(base)))
+    shop.environment["PYTHONPATH"] += f":{REPOSITORY}/apps"
+
+    copy_project("django", shop.folder)
+    File("store/settings.py", WEB_SETTINGS + TASKS_SETTING, is_appended=True).write(shop.folder)
     shop.python("-m", "django", "migrate", "--run-syncdb")
     return shop
 
@@ -401,3 +444,60 @@ def test_app_books_every_order_once_across_cut_connections_and_a_restart(
 
     assert worker.stop() == 0
     assert worker.find("dead_lettered") == []
+
+
+def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
+    django_6_shop: Shop, postgres: Postgres
+) -> None:
+    postgres.execute("insert into orders values (1, 'cup')")
+    assert "9 passed" in django_6_shop.python("-m", "pytest", "-q")
+    assert postgres.execute("select id, item from orders") == [(1, "cup")]
+
+
+def test_djangos_own_tasks_run_once_wait_survive_a_restart_and_return_from_the_dead(
+    django_6_shop: Shop, postgres: Postgres, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    shop, workers = django_6_shop, ("-m", "rabbitmq_workers")
+    log = tmp_path_factory.mktemp("dev") / "log"
+    ids = "select id from orders order by id"
+
+    def enqueue(calls: str) -> None:
+        shop.python("-c", ENQUEUE.format(calls=calls))
+
+    postgres.stop()
+    try:
+        values = yaml.safe_load(shop.python(*workers, "values", "worker:app", "--no-code"))
+    finally:
+        postgres.start()
+    assert {"default", "mail"} <= set(values["consumer"]["queues"])
+
+    management = f"--management=http://127.0.0.1:{shop.broker.management_port}"
+    dev = [shop.interpreter, *workers, "dev", "worker:app", "--url", shop.broker.url(), management]
+    with closing(ProcessGroup()) as group, log.open("wb") as output:
+        process = group.start(dev, shop.environment, shop.folder, output)
+        wait_until(lambda: "connected" in log.read_text() or process.poll() is not None)
+        assert process.poll() is None, log.read_text()
+
+        due = time.time() + 8
+        run_after = f"datetime.datetime.fromtimestamp({due}, datetime.UTC)"
+        enqueue(
+            f"add.enqueue(1), add_async.enqueue(2), add.using(run_after={run_after}).enqueue(3)"
+        )
+        wait_for_rows(postgres, ids, (1,), (2,), (3,))
+        assert postgres.execute("select item::float from orders where id = 3")[0][0] >= due
+
+        postgres.stop()
+        postgres.start()
+        enqueue(
+            "add.enqueue(4), add_async.enqueue(5), describe.using(queue_name='mail').enqueue(6)"
+        )
+        wait_for_rows(postgres, ids, (1,), (2,), (3,), (4,), (5,))
+        wait_until(lambda: shop.broker.depth("mail.dead") == 1, every_s=0.2)
+
+        postgres.execute("insert into orders values (6, 'cup')")
+        assert "moved 1" in shop.python(*workers, "dead", "redrive", "mail")
+        wait_for_rows(postgres, "select item from orders where id = 6", ("attempt 1 on mail",))
+        process.terminate()
+        process.wait(60)
+
+    assert "IntegrityError" not in log.read_text()

@@ -1,12 +1,17 @@
-"""The Flask recipe of docs/guides/workers/from-celery.md works as written."""
+"""Projects that follow docs/guides/workers/from-celery.md run their tasks, also in their tests."""
 
 from __future__ import annotations
 
+import sqlite3
 import subprocess
 import sys
+from contextlib import closing
 from pathlib import Path
 
+import pytest
+
 from tests.docs.guide import File, read_files
+from tests.docs.projects import copy_project, run_suite
 from tests.rabbitmq_workers import program
 
 RECIPES = read_files("guides/workers/from-celery.md")
@@ -14,9 +19,12 @@ FLASK_PROJECT = {
     "jobs.py": RECIPES["jobs.py"],
     "web.py": """\
 from flask import Flask
+import jobs
 def create_app():
     print("opened the database")
-    return Flask("shop")
+    app = Flask("shop")
+    jobs.init_app(app)
+    return app
 """,
     "worker.py": """\
 from flask import current_app
@@ -44,3 +52,17 @@ def test_flask_app_is_created_after_the_import_and_is_the_tasks_context(tmp_path
     printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True, timeout=60)
 
     assert printed.splitlines() == ["imported", "opened the database", "booked cup in shop"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("project", "page"), [("flask", "from-celery"), ("fastapi", "tasks")])
+def test_projects_own_suite_passes_and_leaves_the_real_database_alone(
+    tmp_path: Path, project: str, page: str
+) -> None:
+    copy_project(project, tmp_path)
+    (tmp_path / "jobs.py").write_text(read_files(f"guides/workers/{page}.md")["jobs.py"])
+
+    with closing(sqlite3.connect(tmp_path / "real.db")) as real:
+        real.execute("create table users as select 'ada' as name union select 'bob'")
+        assert " passed" in run_suite(tmp_path)
+        assert real.execute("select * from users").fetchall() == [("ada",), ("bob",)]

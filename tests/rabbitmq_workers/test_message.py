@@ -110,3 +110,9 @@ def test_trace_setting_propagates_trace_from_producer_to_handler(
     assert consumer.exit_code() == 0
     assert consumer.wait_for("traced")["of_message"] == TRACE_ID
     assert consumer.wait_for("plain").get("trace_id") == (TRACE_ID if asked else None)
+
+
+def test_reply_address_and_correlation_id_are_text() -> None:
+    message = Message(b"")
+    message.properties.reply_to, message.properties.correlation_id = "replies", b"7"
+    assert (message.reply_to, message.correlation_id) == ("replies", "7")

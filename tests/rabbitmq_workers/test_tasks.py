@@ -19,9 +19,21 @@ from typing import Any
 from uuid import UUID
 
 import pytest
+from django.utils.datastructures import MultiValueDict
+from django.utils.functional import lazystr
 from pydantic import BaseModel, SecretStr
+from werkzeug.datastructures import MultiDict
 
-from rabbitmq_workers import App, BadMessageError, ConfigError, Message, UnroutableError, publish
+from rabbitmq_workers import (
+    App,
+    BadMessageError,
+    ConfigError,
+    Message,
+    Publisher,
+    UnconfirmedError,
+    UnroutableError,
+    publish,
+)
 from rabbitmq_workers.app import check_app
 from rabbitmq_workers.testing import MemoryBroker
 
@@ -413,3 +425,41 @@ def test_tasks_with_the_same_name_are_refused_on_one_queue_but_not_on_two(
     check_app(load(source.format("b")).app)
     with pytest.raises(ConfigError, match="both take the type 'job'"):
         check_app(load(source.format("a")).app)
+
+
+@pytest.mark.parametrize(
+    ("fields", "advice"),
+    [
+        (MultiValueDict({"email": ["a@b"]}), "fields is a MultiValueDict, whose values would"),
+        ({"forms": [MultiDict({"email": "a@b"})]}, "fields.forms.0 is a MultiDict"),
+        ({"subject": lazystr("Welcome")}, "For a lazy string, call str"),
+    ],
+)
+def test_form_or_lazy_string_is_refused_with_advice(fields: dict[str, Any], advice: str) -> None:
+    @App().task("forms")
+    def store(fields: dict[str, Any]) -> None:
+        pass
+
+    with pytest.raises(TypeError, match=advice):
+        store.send(fields)
+
+
+def test_form_as_a_body_is_refused() -> None:
+    with pytest.raises(BadMessageError, match="the body is a MultiValueDict"):
+        publish(MultiValueDict({"email": ["a@b"]}), "forms")
+
+
+def test_send_without_a_broker_gives_up_after_its_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+    with Publisher("amqp://guest:guest@127.0.0.1:1") as publisher:
+        monkeypatch.setattr("rabbitmq_workers.tasks.publish", publisher.publish)
+        with pytest.raises(UnconfirmedError, match=r"no confirm in 0\.01 s"):
+            welcome.using(timeout=0.01).using(priority=1).send(7)
+
+
+def test_opening_a_memory_broker_again_builds_no_validator(monkeypatch: pytest.MonkeyPatch) -> None:
+    check_app(app)
+    monkeypatch.delattr("rabbitmq_workers.payloads.TypeAdapter")
+
+    with MemoryBroker(app) as broker:
+        welcome.send(7)
+    assert broker.consumed("mail").acked

@@ -36,7 +36,7 @@ TASKS = """\
 RIGHT_CALLS = """\
         welcome.send(7)
         welcome.send(user=7, lang="de", day=date.today())
-        welcome.using(delay=60).send(7, "de")
+        welcome.using(delay=60, timeout=1).send(7, "de")
         partial(welcome.send, 7)()
         number: int = welcome(7)
         report.send(7)
@@ -61,6 +61,13 @@ WRONG_CALLS = [
 
 GOOD = {
     "tasks": TASKS + RIGHT_CALLS,
+    "a reply": """\
+        from rabbitmq_workers import Message, publish
+
+        def answer(message: Message) -> None:
+            if message.reply_to is not None:
+                publish("pong", message.reply_to, correlation_id=message.correlation_id)
+    """,
     "an app with its lifespan and tests": """\
         from collections.abc import AsyncIterator
         from contextlib import asynccontextmanager, nullcontext

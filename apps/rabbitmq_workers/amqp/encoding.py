@@ -129,6 +129,8 @@ def _encode_payload(payload: object) -> _Encoded:
         body = encode_json(payload, type(payload).__name__)
         return _Encoded(body, JSON, type_of(type(payload)))
     if isinstance(payload, Mapping):
+        if hasattr(payload, "getlist"):  # To search every body would slow down publishing.
+            check_no_form(payload, "the body")
         return _Encoded(encode_json(dict(payload), "dict"), JSON)
     if isinstance(payload, list):
         _check_list(payload)
@@ -178,9 +180,9 @@ def encode_json(payload: object, name: str) -> bytes:
             return body
         values = TypeAdapter(object).dump_python(payload, by_alias=True)
     except (TypeError, ValueError) as error:
-        raise BadMessageError(
-            f"{name} can't be written as JSON: {error}. For a database row, pass its id"
-        ) from None
+        is_lazy = "__proxy__" in str(error)  # The class of Django's gettext_lazy().
+        advice = "For a lazy string, call str()" if is_lazy else "For a database row, pass its id"
+        raise BadMessageError(f"{name} can't be written as JSON: {error}. {advice}") from None
 
     if path := next(_find_masked(values, from_json(body), name), None):
         raise BadMessageError(
@@ -188,6 +190,19 @@ def encode_json(payload: object, name: str) -> bytes:
             " or a str"
         )
     return body
+
+
+def check_no_form(value: object, path: str) -> None:
+    """Raise BadMessageError if a value holds Django's `request.POST`, or Flask's `request.form`."""
+    if isinstance(value, dict) and hasattr(value, "getlist"):
+        raise BadMessageError(
+            f"{path} is a {type(value).__name__}, whose values would arrive as lists; pass"
+            " dict(form.items()), or dict(form.lists()) to keep repeated fields"
+        )
+
+    for key, item in _items(value):
+        if isinstance(item, dict | list | tuple):
+            check_no_form(item, f"{path}.{key}")
 
 
 def _find_masked(value: object, written: object, path: str) -> Iterator[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from contextvars import copy_context
 from datetime import timedelta
@@ -37,6 +38,7 @@ Work = Callable[[Caller], None]
 
 MAX_ROUNDS = 1000
 """How many rounds of handlers publishing to each other count as an endless cycle."""
+POLL_SECONDS = 0.005
 NEEDS_ASYNC = (
     "in async code, use `async with MemoryBroker(app) as broker:` on the same event loop, and await"
     " its methods that end in _async, such as join_async(), before you look at the results"
@@ -66,8 +68,8 @@ class MemoryBroker:
             broker only captures. With neither `app` nor `queues`, it accepts any route.
         queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
             `{"audit": {"shop": ["order.*"]}}`.
-        eager: True runs the handlers before `publish` or `send` returns, like Celery's
-            `task_always_eager`, except on an event loop. Errors are raised when the block ends.
+        eager: True runs the handlers before `publish`, `send` or their async forms return, like
+            Celery's `task_always_eager`. Errors are raised when the block ends.
         raise_errors: False only keeps the errors in `consumed`, as a test of retries needs.
         timeout: Seconds after which a handler that hangs ends the test with TimeoutError. If it
             blocks your thread in C code, the error comes only when that code returns.
@@ -100,13 +102,15 @@ class MemoryBroker:
         timeout: float = 30.0,
     ) -> None:
         self._app = _as_app(app)
+        self._has_async_handlers = any(spec.is_async for spec in self._app.consumers.values())
         self._raise_errors = raise_errors
         self._timeout = timeout
 
         knows_queues = bool(self._app.queues or queues)
         self._capture = Capture(Topology(self._app, queues) if knows_queues else None)
         if eager:
-            self._capture.after_send = self._join_eagerly
+            self._capture.after_send = self._after_send
+            self._capture.after_send_async = self._after_send_async
         self._eager_errors: list[BaseException] = []
 
         self._consumers: dict[str, MemoryConsumer] = {}
@@ -335,16 +339,45 @@ class MemoryBroker:
 
         return any(routed.queue in self._consumers for routed in self._capture.routed.copy())
 
-    def _join_eagerly(self) -> None:
-        """Run the handlers of new messages now, unless that would block an event loop or hang."""
-        is_in_lifespan = self._stack is None
-        if is_in_lifespan or self._busy.locked() or find_running_loop():
+    @property
+    def _can_join(self) -> bool:
+        """True if messages wait, the lifespan has started, and no handler runs."""
+        return self._stack is not None and not self._busy.locked() and self._has_work
+
+    def _after_send(self) -> None:
+        """Run the handlers of new messages now, unless that could hang."""
+        if not find_running_loop():
+            self._join_eagerly()
             return
 
-        try:
-            self.join()
-        except HANDLER_ERRORS as error:  # The publisher may be a view that swallows exceptions.
-            self._eager_errors.append(error)
+        # A plain `send` in async code blocks its event loop, so it can't run handlers there.
+        may_block_handlers = isinstance(self._loop, BorrowedLoop) or self._loop.is_current
+        if self._can_join and not (self._has_async_handlers and may_block_handlers):
+            with ThreadPoolExecutor(1) as pool:
+                pool.submit(copy_context().run, asyncio.run, self._after_send_async()).result()
+
+    async def _after_send_async(self) -> None:
+        """Like `_after_send`, but wait for its turn if another request's handlers are running."""
+        # An async test that calls a blocking test client can't run async handlers meanwhile.
+        is_test_blocked = isinstance(self._loop, BorrowedLoop) and not self._loop.is_current
+        if is_in_handler.get() or (self._has_async_handlers and is_test_blocked):
+            return
+
+        # Poll, because a thread that waits for the lock may be the one that a handler needs.
+        for _ in range(int(self._timeout / POLL_SECONDS)):
+            if self._can_join:
+                await self._create_caller().run_async(self._join_eagerly)
+            if not (self._stack and self._has_work):
+                return
+            await asyncio.sleep(POLL_SECONDS)
+
+    def _join_eagerly(self) -> None:
+        while self._can_join:
+            try:
+                self.join()
+            except HANDLER_ERRORS as error:  # The publisher may be a view that swallows exceptions.
+                self._eager_errors.append(error)
+                return
 
     def _run(self, work: Work) -> None:
         """Do the work, running handlers in this thread."""
@@ -352,9 +385,8 @@ class MemoryBroker:
         if find_running_loop():
             raise RuntimeError(NEEDS_ASYNC)
 
-        has_async_handlers = any(spec.is_async for spec in self._app.consumers.values())
         with self._create_caller() as caller:
-            caller.run(partial(self._run_exclusively, work, caller), has_async_handlers)
+            caller.run(partial(self._run_exclusively, work, caller), self._has_async_handlers)
 
     async def _run_async(self, work: Work) -> None:
         """Do the work, running async handlers on this event loop."""

@@ -34,11 +34,6 @@ class BorrowedLoop(EventLoop):
         self.lock = asyncio.Lock()
         """Concurrent tasks wait on this lock, so that they block no thread that a handler needs."""
 
-    @property
-    def is_current(self) -> bool:
-        """True if the code that asks runs on this loop."""
-        return find_running_loop() is self._loop
-
     def close(self, seconds: float = CLEANUP_SECONDS) -> None:
         """Leave the loop and its tasks to their owner."""
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import copy
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextvars import Context, copy_context
 from typing import NamedTuple, Self
 
@@ -44,6 +45,8 @@ class Capture:
         """The routed messages that MemoryBroker has not taken yet."""
         self.after_send: Callable[[], None] = lambda: None
         """Called in the publisher's thread, once its messages are routed."""
+        self.after_send_async: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
+        """Awaited by `publish_async` instead."""
 
     def __enter__(self) -> Self:
         publishing.replacements.append(self)
@@ -67,8 +70,6 @@ class Capture:
                 publication.confirm.answer(error)
             else:
                 publication.confirm.answer()
-
-        self.after_send()
 
     def _keep(self, publication: Publication) -> None:
         queues = self._topology.route(publication) if self._topology else []

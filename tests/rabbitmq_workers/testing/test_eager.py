@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 
 import pytest
 
@@ -87,7 +87,7 @@ def test_thread_of_a_handler_publishes_without_waiting_for_that_handler() -> Non
     assert broker.consumed("second").acked
 
 
-def test_message_from_an_event_loop_waits_but_one_from_its_threads_does_not() -> None:
+def test_only_a_publish_that_blocks_the_handlers_event_loop_waits() -> None:
     handled: list[str] = []
 
     async def keep(body: str) -> None:
@@ -96,9 +96,43 @@ def test_message_from_an_event_loop_waits_but_one_from_its_threads_does_not() ->
     async def run_test() -> None:
         async with MemoryBroker({"q": keep}, eager=True):
             await publish_async("async view", "q")
-            assert handled == []
+            assert handled == ["async view"]
+
+            publish("blocking", "q")
+            assert handled == ["async view"]
 
             await asyncio.to_thread(publish, "plain view", "q")
-            assert handled == ["async view", "plain view"]
+            assert handled == ["async view", "blocking", "plain view"]
 
     asyncio.run(run_test())
+
+
+@pytest.mark.parametrize("block", ["with", "async with"])
+def test_each_of_many_simultaneous_requests_waits_for_its_task_and_the_next(block: str) -> None:
+    handled: list[str] = []
+
+    async def forward(body: str) -> None:
+        await asyncio.sleep(0.001)
+        await publish_async(body, "second")
+
+    def keep(body: str) -> None:
+        handled.append(body)
+
+    async def request(number: int) -> None:
+        await asyncio.sleep(number / 2000)
+        await publish_async(str(number), "first")
+        assert str(number) in handled
+
+    async def serve() -> None:
+        async with broker if block == "async with" else nullcontext():
+            await asyncio.gather(*map(request, range(40)))
+
+    broker = MemoryBroker({"first": forward, "second": keep}, eager=True)
+    with broker if block == "with" else nullcontext():
+        asyncio.run(serve())
+    assert len(handled) == 40
+
+
+def test_error_of_an_async_views_task_is_raised_at_the_end() -> None:
+    with pytest.raises(NameError, match="one"), MemoryBroker({"q": crash}, eager=True):
+        asyncio.run(publish_async("one", "q"))

@@ -73,6 +73,11 @@ class EventLoop:
         """True once anything has used the loop."""
         return self._loop is not None
 
+    @property
+    def is_current(self) -> bool:
+        """True if the code that asks runs on this loop. Ask only from a running loop."""
+        return asyncio.get_running_loop() is self._loop
+
     def is_blocked(self) -> bool:
         """Ping the loop, and return True if an earlier ping is overdue. Call this periodically."""
         if self._loop is None or self._closed:

@@ -1,0 +1,133 @@
+"""A backend for `django.tasks`, which needs Django 6. No other module imports this one."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import socket
+import traceback
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+from uuid import uuid4
+
+from asgiref.sync import async_to_sync
+from django.core.exceptions import ImproperlyConfigured
+from django.tasks import Task, TaskContext, TaskResult, TaskResultStatus, signals
+from django.tasks.backends.base import BaseTaskBackend
+from django.tasks.base import TaskError
+from django.utils import timezone
+from django.utils.module_loading import import_string
+
+from rabbitmq_workers import App, Message, Reject, publish
+
+MAX_WORKER_IDS = 100_000
+"""A publisher can forge a message's attempt, which must not fill the memory."""
+
+_registered: set[tuple[App, str, str]] = set()
+"""Each handler's app, queue and task. Django validates a task again for each `using()`."""
+
+
+@dataclass
+class Arguments:
+    """The body of a task's message. The message's type is the task's `module_path`."""
+
+    args: list[Any]
+    kwargs: dict[str, Any]
+
+
+class RabbitMQBackend(BaseTaskBackend):
+    """Makes each declared task a handler of an App, on each of the backend's `QUEUES`.
+
+    `OPTIONS` has `app`, the App's dotted path, and any of `ConsumerOptions`, such as `retries`.
+    """
+
+    supports_defer = True
+    supports_async_task = True
+    supports_get_result = False
+    supports_priority = False
+
+    def validate_task(self, task: Task) -> None:
+        """Register a task. Raises InvalidTask, ImproperlyConfigured or ConfigError."""
+        super().validate_task(task)
+        if not (self.queues and "app" in self.options):
+            raise ImproperlyConfigured(
+                f'TASKS["{self.alias}"] names no queue or no app; expected "QUEUES": ["default"]'
+                ' and "OPTIONS": {"app": "jobs.app"}'
+            )
+
+        options = dict(self.options)
+        app = import_string(options.pop("app"))
+        for queue in sorted(self.queues):
+            if (app, queue, task.module_path) not in _registered:
+                app.consumer(queue, type=task.module_path, **options)(self._handler(task, queue))
+                _registered.add((app, queue, task.module_path))
+
+    def enqueue(self, task: Task, args: list[Any], kwargs: dict[str, Any]) -> TaskResult:
+        """Publish a call, and return once the broker has confirmed it. Raises PublishError."""
+        result = self._new_result(task, uuid4().hex, Arguments(args, kwargs))
+        delay = task.run_after - timezone.now() if task.run_after else None
+
+        body = Arguments(result.args, result.kwargs)  # Django has checked that these are JSON.
+        publish(body, task.queue_name, type=task.module_path, id=result.id, delay=delay)
+        signals.task_enqueued.send(type(self), task_result=result)
+        return result
+
+    def _handler(self, task: Task, queue: str) -> Any:
+        def handle(arguments: Arguments, message: Message) -> None:
+            self._run(task.using(queue_name=queue), arguments, message)
+
+        handle.__name__ = task.name  # For logs, metrics and dead letters.
+        return handle
+
+    def _run(self, task: Task, arguments: Arguments, message: Message) -> None:
+        now = timezone.now()
+        sent_at = message.properties.timestamp or now.timestamp()
+        result = replace(
+            self._new_result(task, message.id or "", arguments),
+            status=TaskResultStatus.RUNNING,
+            enqueued_at=datetime.fromtimestamp(sent_at, now.tzinfo),
+            started_at=now,
+            last_attempted_at=now,
+            # Django counts the attempts by these ids. Those of earlier workers are unknown.
+            worker_ids=[""] * min(message.attempt - 1, MAX_WORKER_IDS) + [socket.gethostname()],
+        )
+        signals.task_started.send(type(self), task_result=result)
+
+        try:
+            self._call(task, result)
+        except BaseException as error:  # A timeout is no Exception.
+            if message.is_last_attempt or isinstance(error, Reject):
+                path = f"{type(error).__module__}.{type(error).__qualname__}"
+                failure = TaskError(exception_class_path=path, traceback=traceback.format_exc())
+                self._finish(replace(result, status=TaskResultStatus.FAILED, errors=[failure]))
+            raise
+        self._finish(replace(result, status=TaskResultStatus.SUCCESSFUL))
+
+    def _call(self, task: Task, result: TaskResult) -> None:
+        context = [TaskContext(task_result=result)] if task.takes_context else []
+        returned = task.func(*context, *result.args, **result.kwargs)
+        if inspect.isawaitable(returned):
+            # The worker's own timeout interrupts this thread, but can't cancel a coroutine.
+            async_to_sync(asyncio.wait_for)(returned, self.options.get("timeout"))
+
+    def _finish(self, result: TaskResult) -> None:
+        # Robust, because a receiver's error must not run a finished task again.
+        finished = replace(result, finished_at=timezone.now())
+        signals.task_finished.send_robust(type(self), task_result=finished)
+
+    def _new_result(self, task: Task, result_id: str, arguments: Arguments) -> TaskResult:
+        return TaskResult(
+            task=task,
+            id=result_id,
+            status=TaskResultStatus.READY,
+            enqueued_at=timezone.now(),
+            started_at=None,
+            last_attempted_at=None,
+            finished_at=None,
+            args=arguments.args,
+            kwargs=arguments.kwargs,
+            backend=self.alias,
+            errors=[],
+            worker_ids=[],
+        )

@@ -1,0 +1,72 @@
+import asyncio
+from unittest.mock import Mock, patch
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.tasks import signals
+from django.tasks.exceptions import InvalidTask
+
+from rabbitmq_workers.testing import MemoryBroker
+from store.emails import apologize
+from store.models import Booking
+from store.native import add, describe
+from worker import app
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("view", ["plain", "awaited", "blocking"])
+def test_view_cancels_the_tests_booking(client, view):
+    Booking.objects.create(id=1)
+    with patch("store.emails.deliver") as deliver:
+        client.get(f"/{view}/1")
+
+    deliver.assert_called_once_with(1)
+    assert not Booking.objects.exists()
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("view", ["awaited", "blocking"])
+def test_requests_at_once_all_run_their_tasks(async_client, view):
+    async def request():
+        await asyncio.gather(*map(async_client.get, [f"/{view}/1", f"/{view}/2", "/native/3"]))
+
+    Booking.objects.bulk_create([Booking(id=1), Booking(id=2)])
+    with patch("store.emails.deliver"):
+        async_to_sync(request)()
+
+    assert Booking.objects.get().id == 3
+
+
+@pytest.mark.django_db
+def test_signals_report_each_attempt_and_one_end():
+    receiver = Mock(spec=lambda **_: None)
+    for signal in (signals.task_enqueued, signals.task_started, signals.task_finished):
+        signal.connect(receiver)
+
+    with MemoryBroker(app, raise_errors=False):
+        good, bad = add.enqueue(1), describe.enqueue(404)
+
+    results = [call.kwargs["task_result"] for call in receiver.call_args_list]
+    assert [it.status for it in results if it.id == good.id] == ["READY", "RUNNING", "SUCCESSFUL"]
+    assert [it.attempts for it in results if it.id == bad.id] == [0, 1, 2, 3, 4, 4]
+    assert results[-1].status == "FAILED"
+    assert "DoesNotExist" in results[-1].errors[0].traceback
+
+
+def test_task_without_queries_needs_no_database():
+    with patch("store.emails.deliver") as deliver:
+        apologize.send(1)
+    deliver.assert_called_once_with(1)
+
+
+def test_priorities_and_results_are_refused():
+    with pytest.raises(InvalidTask, match="priority"):
+        add.using(priority=1)
+    with pytest.raises(NotImplementedError):
+        add.get_result("1")
+
+
+def test_message_that_names_another_function_is_a_dead_letter():
+    with MemoryBroker(app, raise_errors=False) as broker:
+        broker.publish({"args": [], "kwargs": {}}, "default", type="os.getpid")
+    assert broker.consumed("default").dead

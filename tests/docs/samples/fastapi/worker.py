@@ -1,0 +1,5 @@
+import accounts
+import mail
+from jobs import app
+
+__all__ = ["accounts", "app", "mail"]
