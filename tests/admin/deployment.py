@@ -139,7 +139,9 @@ class Deployment:
             for each in definitions[section]:
                 is_extra = each["name"] not in ALWAYS_THERE and not each["name"].startswith("amq.")
                 if is_extra and each["vhost"] == "/":
-                    self.send("DELETE", section, "/", each["name"])
+                    target = path(section, "/", each["name"])
+                    status, _ = self.broker.answer_to(OPERATOR, OPERATOR, target, "DELETE")
+                    assert status in (204, 404)  # An auto-delete object may be gone by now.
         for section in ("vhosts", "users", "global_parameters"):
             for each in definitions[section]:
                 if each["name"] not in ALWAYS_THERE:

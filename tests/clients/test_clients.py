@@ -5,14 +5,16 @@ from __future__ import annotations
 import re
 
 import pytest
+import yaml
 
+from devcluster import CHART
 from tests.admin.test_doctor import doctor
 from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import python
 from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
 from tests.clients.workers import TLS_MOUNT, Workers
 from tests.docs.commands import inline_code
-from tests.docs.guide import read_page
+from tests.docs.guide import read_files, read_page
 from tests.support.programs import go_client
 from tests.support.waiting import wait_until
 
@@ -138,3 +140,20 @@ def test_celery_over_tls_verifies_the_broker_and_keeps_public_cas(workers: Worke
 
     assert_tls_is_verified(workers, python("celery_client"), "celery")
     assert_public_cas_stay(workers, python("public_cas"))
+
+
+@pytest.mark.needs("go", "rabbitmq-4.3")
+def test_program_outside_a_broker_only_release_gets_paused_retries_and_dead_letters(
+    workers: Workers,
+) -> None:
+    profile = yaml.safe_load((CHART / "profiles/broker-only.yaml").read_text())
+    queues = yaml.safe_load(read_files("getting-started/broker-only.md")["mq.yaml"])
+    workers.deployment.upgrade(profile | queues)
+    broker = workers.deployment.broker
+    variables = {"MQ_URL": broker.url("app", broker.password("app")), "MQ_QUEUE": "hello"}
+
+    for words in (["produce", "retry", "bad", "1"], ["consume"]):
+        workers.start_with(variables, [str(go_client()), *words])
+
+    workers.wait_for_output("handled 1")
+    assert workers.take("hello.dead")["payload"] == "bad"  # Without a pause, "retry" is first.

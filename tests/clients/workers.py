@@ -93,14 +93,17 @@ class Workers:
 
     def start(self, worker: str, command: list[str]) -> Popen[bytes]:
         """Start a command with the environment that the chart gives this worker's container."""
+        return self.start_with(self._variables(worker), command)
+
+    def start_with(self, variables: dict[str, str], command: list[str]) -> Popen[bytes]:
+        """Start a command with these variables, and those of its image."""
         image = {
             "PATH": os.environ["PATH"],
             "PYTHONPATH": str(PROGRAMS / "python"),
             "PYTHONDONTWRITEBYTECODE": "1",
         }
-        variables = image | self._variables(worker)
         with self._log.open("ab") as log:
-            return self._processes.start(command, variables, self.folder, log)
+            return self._processes.start(command, image | variables, self.folder, log)
 
     def wait_for_output(self, *texts: str, times: int = 1) -> None:
         """Wait until the programs have printed each text that many times."""
@@ -124,7 +127,7 @@ class Workers:
 
         broker = self.deployment.broker
         port = broker.amqps_port if variables["MQ_URL"].startswith("amqps") else broker.amqp_port
-        url = re.sub(r"@[^/]+", f"@localhost:{port}", variables["MQ_URL"])
+        url = re.sub(r"@[^/]+", f"@{broker.address}:{port}", variables["MQ_URL"])
         for name, text in variables.items():
             variables[name] = text.replace("$(MQ_URL)", url).replace(TLS_MOUNT, str(self.folder))
         return variables | {"MQ_URL": url}

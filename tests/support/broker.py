@@ -64,6 +64,8 @@ class Broker:
     command: tuple[str, ...] = (*WITH_CACHED_CODE_PATH, "rabbitmq-server")
     plugins: tuple[str, ...] = ("rabbitmq_management",)
     address = "127.0.0.1"
+    certified_host = "localhost"
+    """What the certificate is valid for, besides SERVER_NAME."""
     vhost = "/"
     """The virtual host in which this class declares queues, and the default of `url`."""
 
@@ -278,7 +280,7 @@ class Broker:
             process.wait(STOP_TIMEOUT_SECONDS)
 
     def _configuration(self) -> str:
-        certificate, key = self.authority.issue(SERVER_NAME, "localhost")
+        certificate, key = self.authority.issue(SERVER_NAME, self.certified_host)
         return f"""\
 listeners.ssl.1 = 127.0.0.1:{self.amqps_port}
 ssl_options.cacertfile = {self.authority.ca}

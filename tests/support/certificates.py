@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ssl
 from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
 
@@ -31,10 +32,10 @@ class Authority:
         self.ca.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))
 
     def issue(self, name: str, *names: str, valid: timedelta = VALID) -> tuple[Path, Path]:
-        """Issue a certificate for DNS names, and return the certificate and key files."""
+        """Issue a certificate for names or IPs, and return the certificate and key files."""
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-        alternatives = x509.SubjectAlternativeName([x509.DNSName(each) for each in (name, *names)])
+        alternatives = x509.SubjectAlternativeName(map(_alternative_name, (name, *names)))
         builder = self._builder(subject, key, valid).add_extension(alternatives, critical=False)
         certificate, private = self.folder / f"{name}.crt", self.folder / f"{name}.key"
         certificate.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))
@@ -60,6 +61,13 @@ class Authority:
             .not_valid_before(now - timedelta(minutes=5))
             .not_valid_after(now + valid)
         )
+
+
+def _alternative_name(name: str) -> x509.GeneralName:
+    try:
+        return x509.IPAddress(ip_address(name))
+    except ValueError:
+        return x509.DNSName(name)
 
 
 def be_strict_like_python_3_13(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -42,6 +42,8 @@ class ChartBroker(Broker):
     `existing_secrets` are the Secrets that the release refers to, but doesn't create.
     """
 
+    certified_host = "127.0.0.1"  # Celery replaces localhost with this.
+
     def __init__(self, release: Release, existing_secrets: Secrets | None = None) -> None:
         self._release, self._existing_secrets = release, existing_secrets
         super().__init__()

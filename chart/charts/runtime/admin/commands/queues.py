@@ -105,7 +105,7 @@ def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Fi
         if is_abandoned and needs_consumer and not is_reported:
             subject = str(Key("queue", queue.vhost, queue.name))
             message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
-            step = "Once it is full, publishing there fails. If its service is gone, delete it."
+            step = "Once it is full, publishing there fails. Start its consumer, or retire it."
             yield Finding("warning", "abandoned", subject, message, step, RETIRE)
 
 
