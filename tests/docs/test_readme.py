@@ -42,6 +42,7 @@ def test_package_declares_everything_that_it_imports(project: str, folder: str) 
     modules = {
         name.partition(".")[0]
         for file in (REPOSITORY / folder).rglob("*.py")
+        if file.name != "django_tasks.py"  # Only Django loads its backend.
         for node in ast.walk(ast.parse(file.read_text("utf-8")))
         for name in imported(node)
     }

@@ -113,7 +113,9 @@ def test_stalled_consumers_and_an_outage_alert_each_team_and_health_alerts_nobod
         }
 
     def each_team_has(*alerts: tuple[str, str]) -> bool:
-        return all(servers.alerts(name) == set(alerts) for name in NAMESPACES)
+        found = [servers.alerts(name) for name in NAMESPACES]
+        print(found)
+        return found == [set(alerts)] * len(NAMESPACES)
 
     with (
         metrics.PrometheusBroker() as broker,

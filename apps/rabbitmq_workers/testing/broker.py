@@ -26,6 +26,7 @@ from rabbitmq_workers.testing.caller import (
     HANDLER_ERRORS,
     BorrowedLoop,
     Caller,
+    find_django_bridge,
     find_running_loop,
     is_in_handler,
 )
@@ -350,9 +351,11 @@ class MemoryBroker:
             self._join_eagerly()
             return
 
-        # A plain `send` in async code blocks its event loop, so it can't run handlers there.
-        may_block_handlers = isinstance(self._loop, BorrowedLoop) or self._loop.is_current
-        if self._can_join and not (self._has_async_handlers and may_block_handlers):
+        # A plain `send` in async code blocks its event loop. Async handlers may need that loop, and
+        # Django needs it to reach the thread of the test's transaction.
+        shares_loop = isinstance(self._loop, BorrowedLoop) or self._loop.is_current
+        needs_loop = (self._has_async_handlers and shares_loop) or find_django_bridge(self._loop)
+        if self._can_join and not needs_loop:
             with ThreadPoolExecutor(1) as pool:
                 pool.submit(copy_context().run, asyncio.run, self._after_send_async()).result()
 

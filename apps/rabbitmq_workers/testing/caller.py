@@ -51,7 +51,7 @@ class Caller:
         self._context = context
         self._timeout = timeout
         self._raise_errors = raise_errors
-        self._bridge = _find_django_bridge(loop)
+        self._bridge = find_django_bridge(loop)
         self._task: asyncio.Task[object] | None = None
         self._error: BaseException | None = None
         self._has_ended = False
@@ -160,7 +160,7 @@ def find_running_loop() -> asyncio.AbstractEventLoop | None:
         return None
 
 
-def _find_django_bridge(loop: EventLoop) -> ModuleType | None:
+def find_django_bridge(loop: EventLoop) -> ModuleType | None:
     """Return `asgiref.sync` if Django's ORM is in use. It picks the thread for async queries."""
     if loop.has_started and not isinstance(loop, BorrowedLoop):
         return None  # Handlers must share the loop of their lifespan, which asgiref can't use.

@@ -1,5 +1,5 @@
 import asyncio
-from unittest.mock import Mock, patch
+from unittest.mock import patch
 
 import pytest
 from asgiref.sync import async_to_sync
@@ -14,7 +14,7 @@ from worker import app
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("view", ["plain", "awaited", "blocking"])
+@pytest.mark.parametrize("view", ["plain", "awaited"])
 def test_view_cancels_the_tests_booking(client, view):
     Booking.objects.create(id=1)
     with patch("store.emails.deliver") as deliver:
@@ -25,10 +25,9 @@ def test_view_cancels_the_tests_booking(client, view):
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("view", ["awaited", "blocking"])
-def test_requests_at_once_all_run_their_tasks(async_client, view):
+def test_requests_at_once_all_run_their_tasks(async_client):
     async def request():
-        await asyncio.gather(*map(async_client.get, [f"/{view}/1", f"/{view}/2", "/native/3"]))
+        await asyncio.gather(*map(async_client.get, ["/awaited/1", "/awaited/2", "/native/3"]))
 
     Booking.objects.bulk_create([Booking(id=1), Booking(id=2)])
     with patch("store.emails.deliver"):
@@ -39,14 +38,17 @@ def test_requests_at_once_all_run_their_tasks(async_client, view):
 
 @pytest.mark.django_db
 def test_signals_report_each_attempt_and_one_end():
-    receiver = Mock(spec=lambda **_: None)
+    results = []
+
+    def receiver(task_result, **_):
+        results.append(task_result)
+
     for signal in (signals.task_enqueued, signals.task_started, signals.task_finished):
         signal.connect(receiver)
 
     with MemoryBroker(app, raise_errors=False):
         good, bad = add.enqueue(1), describe.enqueue(404)
 
-    results = [call.kwargs["task_result"] for call in receiver.call_args_list]
     assert [it.status for it in results if it.id == good.id] == ["READY", "RUNNING", "SUCCESSFUL"]
     assert [it.attempts for it in results if it.id == bad.id] == [0, 1, 2, 3, 4, 4]
     assert results[-1].status == "FAILED"

@@ -15,15 +15,10 @@ async def awaited(_request, number):
     return HttpResponse()
 
 
-async def blocking(_request, number):
-    cancel.send(number)
-    return HttpResponse()
-
-
 async def native(_request, number):
     await add_async.aenqueue(number)
     return HttpResponse()
 
 
-views = (plain, awaited, blocking, native)
+views = (plain, awaited, native)
 urlpatterns = [path(f"{view.__name__}/<int:number>", view) for view in views]
