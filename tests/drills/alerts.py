@@ -26,7 +26,10 @@ NAMESPACES = ("prod", "staging")
 ON, OFF = {"enabled": True}, {"enabled": False}
 # No reconciler runs here, and the broker shares its disk with other programs.
 ALERTS = {"RabbitMQReconcilerMissing": OFF, "RabbitMQDiskFillsUp": OFF}
+QUORUM = {"x-queue-type": "quorum"}
+PAUSED_RETRIES = {"x-delayed-retry-type": "all", "x-delayed-retry-min": 5000}
 VALUES = {
+    "queues": {"nacks": {"arguments": PAUSED_RETRIES}},
     "producer": OFF,
     "consumer": OFF,
     "monitoring": {
@@ -36,8 +39,6 @@ VALUES = {
     },
 }
 LONG_JOB_SECONDS = 29 * SECONDS_PER_MINUTE
-QUORUM = {"x-queue-type": "quorum"}
-PAUSED_RETRIES = {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 5000}
 
 
 class Consumers:
@@ -49,7 +50,7 @@ class Consumers:
         self._hung_tag = 0
 
         channel.basic_qos(prefetch_count=1)
-        self._consume("nacks", 20, PAUSED_RETRIES)
+        self._consume("nacks", 20, {**QUORUM, **PAUSED_RETRIES})
         self._consume("hangs", 20, QUORUM)
         self._consume("idle", 0, QUORUM)
         self._consume("long", 20, QUORUM)
@@ -114,7 +115,7 @@ def test_stalled_consumers_and_an_outage_alert_each_team_and_health_alerts_nobod
 
     def each_team_has(*alerts: tuple[str, str]) -> bool:
         found = [servers.alerts(name) for name in NAMESPACES]
-        print(found)
+        print(found)  # pytest shows it if the test fails.
         return found == [set(alerts)] * len(NAMESPACES)
 
     with (
