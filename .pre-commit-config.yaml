@@ -25,7 +25,7 @@ repos:
         pass_filenames: false
       - id: chartproof-lint
         name: chartproof lint
-        entry: .venv/bin/chartproof lint chart
+        entry: .venv/bin/chartproof lint chart --quick
         language: system
         files: ^(chart|tools)/
         pass_filenames: false

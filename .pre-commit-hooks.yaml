@@ -2,8 +2,8 @@
 # Each checks every chart, unless `args` name charts or folders.
 - id: chartproof-lint
   name: chartproof lint
-  description: Lint every case of a Helm chart
-  entry: chartproof lint --strict
+  description: Lint the written cases of a Helm chart
+  entry: chartproof lint --quick --strict
   language: python
   files: \.(ya?ml|json|tpl|txt)$
   pass_filenames: false

@@ -114,6 +114,10 @@ jobs:
           docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
           git grep -lE 'docs/[a-z/-]+\.md' -- chart ':!chart/charts/runtime/broker' \
             | xargs sed -i -E "s#docs(/[a-z/-]+\.md)#$docs\1#g"
+      - name: Point the chart at the repository
+        run: |
+          home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+          printf 'home: %s\nsources: [%s]\n' "$home" "$home" >> chart/Chart.yaml
       - name: Package the chart
         run: chartproof package chart --destination dist --allow-dirty
       - name: Check that no other chart has this version

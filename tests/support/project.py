@@ -66,7 +66,7 @@ def write(name: str, text: str) -> None:
 
 def approve(pytester: pytest.Pytester) -> None:
     """Write the snapshots that the tests start from."""
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=3)
+    pytester.runpytest("--chartproof-update").assert_outcomes(passed=3)
 
 
 def node_ids(pytester: pytest.Pytester, *args: str) -> list[str]:

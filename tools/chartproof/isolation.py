@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 import threading
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from multiprocessing.connection import Connection, Pipe
@@ -54,7 +54,7 @@ class Child:
 
 def map_charts(
     work: Callable[[Path], Result], charts: Sequence[Path], jobs: int | None = None
-) -> Iterator[tuple[Path, Result | ChartproofError]]:
+) -> Generator[tuple[Path, Result | ChartproofError], None, None]:
     """Yield each chart with its result or error, in order. `work` and results must be picklable."""
     if len(charts) == 1:
         yield charts[0], _attempt(partial(work, charts[0]))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Register the ini options."""
+    """Register the options."""
     settings.add_options(parser)
 
 
@@ -69,9 +69,8 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CaseFile |
     return CaseFile.from_parent(parent, path=file_path, folder=chart)
 
 
-@pytest.hookimpl(trylast=True)  # Print below the summary of syrupy, the snapshot plugin.
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """Report the charts' matching and unused snapshots, which syrupy's summary doesn't count."""
+    """Report the charts' matching and unused snapshots."""
     if not settings.charts(terminalreporter.config):
         return
     from chartproof.testing.snapshots.items import recorded_results

@@ -74,3 +74,18 @@ def test_generated_key_is_not_reported_as_immutable_change(tmp_path: Path) -> No
     pod = "{apiVersion: v1, kind: Pod, spec: {hostname: {{ genPrivateKey `ecdsa` | sha1sum }}}}"
     findings = lint(write_chart(tmp_path, {"templates/a.yaml": pod}), [Case("it")])
     assert "immutable-field-carries-no-version" not in {finding.rule for finding in findings}
+
+
+def test_names_in_a_generated_certificate_are_not_taken_for_addresses(tmp_path: Path) -> None:
+    template = """\
+{{ if .Values.tls }}
+{{ $names := list (printf "%s-read.%s.svc.cluster.local" .Release.Name .Release.Namespace) }}
+apiVersion: v1
+kind: Secret
+metadata: {name: tls}
+data:
+  tls.crt: {{ (genSelfSignedCert "a" nil $names 9).Cert | b64enc }}
+{{ end }}
+"""
+    chart = write_chart(tmp_path, {"templates/a.yaml": template, "values.yaml": "tls: false"})
+    assert "url-names-a-service" not in [finding.rule for finding in lint(chart, [Case("it")])]

@@ -154,6 +154,16 @@ def test_pinning_fails_if_the_build_reported_no_digest(tmp_path: Path) -> None:
     assert "the digest is '', expected sha256:HEX" in result.stderr
 
 
+def test_released_chart_names_its_repository(tmp_path: Path) -> None:
+    chart = copy_chart(tmp_path)
+    github = {"GITHUB_SERVER_URL": "https://example.com", "GITHUB_REPOSITORY": "Owner/Repo"}
+
+    run_step("Point the chart at the repository", tmp_path, **github).check_returncode()
+
+    metadata = Chart.load(chart).metadata
+    assert metadata["sources"] == [metadata["home"]] == ["https://example.com/Owner/Repo"]
+
+
 def test_release_notes_are_the_versions_changelog_section(tmp_path: Path) -> None:
     log = "## [Unreleased]\n- next\n## [1.1.0] - 2030-01-02\n### Added\n- new\n## [1.0.0]\n- old\n"
     (tmp_path / "CHANGELOG.md").write_text(log)

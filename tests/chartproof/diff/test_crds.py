@@ -129,3 +129,24 @@ def test_field_of_a_type_that_is_embedded_twice_is_named_once(tmp_path: Path) ->
     report = text_of(compare(tmp_path, "crds", old, new))
     assert "spec.web.pod.a: is removed, here and in 1 similar place\n" in report
     assert "spec.db" not in report
+
+
+@pytest.mark.parametrize(
+    ("name", "parts", "levels"),
+    [
+        ("v1alpha1", ["spec"], [Level.MINOR]),
+        ("v1beta1", ["spec"], [Level.MAJOR]),
+        ("v1", ["status"], [Level.MINOR]),
+        ("v1", ["status", "template"], [Level.MAJOR, Level.MINOR]),
+    ],
+)
+def test_lost_field_is_minor_only_in_the_status_or_an_alpha_version(
+    tmp_path: Path, name: str, parts: list[str], levels: list[Level]
+) -> None:
+    def with_owner(owner: Schema) -> str:
+        schema = record(**{part: record(owner=owner) for part in parts})
+        return crd({"name": name, "served": True, "schema": {"openAPIV3Schema": schema}})
+
+    verdict = compare(tmp_path, "templates", with_owner(record(a=TEXT)), with_owner(record()))
+
+    assert [it.level for it in verdict.changes if "is removed" in it.message] == levels

@@ -449,3 +449,22 @@ def test_crash_behind_many_refusals_is_still_found(tmp_path: Path) -> None:
     findings = from_generated_cases(lint(write_chart(tmp_path, files), [DEFAULTS]))
 
     assert [finding.cases for finding in findings] == [("--set x.w.z=true",)]
+
+
+def test_network_policys_peers_and_ports_are_checked_only_in_written_cases(tmp_path: Path) -> None:
+    policy = """\
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: a}
+spec:
+  podSelector: {}
+  ingress:
+    - from: [{podSelector: {matchLabels: {app: release-name-client}}}]
+      ports: [{port: metrics}]
+"""
+    template = pod("ports: [{containerPort: 80}]") + "\n---\n" + when(".Values.a", policy)
+    assert lint_generated(tmp_path, "a: false", template) == []
+
+    written = lint(write_chart(tmp_path, {"values.yaml": "a: true"}), [DEFAULTS])
+    rules = {finding.rule for finding in written}
+    assert rules >= {"policy-peer-selects-pods", "policy-port-is-a-container-port"}

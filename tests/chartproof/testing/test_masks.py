@@ -1,6 +1,7 @@
 """Masks: which values of which objects a snapshot leaves out."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -36,6 +37,16 @@ def test_star_matches_any_key_or_index() -> None:
     assert mask_body("/data/*")["data"] == {"password": MASKED, "user": MASKED}
     assert mask_body("/list/*/one")["list"] == [{"one": MASKED, "two": 2}, {"one": MASKED}]
     assert mask_body("/list/1")["list"] == [{"one": 1, "two": 2}, MASKED]
+
+
+@pytest.mark.parametrize("names", [["SEED", "USER"], ["USER", "SEED"], ["USER"]])
+def test_name_selects_its_item_wherever_that_is_and_no_other(names: list[str]) -> None:
+    body = {**BODY, "env": [{"name": name, "value": "1"} for name in names]}
+    manifest = replace(MANIFEST, text=yamlio.dump(body))
+
+    env = masked(manifest, [Mask("*", ("/env/SEED/value",))])["env"]
+
+    assert [item["value"] == MASKED for item in env] == [name == "SEED" for name in names]
 
 
 def test_slashes_and_tildes_in_keys_are_escaped() -> None:

@@ -38,7 +38,7 @@ spec:
             - {name: SEED, value: {{ randAlphaNum 9 | quote }}}
 """
 LOGIN = Mask("Secret/login", ("/stringData/pass~1word",))
-WEB = Mask("Deployment/web", ("/spec/template/spec/containers/0/env/1/value",))
+WEB = Mask("Deployment/web", ("/spec/template/spec/containers/web/env/SEED/value",))
 
 
 @pytest.fixture

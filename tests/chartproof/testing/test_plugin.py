@@ -100,7 +100,7 @@ def test_case_without_snapshots_fails_until_an_update_writes_them(
             "no snapshot yet: web-service.yaml, from templates/service.yaml",
             "no snapshot yet: web-deployment.yaml, from templates/deployment.yaml",
             "no snapshot yet: notes.txt, from NOTES.txt",
-            "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
+            "If the chart is right, run: pytest chart/ci/ha-values.yaml --chartproof-update",
             "chartproof: 1 case, 1 failed, 0 snapshots unchanged",
             "FAILED chart/ci/ha-values.yaml::snapshot - Failed: 3 files to update*",
         ],
@@ -109,7 +109,7 @@ def test_case_without_snapshots_fails_until_an_update_writes_them(
     assert not SNAPSHOTS.exists()
     result.stdout.no_fnmatch_line("*Traceback*")
 
-    written = pytester.runpytest("--snapshot-update")
+    written = pytester.runpytest("--chartproof-update")
     written.assert_outcomes(passed=3)
     written.stdout.fnmatch_lines(["chartproof: 2 cases, * 4 written"])
     assert sorted(path.name for path in (SNAPSHOTS / "ha").iterdir()) == [
@@ -145,7 +145,7 @@ def test_changed_value_fails_with_its_path_and_old_and_new(pytester: pytest.Pyte
             "  -   replicas: 3",
             "  +   replicas: 5",
             "  spec.replicas is from chart/templates/deployment.yaml:6, reads values at replicas",
-            "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
+            "If the chart is right, run: pytest chart/ci/ha-values.yaml --chartproof-update",
         ],
         consecutive=True,
     )
@@ -168,7 +168,7 @@ def test_update_writes_only_changed_snapshots(pytester: pytest.Pytester) -> None
     write("chart/ci/ha-values.yaml", "replicas: 5")
     coloured = pytester.runpytest("chart", "--color=yes")
     coloured.stdout.fnmatch_lines(["*\x1b[[]32m  +   replicas: 5\x1b[[]0m*"])
-    result = pytester.runpytest("--snapshot-update")
+    result = pytester.runpytest("--chartproof-update")
     result.stdout.fnmatch_lines(["chartproof: 2 cases, 5 snapshots unchanged, 1 written"])
     assert service.stat().st_mtime == long_ago
 
@@ -187,12 +187,12 @@ def test_object_that_vanishes_fails_until_an_update_deletes_its_snapshot(
         [
             "1 file to update in tests/chart/snapshots/ha",
             "no longer rendered: web-service.yaml",
-            "If the chart is right, run: pytest chart/ci/ha-values.yaml --snapshot-update",
+            "If the chart is right, run: pytest chart/ci/ha-values.yaml --chartproof-update",
         ],
         consecutive=True,
     )
     unused = "unused snapshot: tests/chart/snapshots/ha/web-service.yaml"
-    updated = pytester.runpytest("-n2", "--snapshot-update")
+    updated = pytester.runpytest("-n2", "--chartproof-update")
     updated.assert_outcomes(passed=3)
     updated.stdout.fnmatch_lines(
         [f"deleted {unused}", "chartproof: 2 cases, 4 snapshots unchanged"]
@@ -211,7 +211,7 @@ def test_nothing_is_written_or_deleted_through_a_link(
     write("elsewhere/kept.yaml", "")
     Path(link).parent.mkdir(parents=True, exist_ok=True)
     Path(link).symlink_to(Path("elsewhere").absolute())
-    result = pytester.runpytest("--snapshot-update")
+    result = pytester.runpytest("--chartproof-update")
     result.stdout.fnmatch_lines([f"*{link}: expected a folder, found a link"])
     assert [file.name for file in Path("elsewhere").iterdir()] == ["kept.yaml"]
 
@@ -235,11 +235,11 @@ def test_snapshots_of_a_deleted_case_fail_until_an_update(
     result.stdout.fnmatch_lines(
         [
             "3 files to update in tests/chart/snapshots/ha",
-            "If the chart is right, run: pytest chart/Chart.yaml::ha --snapshot-update",
+            "If the chart is right, run: pytest chart/Chart.yaml::ha --chartproof-update",
             "FAILED chart/Chart.yaml::ha*",
         ]
     )
-    pytester.runpytest("chart/Chart.yaml::ha", "--snapshot-update").assert_outcomes(passed=1)
+    pytester.runpytest("chart/Chart.yaml::ha", "--chartproof-update").assert_outcomes(passed=1)
     assert [folder.name for folder in SNAPSHOTS.iterdir()] == ["default"]
 
 
@@ -247,7 +247,7 @@ def test_updating_selected_cases_keeps_the_other_snapshots(pytester: pytest.Pyte
     approve(pytester)
     before = sorted(SNAPSHOTS.rglob("*"))
     for args in (["-k", "not ha-values"], ["chart/ci/ha-values.yaml"]):
-        result = pytester.runpytest(*args, "--snapshot-update")
+        result = pytester.runpytest(*args, "--chartproof-update")
         assert result.ret == pytest.ExitCode.OK
         result.stdout.fnmatch_lines(["chartproof: 1 case, 3 snapshots unchanged"])
         assert sorted(SNAPSHOTS.rglob("*")) == before
@@ -272,7 +272,7 @@ def test_broken_case_is_one_message_and_leaves_the_snapshots(pytester: pytest.Py
         ("chart/ci/ha-values.yaml", "replicas: [", "chart/ci/ha-values.yaml:1*"),
     ):
         write(file, text)
-        result = pytester.runpytest("chart/ci/ha-values.yaml", "--snapshot-update")
+        result = pytester.runpytest("chart/ci/ha-values.yaml", "--chartproof-update")
         result.assert_outcomes(failed=1)
         result.stdout.fnmatch_lines(["*_ chart/ci/ha-values.yaml _*", message], consecutive=True)
         result.stdout.no_fnmatch_line("*exception*")
@@ -305,7 +305,7 @@ def test_charts_with_the_same_folder_name_get_a_folder_each(pytester: pytest.Pyt
     shutil.copytree("chart", "more/chart")
     ini = Path("tox.ini").read_text().replace("charts = chart", "charts = chart more/chart")
     Path("tox.ini").write_text(ini)
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=5)
+    pytester.runpytest("--chartproof-update").assert_outcomes(passed=5)
     assert Path("tests/more/chart/snapshots/ha/web-deployment.yaml").is_file()
 
 

@@ -74,7 +74,7 @@ def test_environment_is_tested_and_defaults_that_do_not_render_are_skipped(
     write("chart/values.yaml", "user: nobody")
     write("chart/ci/given-values.yaml", "{user: anna, password: known}")
     write("chart/values-prod.yaml", "{user: berta, password: known}")
-    result = pytester.runpytest("--snapshot-update")
+    result = pytester.runpytest("--chartproof-update")
     result.assert_outcomes(passed=2, skipped=1)
     result.stdout.fnmatch_lines(["skipped: the defaults of chart don't render: *cannot log in*"])
     result.stdout.fnmatch_lines(["masked the values of Secrets in the environments: prod"])
@@ -86,7 +86,7 @@ def test_chart_needs_no_ci_folder(pytester: pytest.Pytester) -> None:
     Path("chart/ci/given-values.yaml").unlink()
     Path("chart/ci").rmdir()
     cases("cases: {one: {values: {password: known}}}")
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=2)
+    pytester.runpytest("--chartproof-update").assert_outcomes(passed=2)
     cases("cases: {two: {values: {password: known}}}")
     result = pytester.runpytest()
     result.assert_outcomes(passed=1, failed=2)
@@ -105,7 +105,7 @@ def test_config_mistake_is_reported_in_one_message(pytester: pytest.Pytester) ->
 
 def test_random_output_is_not_stored_and_a_mask_is_suggested(pytester: pytest.Pytester) -> None:
     cases("cases: {random: {values: {}}}")
-    for update in ([], ["--snapshot-update"]):
+    for update in ([], ["--chartproof-update"]):
         result = pytester.runpytest("chart/chartproof.yaml", *update)
         result.assert_outcomes(failed=1)
         result.stdout.fnmatch_lines(
@@ -124,14 +124,14 @@ def test_random_output_is_not_stored_and_a_mask_is_suggested(pytester: pytest.Py
 def test_mask_leaves_a_value_out_of_the_snapshot(pytester: pytest.Pytester) -> None:
     mask = "masks: [{object: Secret/login, paths: [/stringData/password]}]\n"
     cases(f"{mask}cases: {{random: {{values: {{}}}}}}")
-    pytester.runpytest("--snapshot-update").assert_outcomes(passed=3)
+    pytester.runpytest("--chartproof-update").assert_outcomes(passed=3)
     assert "  password: '<masked>'\n" in (SNAPSHOTS / "default/login-secret.yaml").read_text()
     pytester.runpytest().assert_outcomes(passed=3)
 
 
 def test_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester) -> None:
     cases("cases: {nobody: {values: {user: nobody}, expectFailure: cannot log in}}")
-    pytester.runpytest("chart/chartproof.yaml", "--snapshot-update").assert_outcomes(passed=1)
+    pytester.runpytest("chart/chartproof.yaml", "--chartproof-update").assert_outcomes(passed=1)
     assert not SNAPSHOTS.exists()
     write(f"{SNAPSHOTS}/nobody/login-secret.yaml", "kind: Secret")
     result = pytester.runpytest("chart/chartproof.yaml")
@@ -141,11 +141,11 @@ def test_case_that_fails_as_expected_has_no_snapshots(pytester: pytest.Pytester)
             "*_ chart/chartproof.yaml::nobody _*",
             "1 file to update in tests/chart/snapshots/nobody",
             "no longer rendered: login-secret.yaml",
-            "If the chart is right, run: pytest chart/chartproof.yaml::nobody --snapshot-update",
+            "If the chart is right, run: pytest chart/chartproof.yaml::nobody --chartproof-update",
         ],
         consecutive=True,
     )
-    pytester.runpytest("chart/chartproof.yaml", "--snapshot-update").assert_outcomes(passed=1)
+    pytester.runpytest("chart/chartproof.yaml", "--chartproof-update").assert_outcomes(passed=1)
     assert not (SNAPSHOTS / "nobody").exists()
 
 

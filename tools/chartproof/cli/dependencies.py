@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from chartproof import progress
 from chartproof.cli.options import ChangedSince, Charts
 from chartproof.errors import ChartproofError
 from chartproof.terminal import echo
@@ -17,7 +18,9 @@ def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> N
     # Download sequentially: charts can share a dependency, and Helm has only one cache.
     for chart in filter(Path.is_dir, selection.charts):
         try:
-            for archive in download_missing(chart):
+            with progress.show(str(chart)):
+                archives = list(download_missing(chart))
+            for archive in archives:
                 echo(archive)
         except ChartproofError as error:
             selection.report(chart, error)

@@ -5,6 +5,7 @@ from typing import Annotated
 
 import typer
 
+from chartproof import progress
 from chartproof.cli.options import CaseNames, ChangedSince, Files, Jobs, PlainHttp, Sets
 
 
@@ -79,12 +80,10 @@ def diff(
         return
 
     old, new = references
-    with load_charts(old, new, Source(repo, version, plain_http, username, password)) as (
-        before,
-        after,
-    ):
+    source = Source(repo, version, plain_http, username, password)
+    with progress.show("comparing"), load_charts(old, new, source) as (before, after):
         verdict = compare_charts(before, after, chosen)
-        print_one(verdict, output)
+    print_one(verdict, output)
 
     if strict and not verdict.is_bump_enough:
         raise typer.Exit(1)

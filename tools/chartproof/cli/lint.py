@@ -61,8 +61,9 @@ Output = Annotated[
 ]
 All = Annotated[bool, typer.Option("--all", help="List the notes too.")]
 Strict = Annotated[bool, typer.Option("--strict", help="Fail on warnings too.")]
-
-
+Quick = Annotated[
+    bool, typer.Option("--quick", help="Skip generated cases and helm-unittest's suites.")
+]
 UpdateBaseline = Annotated[
     bool,
     typer.Option(
@@ -78,6 +79,7 @@ def lint(
     request: Request,
     crds: Crds = None,
     output: Output = OutputFormat.TEXT,
+    quick: Quick = False,
     strict: Strict = False,
     show_all: All = False,
     update_baseline: UpdateBaseline = False,
@@ -87,7 +89,7 @@ def lint(
 ) -> None:
     """Find mistakes in charts and in the objects that they render.
 
-    Without --case or values, this checks the defaults, every case, and generated cases.
+    Without --quick, --case or values, this checks the defaults, every case, and generated cases.
     It exits with 1 if it finds an error.
     """
     from chartproof.cli.lint_run import LintRun
@@ -95,8 +97,11 @@ def lint(
     from chartproof.lint.findings import Severity
     from chartproof.lint.options import LintOptions
 
-    if update_baseline and request.has_values:
-        raise InputError("--update-baseline: expected all cases; leave out --case and the values")
+    has_all_cases = not (quick or request.has_values)
+    if update_baseline and not has_all_cases:
+        raise InputError(
+            "--update-baseline: expected all cases; leave out --quick, --case and the values"
+        )
 
     selection = select(charts, changed_since, jobs)
     if len(selection.charts) > 1:
@@ -106,7 +111,7 @@ def lint(
     run = LintRun(
         selection,
         request,
-        LintOptions(generates_cases=not request.has_values, crds=tuple(crds or ())),
+        LintOptions(generates_cases=has_all_cases, crds=tuple(crds or ())),
         updates_baseline=update_baseline,
         shows_notes=show_all,
     )
@@ -115,4 +120,6 @@ def lint(
     else:
         run.print_as(output)
 
+    if quick:
+        echo("--quick skipped generated cases and helm-unittest's suites.", err=True)
     selection.finish(has_failed=any(finding.severity in failing for finding in run.findings))

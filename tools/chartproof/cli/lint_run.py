@@ -81,7 +81,7 @@ class LintRun:
             report = repository.filter(chart, unfiltered, updates_baseline=self.updates_baseline)
             yield chart, cases, self._record(report._replace(kept=[*failures, *report.kept]))
 
-        if self.request.has_values:
+        if not self.options.generates_cases:
             return  # Only a run of all cases shows which waivers are unused.
 
         for repository in repositories.values():
@@ -108,8 +108,7 @@ def _lint(
     request: Request, options: LintOptions, path: Path
 ) -> tuple[list[str], Report, list[Finding]]:
     """Return a chart's case names, its report, and the errors that no waiver or baseline hides."""
-    cases = request.cases(path)
-    report = lint_with_waivers(
-        Chart.load(path), cases, options, has_all_cases=not request.has_values
-    )
+    has_all_cases = options.generates_cases
+    cases = request.cases(path, with_suites=has_all_cases)
+    report = lint_with_waivers(Chart.load(path), cases, options, has_all_cases=has_all_cases)
     return [case.name for case in cases], *split_total_failure(report, cases)

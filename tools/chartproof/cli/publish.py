@@ -5,6 +5,7 @@ from typing import Annotated
 
 import typer
 
+from chartproof import progress
 from chartproof.cli.options import PlainHttp
 from chartproof.errors import InputError
 from chartproof.terminal import echo
@@ -37,7 +38,8 @@ def publish(
     if to.startswith("oci://"):
         if url is not None:
             raise InputError(f"--url does not apply to --to {to}")
-        outcomes = registry.publish(archives, to, plain_http=plain_http, apply=apply)
+        with progress.show("waiting for the registry"):
+            outcomes = registry.publish(archives, to, plain_http=plain_http, apply=apply)
     else:
         _check_folder_options(to, url, plain_http)
         outcomes = folder.publish(archives, Path(to), url=url, apply=apply)

@@ -79,7 +79,7 @@ class Request:
             base = base_case(chart, "given values")
         return with_options(base.with_values(self.files, self.sets), self.render_options)
 
-    def cases(self, chart: Path) -> list[Case]:
+    def cases(self, chart: Path, *, with_suites: bool) -> list[Case]:
         """Return the command line's case, or else all of the chart's cases. Raises InputError."""
         from chartproof.chart.config.file import all_cases
         from chartproof.chart.config.unittest_suites import suite_cases
@@ -87,7 +87,9 @@ class Request:
         if self.has_values:
             return [self.case(chart)]
 
-        cases = [*all_cases(chart), *suite_cases(chart)]
+        cases = list(all_cases(chart))
+        if with_suites:
+            cases += suite_cases(chart)
         return [with_options(case, self.render_options) for case in cases]
 
 

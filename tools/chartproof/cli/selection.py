@@ -1,12 +1,14 @@
 """Selecting a command's charts, running it on each, and collecting the errors."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypeVar
 
 import typer
 
+from chartproof import progress
 from chartproof.chart.source import repository
 from chartproof.errors import ChartproofError, InputError
 from chartproof.isolation import map_charts
@@ -32,11 +34,16 @@ class Selection:
 
     def run(self, work: Callable[[Path], Result]) -> Iterator[tuple[Path, Result]]:
         """Yield each chart with its result. A chart's error goes to `self.report` instead."""
-        for chart, result in map_charts(work, self.charts, self.jobs):
-            if isinstance(result, ChartproofError):
-                self.report(chart, result)
-            else:
-                yield chart, result
+        with closing(map_charts(work, self.charts, self.jobs)) as results:
+            for number, chart in enumerate(self.charts, 1):
+                count = f" ({number} of {len(self.charts)})" if len(self.charts) > 1 else ""
+                with progress.show(f"{chart}{count}"):
+                    _, result = next(results)
+
+                if isinstance(result, ChartproofError):
+                    self.report(chart, result)
+                else:
+                    yield chart, result
 
     def report(self, chart: Path, error: ChartproofError) -> None:
         """Print and record a chart's error. If the user named only this chart, raise it."""

@@ -75,16 +75,21 @@ def _narrowed_version(label: str, name: str, old: Any, new: Any) -> Iterator[Cha
     places: dict[tuple[object, ...], list[Narrowing]] = {}
     for narrowing in narrowings(_version_schema(old), _version_schema(new)):
         names = [step for step in narrowing.path if step not in ("[]", "*")]
-        key = *names[-2:], narrowing.describe_narrowing()
+        key = _level(name, narrowing), *names[-2:], narrowing.describe_narrowing()
         places.setdefault(key, []).append(narrowing)
 
     for first, *others in places.values():
         message = "is removed" if first.keyword == REFUSED else first.describe_narrowing()
         if others:
             message += f", here and in {pluralize(len(others), 'similar place')}"
-        level = Level.MAJOR if first.is_certain else Level.MINOR
         path = format_path(("versions", Item(name), *first.path))
-        yield Change(_NARROWED, level, label, message, path)
+        yield Change(_NARROWED, _level(name, first), label, message, path)
+
+
+def _level(version: str, narrowing: Narrowing) -> Level:
+    """Rate a narrowing. Users write no `status`, and an alpha version promises no stability."""
+    is_promised = "alpha" not in version and narrowing.path[:1] != ("status",)
+    return Level.MAJOR if narrowing.is_certain and is_promised else Level.MINOR
 
 
 def _version_schema(version: Any) -> Schema:

@@ -15,6 +15,7 @@ from chartproof.paths import pattern
 _PROBE = {
     "failureThreshold": 3,
     "httpGet.scheme": "HTTP",
+    "initialDelaySeconds": 0,
     "periodSeconds": 10,
     "successThreshold": 1,
     "timeoutSeconds": 1,
@@ -24,6 +25,7 @@ _CONTAINER = {
     "resources": {},
     "terminationMessagePath": "/dev/termination-log",
     "terminationMessagePolicy": "File",
+    "volumeMounts.*.readOnly": False,
     **{
         f"{probe}.{field}": value
         for probe in ("livenessProbe", "readinessProbe", "startupProbe")
@@ -32,6 +34,9 @@ _CONTAINER = {
 }
 _POD = {
     "dnsPolicy": "ClusterFirst",
+    "hostIPC": False,
+    "hostNetwork": False,
+    "hostPID": False,
     "restartPolicy": "Always",
     "schedulerName": "default-scheduler",
     "securityContext": {},

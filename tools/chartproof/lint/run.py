@@ -6,6 +6,7 @@ from itertools import chain
 from pathlib import Path
 from typing import NamedTuple
 
+from chartproof import progress
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.helm import helm_sdk
@@ -101,13 +102,17 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
     whole = [case for case in cases if not case.is_partial]
     partial = [case for case in cases if case.is_partial]
 
+    progress.step("checking the written cases")
     documents: dict[Manifest, Manifest] = {}
     outcomes = parallel_map(lambda case: _render_case(chart, case, documents), whole)
     found = zip(whole, parallel_map(_check_case, outcomes), strict=True)
     findings = [_downgrade_rejected_defaults(finding, outcomes) for finding in across_cases(found)]
 
+    progress.step("checking the values and files")
     regular = [outcome for outcome in outcomes if outcome.case.expected_failure is None]
     findings += _check_chart(chart, regular)
+
+    progress.step("checking helm-unittest's cases")
     findings = with_partial_cases(chart, partial, findings)
 
     reached = None

@@ -25,7 +25,7 @@ class Mask:
     """Fields to hide in snapshots because they change with every render.
 
     `object` is a `Kind/name` pattern that matches the full or the short name. `paths` are JSON
-    pointers (RFC 6901), in which `*` matches any one key or index.
+    pointers (RFC 6901), in which `*` matches any one key or index, and a name selects an item.
     """
 
     object: str

@@ -39,8 +39,9 @@ _ENDS_CALL = re.compile(rf"{STRING}|[()|]|-?\}}\}}")
 # the arguments, so that lint sees which values affect the output.
 _SUBSTITUTES = {
     "certificate": (
-        f'dict "Key" {json.dumps(_KEY)} "Cert" (print {json.dumps(_CERTIFICATE)} (toJson (list',
-        ")))",  # Use JSON: `print` writes `<nil>`, which looks like a missing value.
+        f'dict "Key" {json.dumps(_KEY)}'
+        f' "Cert" (print {json.dumps(_CERTIFICATE)} (sha256sum (toJson (list',
+        "))))",  # A digest, or rules would take the certificate's names for addresses.
     ),
     "key": (f"print {json.dumps(_KEY)}", ""),
     "hash": ("sha256sum", ""),

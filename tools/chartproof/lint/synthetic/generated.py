@@ -6,6 +6,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
+from chartproof import progress
 from chartproof.chart.case_generation.changes import Change, Changes, Kind, fewest, without_guesses
 from chartproof.chart.case_generation.samples import MARKER
 from chartproof.chart.case_generation.search import (
@@ -45,6 +46,8 @@ They check only the generated cases that render a template that no earlier case 
 _SKIPPED_RULES = (
     "config-map-holds-no-secret",
     "pod-reaches-its-security-level",
+    "policy-peer-selects-pods",
+    "policy-port-is-a-container-port",
     "spread-counts-its-own-pods",
     "stateful-set-service-is-headless",
 )
@@ -77,6 +80,7 @@ def check_generated(
     `outcomes` are the written cases, and `known` their findings. Each new problem is reported once.
     The name of its case lists the fewest `--set` options that reproduce it.
     """
+    progress.step("generating cases")
     reach = Reach(chart, branches_of(chart))
     templates: set[str] = set()
     for case, result in outcomes:
@@ -163,7 +167,8 @@ def _templates(release: Release) -> set[str]:
 
 
 def _rule_findings(search: Search, reported: set[_Key], templates: set[str]) -> Iterator[Finding]:
-    for changes, release in search.accepted.items():
+    for number, (changes, release) in enumerate(search.accepted.items(), 1):
+        progress.step(f"checking generated case {number} of {len(search.accepted)}")
         skipped = _SKIPPED_RULES + (_SLOW_RULES if _templates(release) <= templates else ())
         templates |= _templates(release)
 

@@ -19,7 +19,7 @@ from chartproof.text_diff import NEW, OLD, Line, edits
 
 _MAX_CAUSES = 5
 _MAX_TRACED_LINES = 1000
-"""The longest snapshot whose changed fields are traced to their template lines.
+"""The longest object whose changed fields are traced to their template lines.
 
 Tracing parses the object many times, which takes minutes for a large CRD.
 """
@@ -53,7 +53,7 @@ def explain(
         # Hide the diff of an environment's Secret: the approved snapshot may have been written
         # without masks, and hold a real password.
         is_hidden = case.is_environment and any(it.kind == "Secret" for it in objects)
-        is_traceable = len(objects) == 1 and new.text.count("\n") <= _MAX_TRACED_LINES
+        is_traceable = len(objects) == 1 and objects[0].text.count("\n") <= _MAX_TRACED_LINES
         for number, (path, diff) in enumerate(edits(old, new.text)):
             lines = [f"{format_path(path)} (hidden)"] if is_hidden else [*map(str, diff)]
             adds_lines = any(line.mark == NEW for line in diff)

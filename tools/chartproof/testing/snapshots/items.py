@@ -31,8 +31,8 @@ class SnapshotTest(pytest.Item):
         self.case = case
 
     def runtest(self) -> None:
-        """Compare the output with the snapshots, or update them with --snapshot-update."""
-        result = self.suite.check(self.case, update=self.config.getoption("--snapshot-update"))
+        """Compare the output with the snapshots, or update them with --chartproof-update."""
+        result = self.suite.check(self.case, update=self.config.getoption("--chartproof-update"))
         # Record the result for the terminal summary, as JSON so that xdist can send it between
         # processes. The summary doesn't use the changes.
         brief = replace(result, changes=())
@@ -48,7 +48,7 @@ class SnapshotTest(pytest.Item):
         ]
         if result.changes:
             selector = shlex.quote(self._selector(self.config.invocation_params.dir))
-            lines.append(f"If the chart is right, run: pytest {selector} --snapshot-update")
+            lines.append(f"If the chart is right, run: pytest {selector} --chartproof-update")
         pytest.fail("\n".join(map(self._colorize, lines)), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:

@@ -7,7 +7,7 @@ from typing import Any
 
 from chartproof.chart.config.cases import Case, Mask
 from chartproof.chart.rendering.manifest import Manifest
-from chartproof.paths import parse_pointer
+from chartproof.paths import name_of, parse_pointer
 
 MASKED = "<masked>"
 """The placeholder for a masked value."""
@@ -55,8 +55,10 @@ def _mask_at(body: Any, tokens: tuple[str, ...]) -> Any:
 
 
 def _matching_steps(body: Any, token: str) -> Iterator[Any]:
-    """Yield the keys or indices of `body` that match a token."""
+    """Yield the keys or indices of `body` that match a token. An item also matches by name."""
     if isinstance(body, dict):
         yield from (key for key in body if token in ("*", str(key)))
     elif isinstance(body, list):
-        yield from (index for index in range(len(body)) if token in ("*", str(index)))
+        for index, item in enumerate(body):
+            if token in ("*", str(index), name_of(item)):
+                yield index

@@ -1,5 +1,6 @@
 """Detecting random output by rendering twice, and suggesting masks for it."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from os.path import commonprefix
@@ -11,9 +12,12 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import EARLY, LATE, Draw, render_pinned
 from chartproof.chart.rendering.release import Release
 from chartproof.comparison import Sides, changes
-from chartproof.paths import FieldPath, format_pointer
+from chartproof.paths import FieldPath, format_pointer, name_of
 from chartproof.testing.snapshots.identity import by_file_name
 from chartproof.testing.snapshots.masks import NAME, masked
+
+_PLAIN_NAME = re.compile(r"[A-Za-z_][\w.-]*")
+"""An item's name that needs no quotes in a suggested mask, and can't be taken for an index."""
 
 
 def random_fields(chart: Chart, case: Case, draw: Draw | None = None) -> list[Mask]:
@@ -66,6 +70,9 @@ def _same_shape(one: Any, other: Any) -> Sides | None:
     if isinstance(one, dict) and isinstance(other, dict) and one.keys() == other.keys():
         return one, other
     if isinstance(one, list) and isinstance(other, list) and len(one) == len(other):
+        names = [name for name in map(name_of, one) if name and _PLAIN_NAME.fullmatch(name)]
+        if len(set(names)) == len(one) and names == [*map(name_of, other)]:
+            return dict(zip(names, one, strict=True)), dict(zip(names, other, strict=True))
         return dict(enumerate(one)), dict(enumerate(other))
     return None
 

@@ -1,4 +1,4 @@
-"""The pytest ini option that names the charts to test."""
+"""pytest's options, which name the charts to test and update their snapshots."""
 
 from pathlib import Path
 
@@ -13,7 +13,8 @@ CASE_FILES = (SETTINGS_FILE, "Chart.yaml")
 
 
 def add_options(parser: pytest.Parser) -> None:
-    """Declare the option."""
+    """Declare the options."""
+    parser.addoption("--chartproof-update", action="store_true", help="update charts' snapshots")
     parser.addini(CHARTS, "folders of the charts under test", type="paths", default=[])
 
 

@@ -13,11 +13,15 @@ from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.pinning import Draw, render_pinned
 from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
+from chartproof.kubernetes.crds import CRD
+from chartproof.paths import dig
 from chartproof.testing.snapshots.files import CRDS, NOTES, Text, Texts
 from chartproof.testing.snapshots.identity import Identity, file_names
 from chartproof.testing.snapshots.masks import masked
 from chartproof.testing.snapshots.versions import without_app_version_label
 from chartproof.testing.snapshots.writer import to_yaml
+
+_MAX_SCHEMA_LINES = 200
 
 
 def render_case(chart: Chart, case: Case, app_version: str = "", draw: Draw | None = None) -> Texts:
@@ -103,7 +107,20 @@ def _serialize(
         body = masked(manifest, masks)
         if app_version:
             body = without_app_version_label(body, app_version)
+        if manifest.kind == CRD and isinstance(versions := dig(body, "spec", "versions"), list):
+            body = {**body, "spec": {**body["spec"], "versions": [*map(_shortened, versions)]}}
         if body:
             identity = Identity.from_manifest(manifest, masks)
             serialized.append(_Serialized(identity, manifest.template, to_yaml(body)))
     return tuple(serialized)
+
+
+def _shortened(version: Any) -> Any:
+    """Return a CRD's version, with a digest in place of a schema that is too long to review."""
+    schema = dig(version, "schema", "openAPIV3Schema")
+    text = to_yaml(schema) if isinstance(schema, dict) else ""
+    if text.count("\n") <= _MAX_SCHEMA_LINES:
+        return version
+
+    digest = f"sha256:{sha256(text.encode()).hexdigest()}"
+    return {**version, "schema": {**version["schema"], "openAPIV3Schema": digest}}

@@ -1,0 +1,62 @@
+"""What keeps large charts quick to lint, and their snapshots short."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.chartproof.diff.test_crds import TEXT, crd, record, version
+from tests.chartproof.lint.test_generated_cases import BAD_MOUNT, CRASH, when
+from tests.support.command_line import Run, runner
+from tests.support.inline import write_chart
+
+HIDDEN_BUGS = {
+    "values.yaml": "{a: false, b: false}",
+    "templates/a.yaml": when(".Values.a", CRASH),
+    "templates/b.yaml": when(".Values.b", BAD_MOUNT),
+    "tests/a_test.yaml": "tests: [{it: renders, set: {a: true}, asserts: [{isKind: {of: Pod}}]}]",
+    "chartproof.yaml": "waivers: [{rule: mount-names-a-volume, reason: later}]",
+}
+
+
+@pytest.fixture
+def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
+    monkeypatch.chdir(tmp_path)
+    return runner(monkeypatch, capsys)
+
+
+def test_quick_lint_checks_only_written_cases_and_says_so(run: Run) -> None:
+    write_chart(Path("shop"), HIDDEN_BUGS)
+    assert "in 2 cases" in run("lint", "shop").out
+
+    quick = run("lint", "shop", "--quick", "--strict")
+    assert (quick.code, "in 1 case" in quick.out) == (0, True), quick.out
+    assert "--quick skipped generated cases" in quick.err
+
+    write_chart(Path("shop"), {"ci/a-values.yaml": "a: true"})
+    assert run("lint", "shop", "--quick").code == 1
+
+
+def test_quick_lint_neither_writes_the_baseline_nor_calls_it_outdated(run: Run) -> None:
+    write_chart(Path("shop"), HIDDEN_BUGS)
+    assert "wrote" in run("lint", "shop", "--update-baseline").err
+
+    assert run("lint", "shop", "--quick", "--update-baseline").code == 2
+    assert "no longer found" not in run("lint", "shop", "--quick").err
+
+
+def test_long_schema_of_a_templated_crd_is_a_digest_whose_change_fails(run: Run) -> None:
+    long = record(**{f"field{number}": TEXT for number in range(100)})
+    template = crd(version(long), version(record(readable=TEXT), "v2"))
+    write_chart(Path("shop"), {"templates/crd.yaml": template})
+    assert run("test", "shop", "--update").code == 0
+
+    (snapshot,) = Path("tests").rglob("*.yaml")
+    assert "readable" in snapshot.read_text()
+    assert "field7" not in snapshot.read_text()
+
+    Path("shop/templates/crd.yaml").write_text(template.replace("field77", "renamed"))
+    failed = run("test", "shop")
+    assert failed.code == 1
+    assert "shops.example.org-customresourcedefinition.yaml, from templates/crd.yaml" in failed.out
