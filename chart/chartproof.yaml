@@ -3,16 +3,18 @@ masks:
   # The files of charts/runtime, which have their own tests.
   - {object: ConfigMap/reconciler*, paths: [/data]}
   - {object: ConfigMap/guard*, paths: [/data]}
-  - {object: ConfigMap/preflight, paths: [/data/*]}
+  - {object: ConfigMap/preflight, paths: [/data/preflight.sh]}
   - {object: ConfigMap/worker-installer, paths: [/data/*, /binaryData/*]}
   - {object: ConfigMap/broker, paths: [/data/start.sh, /data/join.sh, /data/environment.sh]}
   - {object: ConfigMap/*-dashboard, paths: [/data/*]}
-  - {object: Job/check-*, paths: [/spec/template/spec/containers/0/command/3]}
-  - {object: Deployment/*, paths: [/spec/template/spec/initContainers/0/args/0]}
-  - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
-  - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
-  - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/0/projected/sources/*/configMap/items]}
-  - {object: Pod/doctor-*, paths: [/spec/volumes/0/projected/sources/*/configMap/items]}
+  - {object: Job/check-*, paths: [/spec/template/spec/containers/check/command/3]}
+  - {object: Deployment/*, paths: [/spec/template/spec/initContainers/wait-for-broker/args/0]}
+
+  # The lists of those files.
+  - {object: Deployment/reconciler, paths: [/spec/template/spec/volumes/code/projected/sources/*/configMap/items]}
+  - {object: "Job/*await-*", paths: [/spec/template/spec/volumes/code/projected/sources/*/configMap/items]}
+  - {object: "Job/*guard-*", paths: [/spec/template/spec/volumes/code/projected/sources/*/configMap/items]}
+  - {object: Pod/doctor-*, paths: [/spec/volumes/code/projected/sources/*/configMap/items]}
 
   # Checksums. tests/chart checks which changes restart which pods.
   - object: "*"
@@ -23,13 +25,13 @@ masks:
       - /spec/template/metadata/annotations/checksum~1configmap
       - /spec/template/metadata/annotations/checksum~1installer
       - /spec/template/metadata/labels/rabbitmq-workers~1revision
-  - {object: Deployment/reconciler, paths: [/spec/template/spec/containers/0/env/0/value]}
-  - {object: Job/guard-*, paths: [/spec/template/spec/containers/0/env/0/value]}
-  - {object: "Job/*await-*", paths: [/spec/template/spec/containers/0/env/0/value, /spec/template/spec/containers/0/command/5]}
+      - /spec/template/spec/containers/*/env/CHECKSUM/value
 
-  # Names that end with a checksum.
+  # Names that end with a checksum, and the references to them.
+  - {object: Job/await-*, paths: [/spec/template/spec/containers/await/command/5]} # --service
+  - {object: Job/rollback-await-*, paths: [/spec/template/spec/containers/await/command/6]} # --service
   - {object: ConfigMap/check-*, paths: [/metadata/name]}
-  - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/0/configMap/name]}
+  - {object: Job/check-*, paths: [/metadata/name, /spec/template/spec/volumes/code/configMap/name]}
   - {object: Job/await-*, paths: [/metadata/name]}
   - {object: Job/rollback-await-*, paths: [/metadata/name]}
   - {object: Service/rollout-*, paths: [/metadata/name, /spec/selector/rabbitmq-workers~1revision]}

@@ -51,15 +51,15 @@ spec:
             - admin
             - wait
             - --timeout={{ .timeout }}
+            {{- if eq .events "post-rollback" }}
+            - --report-only
+            {{- end }}
             {{- if $.Values.broker.enabled }}
             - --service={{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}.
             - --hosts
             {{- range until $.facts.replicas }}
             - {{ include "rabbitmq-workers.broker.host" (dict "root" $ "ordinal" .) }}.
             {{- end }}
-            {{- end }}
-            {{- if eq .events "post-rollback" }}
-            - --report-only
             {{- end }}
           env:
             - name: CHECKSUM

@@ -40,7 +40,7 @@ spec:
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
-              value: '<masked>'
+              value: admin
             - name: MANAGEMENT_URL
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH

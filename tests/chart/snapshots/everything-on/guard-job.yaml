@@ -45,7 +45,7 @@ spec:
             - --first-leaving-host=orders-broker-5.orders-broker-nodes.default.svc.cluster.example.
           env:
             - name: DEFAULT_ADMINISTRATOR
-              value: '<masked>'
+              value: root@orders
             - name: MANAGEMENT_URL
               value: http://orders-broker.default.svc.cluster.example.:15672
             - name: PYTHONPATH

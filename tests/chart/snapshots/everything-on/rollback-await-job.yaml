@@ -41,6 +41,7 @@ spec:
             - admin
             - wait
             - --timeout=120
+            - --report-only
             - '<masked>'
             - --hosts
             - orders-broker-0.orders-broker-nodes.default.svc.cluster.example.
@@ -48,7 +49,6 @@ spec:
             - orders-broker-2.orders-broker-nodes.default.svc.cluster.example.
             - orders-broker-3.orders-broker-nodes.default.svc.cluster.example.
             - orders-broker-4.orders-broker-nodes.default.svc.cluster.example.
-            - --report-only
           env:
             - name: CHECKSUM
               value: '<masked>'

@@ -40,7 +40,7 @@ spec:
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
-              value: '<masked>'
+              value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

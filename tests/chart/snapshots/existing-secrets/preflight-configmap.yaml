@@ -17,9 +17,53 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 data:
-  10-chart.conf: '<masked>'
-  15-tls.conf: '<masked>'
-  20-cluster.conf: '<masked>'
-  30-memory.conf: '<masked>'
-  enabled_plugins: '<masked>'
+  10-chart.conf: |
+    log.console = true
+    log.file = false
+    listeners.tcp.default = 5672
+    management.tcp.ip = $(ANY_ADDRESS)
+    management.tcp.port = 15672
+    prometheus.tcp.ip = $(ANY_ADDRESS)
+    prometheus.tcp.port = 15692
+    auth_mechanisms.1 = PLAIN
+    auth_mechanisms.2 = AMQPLAIN
+    anonymous_login_user = none
+    # Lets a client declare one of the chart's quorum queues as a plain, classic or non-durable queue.
+    quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true
+    # For Spring's samples and Celery before 5.7. Without it, a broker that has such a queue can't boot.
+    deprecated_features.permit.transient_nonexcl_queues = true
+    definitions.import_backend = local_filesystem
+    definitions.local.path = /var/lib/rabbitmq/reconciler.json
+  15-tls.conf: |
+    listeners.ssl.default = 5671
+    management.ssl.ip = $(ANY_ADDRESS)
+    management.ssl.port = 15671
+    prometheus.ssl.ip = $(ANY_ADDRESS)
+    prometheus.ssl.port = 15691
+    ssl_options.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    ssl_options.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    ssl_options.versions.1 = tlsv1.3
+    ssl_options.versions.2 = tlsv1.2
+    management.ssl.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    management.ssl.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    management.ssl.versions.1 = tlsv1.3
+    management.ssl.versions.2 = tlsv1.2
+    prometheus.ssl.certfile = /run/secrets/rabbitmq-tls/tls.crt
+    prometheus.ssl.keyfile = /run/secrets/rabbitmq-tls/tls.key
+    prometheus.ssl.versions.1 = tlsv1.3
+    prometheus.ssl.versions.2 = tlsv1.2
+    ssl_options.verify = verify_none
+    ssl_options.fail_if_no_peer_cert = false
+  20-cluster.conf: |
+    cluster_name = release-name-rabbitmq-workers
+    cluster_formation.peer_discovery_backend = k8s
+    cluster_formation.k8s.seed_node = $(SEED_NODE)
+  30-memory.conf: |
+    vm_memory_high_watermark.absolute = 644245094
+    # Leave enough disk space to write out the write-ahead log.
+    disk_free_limit.absolute = 644245094
+    # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
+    quorum_queue.wal_max_size_bytes = 134217728
+  enabled_plugins: |
+    [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
   preflight.sh: '<masked>'

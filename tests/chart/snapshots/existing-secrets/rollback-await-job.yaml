@@ -37,10 +37,10 @@ spec:
             - admin
             - wait
             - --timeout=120
+            - --report-only
             - '<masked>'
             - --hosts
             - release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
-            - --report-only
           env:
             - name: CHECKSUM
               value: '<masked>'

@@ -42,7 +42,7 @@ spec:
             - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
             - name: DEFAULT_ADMINISTRATOR
-              value: '<masked>'
+              value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: release-name-rabbitmq-workers-broker
             - name: MANAGEMENT_URL

@@ -37,7 +37,7 @@ spec:
             - admin
             - wait
             - --timeout=120
-            - '<masked>'
+            - --report-only
           env:
             - name: CHECKSUM
               value: '<masked>'

@@ -41,7 +41,7 @@ spec:
             - --first-leaving-host=release-name-rabbitmq-workers-broker-3.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
             - name: DEFAULT_ADMINISTRATOR
-              value: '<masked>'
+              value: admin
             - name: MANAGEMENT_SERVER_NAME
               value: rabbitmq.example.com
             - name: MANAGEMENT_URL

@@ -37,12 +37,12 @@ spec:
             - admin
             - wait
             - --timeout=120
+            - --report-only
             - '<masked>'
             - --hosts
             - release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
             - release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
             - release-name-rabbitmq-workers-broker-2.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
-            - --report-only
           env:
             - name: CHECKSUM
               value: '<masked>'

@@ -1,0 +1,49 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: release-name-rabbitmq-workers-preflight
+  annotations:
+    argocd.argoproj.io/hook-delete-policy: HookFailed
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: '-3'
+  labels:
+    app.kubernetes.io/component: preflight
+    app.kubernetes.io/instance: release-name
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: rabbitmq-workers
+    app.kubernetes.io/part-of: rabbitmq-workers
+    app.kubernetes.io/version: '<appVersion>'
+    helm.sh/chart: rabbitmq-workers-0.0.0
+  namespace: default
+data:
+  10-chart.conf: |
+    log.console = true
+    log.file = false
+    listeners.tcp.default = 5672
+    management.tcp.ip = $(ANY_ADDRESS)
+    management.tcp.port = 15672
+    prometheus.tcp.ip = $(ANY_ADDRESS)
+    prometheus.tcp.port = 15692
+    auth_mechanisms.1 = PLAIN
+    auth_mechanisms.2 = AMQPLAIN
+    anonymous_login_user = none
+    # Lets a client declare one of the chart's quorum queues as a plain, classic or non-durable queue.
+    quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true
+    # For Spring's samples and Celery before 5.7. Without it, a broker that has such a queue can't boot.
+    deprecated_features.permit.transient_nonexcl_queues = true
+    definitions.import_backend = local_filesystem
+    definitions.local.path = /var/lib/rabbitmq/reconciler.json
+  20-cluster.conf: |
+    cluster_name = release-name-rabbitmq-workers
+    cluster_formation.peer_discovery_backend = k8s
+    cluster_formation.k8s.seed_node = $(SEED_NODE)
+  30-memory.conf: |
+    vm_memory_high_watermark.absolute = 322122547
+    # Leave enough disk space to write out the write-ahead log.
+    disk_free_limit.absolute = 322122547
+    # A broker reads its write-ahead log into memory when it starts. The default is 512 MiB.
+    quorum_queue.wal_max_size_bytes = 67108864
+  enabled_plugins: |
+    [rabbitmq_management, rabbitmq_peer_discovery_k8s, rabbitmq_prometheus].
+  preflight.sh: '<masked>'
