@@ -33,7 +33,9 @@ PIP_INSTALL = $(PIP_PINNED) $(if $(IN_CI),,|| { $(PIP_UNPINNED); }) || { \
 	  echo "expected Python 3.11 or newer, but $(PYTHON) is $$($(PYTHON) --version 2>/dev/null || echo missing); install one, and name it as in: make $(MAKECMDGOALS) PYTHON=python3.13" >&2; \
 	  exit 2; }
 	@echo "Installing Python packages in .venv"
-	@$(PYTHON) -m venv --clear .venv || { apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
+	@$(PYTHON) -m venv --clear .venv || { \
+	  echo "$(PYTHON) cannot create a virtual environment, so installing python3-venv with apt-get" >&2; \
+	  apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
 	@$(call PIP_INSTALL,--upgrade 'pip>=25.3')
 	@$(call PIP_INSTALL,--editable . --editable apps --group devcluster)
 	@touch $@
@@ -88,7 +90,7 @@ WARN_IF_SLOW = @minutes=$$((($$(date +%s) - $(START_TIME)) / 60)); [ $$minutes -
   echo "make $@ took $$minutes minutes; once all is built it should take less than $(MINUTES): see tests/README.md"
 
 ifdef ONLY
-test: .venv/ready ## snapshots and the main tests (1 to 3 minutes); select any tests with ONLY="tests/chart -k ingress"
+test: .venv/ready ## snapshots and the main tests (2 to 4 minutes); select any tests with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
 # Each folder in tests/ holds the main tests of its subject, and its subfolders hold the details.
@@ -97,15 +99,15 @@ test: .venv/ready
 	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" --ignore=tests/cluster --ignore-glob="tests/*/*/*"
 	@echo "These were the main tests. Lint, and the detailed and slow tests, were left out:"
 	@echo "  make test-slow  adds them (15 to 30 minutes)"
-	@echo "  make test-all   also adds the tests on Kubernetes (30 to 60 minutes)"
+	@echo "  make test-all   also adds the tests on Kubernetes (40 to 70 minutes)"
 	$(WARN_IF_SLOW)
 endif
 
 # Run the cluster tests after the others: their many Helm releases would starve the heartbeat tests
 # of CPU. Run them even if the others failed, so that one run shows every failure.
 # mypy uses only one core, so compile the tests at the same time.
-test-all: MINUTES := 60
-test-all: .venv/ready ## lint and every test, also on Kubernetes (30 to 60 minutes)
+test-all: MINUTES := 70
+test-all: .venv/ready ## lint and every test, also on Kubernetes (40 to 70 minutes)
 	@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed

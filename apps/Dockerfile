@@ -13,7 +13,7 @@ RUN python3 -m venv --without-pip /opt/build \
  && python3 -m pip --python /opt/build install --no-compile --require-hashes -r /source/build.lock \
  && python3 -m venv --without-pip /opt/workers \
  && python3 -m pip --python /opt/workers install --no-compile --require-hashes -r /source/image.lock
-COPY pyproject.toml _workers_launcher.py /source/
+COPY pyproject.toml LICENSE README.md _workers_launcher.py /source/
 COPY rabbitmq_workers /source/rabbitmq_workers
 # Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
 # because image builders may round file timestamps.

@@ -339,27 +339,33 @@ queueDefaults:
 # leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
 # -- Virtual hosts in addition to `/`
 vhosts: []
-# -- Queues by name. One that a worker names needs no entry, except on a shared broker for a producer
-# or with framework none. Each takes the keys of `queueDefaults`, `vhost`, `bindings` (routing keys
-# by exchange), `adopt` (true to take it over when its owner lets go; false to use it as it is, or
-# with framework none to let your programs declare it), the limits
-# `maxLength`, `maxLengthBytes`, `messageTtlSeconds`, `maxAgeSeconds`, `overflow`, `deliveryLimit`
-# and `consumerTimeoutSeconds`, and for the workers `concurrency`, `prefetch`, `pool`, `batch`,
-# `batchWaitSeconds`, `timeoutSeconds`, `retries`, `backoffSeconds` and `maxMessagesPerProcess`,
-# which override the decorator
+# -- Queues by name. One that a worker names needs no entry. See docs/guides/chart/queues.md
 queues: {}
+#  orders:
+#    bindings: {shop: [order.*]}
+#    maxLength: 100000
+
 # -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
 # keys by source exchange), `arguments`, `vhost`
 exchanges: {}
+#  shop: {type: topic}
+
 # -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
 # limits with policies of priority 0
 policies: {}
 # -- Application users by name: `tags`, `permissions` by virtual host, `username`, `password`
 # (generated once if empty) or `existingSecret` and `secretKeys`
 users: {}
+#  web:
+#    permissions:
+#      /: {write: ^shop$}
 
 # -- More workers by name. Each sets its `role`, producer or consumer, and any key of workerDefaults
 workers: {}
+#  billing:
+#    role: consumer
+#    queues: [orders]
+#    replicas: 2
 
 # -- The app's periodic handlers by name, as `workers values` prints them: `schedule`, `timeZone`
 # (UTC by default) and `queue`. Each is a CronJob that publishes one message
