@@ -21,6 +21,8 @@ from django.utils.module_loading import import_string
 
 from rabbitmq_workers import App, Message, Reject, publish
 
+CANCEL_SECONDS = 5
+"""How long an async task has to end after its timeout, before the worker interrupts its thread."""
 MAX_WORKER_IDS = 100_000
 """A publisher can forge a message's attempt, which must not fill the memory."""
 
@@ -58,6 +60,9 @@ class RabbitMQBackend(BaseTaskBackend):
 
         options = dict(self.options)
         app = import_string(options.pop("app"))
+        if inspect.iscoroutinefunction(task.func) and options.get("timeout"):
+            options["timeout"] += CANCEL_SECONDS
+
         for queue in sorted(self.queues):
             if (app, queue, task.module_path) not in _registered:
                 app.consumer(queue, type=task.module_path, **options)(self._handler(task, queue))
@@ -65,7 +70,7 @@ class RabbitMQBackend(BaseTaskBackend):
 
     def enqueue(self, task: Task, args: list[Any], kwargs: dict[str, Any]) -> TaskResult:
         """Publish a call, and return once the broker has confirmed it. Raises PublishError."""
-        result = self._new_result(task, uuid4().hex, Arguments(args, kwargs))
+        result = self._new_result(task, str(uuid4()), Arguments(args, kwargs))
         delay = task.run_after - timezone.now() if task.run_after else None
 
         body = Arguments(result.args, result.kwargs)  # Django has checked that these are JSON.

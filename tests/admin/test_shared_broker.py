@@ -479,7 +479,7 @@ def test_doctor_and_metrics_cover_own_queues_and_name_an_abandoned_one(
     shop: Service, billing: Service, channel: BlockingChannel
 ) -> None:
     odd = 'a"\\b'
-    values = consuming(**{odd: {"maxLength": 9}, "log": {"type": "stream"}})
+    values = consuming(log={"type": "stream"}, **{odd: {"maxLength": 9}})
     shop.upgrade(values)
     billing.upgrade(consuming("invoices", invoices=bound("#")))
     channel.basic_publish("amq.topic", "a", b"x")

@@ -450,7 +450,7 @@ def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
     django_6_shop: Shop, postgres: Postgres
 ) -> None:
     postgres.execute("insert into orders values (1, 'cup')")
-    assert "7 passed" in django_6_shop.python("-m", "pytest", "-q")
+    assert "8 passed" in django_6_shop.python("-m", "pytest", "-q")
     assert postgres.execute("select id, item from orders") == [(1, "cup")]
 
 

@@ -1,9 +1,10 @@
 import asyncio
+import time
 from unittest.mock import patch
 
 import pytest
 from asgiref.sync import async_to_sync
-from django.tasks import signals
+from django.tasks import signals, task
 from django.tasks.exceptions import InvalidTask
 
 from rabbitmq_workers.testing import MemoryBroker
@@ -53,6 +54,27 @@ def test_signals_report_each_attempt_and_one_end():
     assert [it.attempts for it in results if it.id == bad.id] == [0, 1, 2, 3, 4, 4]
     assert results[-1].status == "FAILED"
     assert "DoesNotExist" in results[-1].errors[0].traceback
+
+
+async def hang():
+    await asyncio.Event().wait()
+
+
+def test_async_task_is_cancelled_at_its_timeout_and_its_slow_receiver_finishes(settings):
+    errors = []
+
+    def receiver(task_result, **_):
+        time.sleep(0.2)
+        errors.append(task_result.errors[0].exception_class)
+
+    options = {"app": "jobs.app", "retries": 0, "timeout": 0.1}
+    settings.TASKS = {"default": settings.TASKS["default"] | {"OPTIONS": options}}
+    hanging = task(hang)
+    signals.task_finished.connect(receiver)
+
+    with MemoryBroker(app, raise_errors=False):
+        hanging.enqueue()
+    assert errors == [TimeoutError]
 
 
 def test_task_without_queries_needs_no_database():
