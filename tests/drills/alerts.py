@@ -140,7 +140,6 @@ def test_stalled_consumers_and_an_outage_alert_each_team_and_health_alerts_nobod
         assert 0 < tiles["Messages ready"][0] <= 60
 
         broker.stop()
-        outage = [("RabbitMQQuorumLost", ""), ("RabbitMQBrokerMissing", "")]
-        wait_until(lambda: each_team_has(*outage), every_s=1)
+        wait_until(lambda: each_team_has(("RabbitMQQuorumLost", "")), every_s=1)
         assert read_panels("stat") == {title: [] for title in tiles} | {"Brokers": [0]}
         assert servers.alerts("nobody") == set()

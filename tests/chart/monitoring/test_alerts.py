@@ -182,7 +182,7 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
             **worker("confirmed_total", constant(5)),
             DRIFT: constant(1),
         },
-        {"RabbitMQBrokerMissing", "RabbitMQQuorumLost"},
+        {"RabbitMQQuorumLost"},
     ),
     "a broker that is leaving still runs": (
         {series("rabbitmq_identity_info", job="broker", pod="b-3", **IDENTITY): constant(1)},
@@ -207,11 +207,17 @@ FAULTS: dict[str, tuple[Series, set[str]]] = {
         {"RabbitMQPeerUnreachable"},
     ),
     "memory is used up": (
-        on_one("rabbitmq_alarms_memory_used_watermark", constant(1)),
+        {
+            **on_one("rabbitmq_alarms_memory_used_watermark", constant(1)),
+            **on_one("rabbitmq_process_resident_memory_bytes", constant(101)),
+        },
         {"RabbitMQMemoryAlarm"},
     ),
     "the disk is full": (
-        on_one("rabbitmq_alarms_free_disk_space_watermark", constant(1)),
+        {
+            **on_one("rabbitmq_alarms_free_disk_space_watermark", constant(1)),
+            **on_one("rabbitmq_disk_space_available_bytes", constant(900)),
+        },
         {"RabbitMQDiskAlarm"},
     ),
     "memory is nearly used up": (

@@ -3,7 +3,7 @@
 # `unless on () $outage` keeps a symptom quiet while its cause has paged somebody.
 - alert: RabbitMQBrokerMissing
   to: broker
-  expr: (count(rabbitmq_identity_info{$broker,rabbitmq_endpoint="aggregated"}) or vector(0)) < $replicas
+  expr: (count(rabbitmq_identity_info{$broker,rabbitmq_endpoint="aggregated"}) >= $majority) < $replicas
   for: 5m
   severity: warning
   summary: A broker is missing
@@ -44,6 +44,7 @@
   expr: |
     100 * max by (pod) (rabbitmq_process_resident_memory_bytes{$broker} / rabbitmq_resident_memory_limit_bytes{$broker})
     > $threshold
+    unless on (pod) rabbitmq_alarms_memory_used_watermark{$broker} > 0
   for: 15m
   threshold: 85
   severity: warning
@@ -56,6 +57,7 @@
       predict_linear(rabbitmq_disk_space_available_bytes{$broker}[6h], $threshold * 3600)
       - rabbitmq_disk_space_available_limit_bytes{$broker}
     ) < 0
+    unless on (pod) rabbitmq_alarms_free_disk_space_watermark{$broker} > 0
   for: 30m
   threshold: 24
   severity: warning

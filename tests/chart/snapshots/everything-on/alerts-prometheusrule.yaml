@@ -24,7 +24,7 @@ spec:
             description: '{{ $value }} of 5 brokers are reporting metrics.'
             runbook_url: 'https://runbooks.example.com/rabbitmq#rabbitmqbrokermissing'
             summary: A broker is missing
-          expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) or vector(0)) < 5'
+          expr: '(count(rabbitmq_identity_info{job="rabbitmq",rabbitmq_endpoint="aggregated"}) >= 3) < 5'
           for: 5m
           labels:
             namespace: default
@@ -89,6 +89,7 @@ spec:
           expr: |-
             100 * max by (pod) (rabbitmq_process_resident_memory_bytes{job="rabbitmq"} / rabbitmq_resident_memory_limit_bytes{job="rabbitmq"})
             > 85
+            unless on (pod) rabbitmq_alarms_memory_used_watermark{job="rabbitmq"} > 0
           for: 15m
           labels:
             namespace: default
@@ -105,6 +106,7 @@ spec:
               predict_linear(rabbitmq_disk_space_available_bytes{job="rabbitmq"}[6h], 24 * 3600)
               - rabbitmq_disk_space_available_limit_bytes{job="rabbitmq"}
             ) < 0
+            unless on (pod) rabbitmq_alarms_free_disk_space_watermark{job="rabbitmq"} > 0
           for: 30m
           labels:
             namespace: default

@@ -20,7 +20,7 @@ spec:
             description: '{{ $value }} of 3 brokers are reporting metrics.'
             runbook_url: 'docs/operations/alerts.md#rabbitmqbrokermissing'
             summary: A broker is missing
-          expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) or vector(0)) < 3'
+          expr: '(count(rabbitmq_identity_info{namespace="default",service="release-name-rabbitmq-workers-broker",rabbitmq_endpoint="aggregated"}) >= 2) < 3'
           for: 5m
           labels:
             namespace: default
@@ -80,6 +80,7 @@ spec:
           expr: |-
             100 * max by (pod) (rabbitmq_process_resident_memory_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"} / rabbitmq_resident_memory_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"})
             > 85
+            unless on (pod) rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"} > 0
           for: 15m
           labels:
             namespace: default
@@ -95,6 +96,7 @@ spec:
               predict_linear(rabbitmq_disk_space_available_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"}[6h], 24 * 3600)
               - rabbitmq_disk_space_available_limit_bytes{namespace="default",service="release-name-rabbitmq-workers-broker"}
             ) < 0
+            unless on (pod) rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"} > 0
           for: 30m
           labels:
             namespace: default
