@@ -79,7 +79,7 @@ def test_chart_with_missing_subcharts_is_an_input_error(run: Run, charts: Sequen
     chart.write_text(chart.read_text() + "dependencies: [{name: paint, version: 1.0.0}]\n")
     ended = run(*charts)
     assert (ended.code, ended.out) == (2, "")
-    advice = f"run helm dependency build {charts[1]}"
+    advice = f"run chartproof dependencies {charts[1]}"
     assert ended.err == f"{charts[1]}/charts: lacks paint: {advice}\n"
 
 

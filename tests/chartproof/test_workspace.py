@@ -245,7 +245,7 @@ def test_two_local_dependencies_of_one_name_are_left_to_helm(run: Run) -> None:
         "- {name: sub, alias: old, version: 1.0.0, repository: file://../sub}\n"
         "- {name: sub, alias: new, version: 2.0.0, repository: file://../v2}\n"
     )
-    assert "run `helm dependency build c`" in run("render", "c").err
+    assert "run `chartproof dependencies c`" in run("render", "c").err
 
 
 def test_subchart_outside_its_constraint_is_not_packaged(run: Run) -> None:

@@ -87,7 +87,7 @@ def test_dependency_absent_from_charts_is_reported_as_missing(tmp_path: Path) ->
         render(Chart.load(lacking))
     assert str(caught.value) == (
         f"{lacking}/charts: lacks library, which Chart.yaml depends on: "
-        f"run `helm dependency build {lacking}`"
+        f"run `chartproof dependencies {lacking}`"
     )
 
 

@@ -384,7 +384,7 @@ def test_two_versions_of_a_subchart_render_separately(tmp_path: Path) -> None:
 def test_missing_dependency_is_reported_for_old_charts_too(tmp_path: Path) -> None:
     files = {"Chart.yaml": f"apiVersion: v1\nname: top\nversion: 1.0.0{DEPENDENCIES}"}
     chart = write_chart(tmp_path / "top", files)
-    with pytest.raises(InputError, match=r"lacks sub, sub, .* run .helm dependency build"):
+    with pytest.raises(InputError, match=r"lacks sub, sub, .* run .chartproof dependencies"):
         render(chart)
 
 

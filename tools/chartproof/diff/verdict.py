@@ -135,7 +135,7 @@ def compare_charts(old: Chart, new: Chart, selection: CaseSelection | None = Non
         if missing := chart.missing_dependencies:
             names, path = ", ".join(missing), shlex.quote(str(chart.path))
             raise InputError(
-                f"{chart.path / 'charts'}: lacks {names}: run helm dependency build {path}"
+                f"{chart.path / 'charts'}: lacks {names}: run chartproof dependencies {path}"
             )
 
     upgrades: list[Upgrade] = []

@@ -150,7 +150,7 @@ def _check_installable(chart: Chart, options: RenderOptions) -> None:
         missing = ", ".join(chart.missing_dependencies)
         raise InputError(
             f"{chart.path / 'charts'}: lacks {missing}, which Chart.yaml depends on: "
-            f"run `helm dependency build {shlex.quote(str(chart.path))}`"
+            f"run `chartproof dependencies {shlex.quote(str(chart.path))}`"
         )
 
     constraint = chart.metadata.get("kubeVersion")
