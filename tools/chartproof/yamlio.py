@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 
@@ -139,7 +138,6 @@ def has_excessive_aliasing(body: Any) -> bool:
     return total > 1000 and (total - written_nodes) / total > allowed
 
 
-@lru_cache(maxsize=16)  # Lint looks up many lines in one document.
 def _compose_all(text: str) -> list[Node]:
     return _with_loader(lambda loader: list(yaml.compose_all(text, Loader=loader)))
 
