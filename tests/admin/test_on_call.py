@@ -197,6 +197,7 @@ def test_pause_holds_through_an_upgrade_and_helm_doctor_and_metrics_say_so(
     reconciler = deployment.render({}).get("Deployment", "reconciler").name
     assert f"deploy/{reconciler} -- python3 -m admin resume" in output
 
+    restart_reconciler(deployment)
     deploy(deployment, {"users": {"app": {"password": "s3cret"}}})
     code, output = pod.run("wait")
     assert code == 0, "a failure could roll back the repair"
