@@ -200,7 +200,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 {{- $_ := set .facts "workers" list -}}
 {{- range $all -}}
 {{- include "rabbitmq-workers.worker.mergeValues" . -}}
-{{- if .values.enabled -}}
+{{- if .componentValues.enabled -}}
 {{- include "rabbitmq-workers.worker.describe" . -}}
 {{- $_ := set $.facts "workers" (append $.facts.workers .) -}}
 {{- end -}}
@@ -229,7 +229,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 {{- if .metricsPort }}{{ $_ := set $.facts "scrapedWorkers" (append $.facts.scrapedWorkers .) }}{{ end -}}
 {{- if .installs }}{{ $_ := set $.facts.installer "component" .component }}{{ end -}}
 {{- if not .hasImage }}{{ $_ := set $.facts.installer "hasArchive" true }}{{ end -}}
-{{- if and (eq .values.autoscaling.type "keda") (not .values.autoscaling.keda.authentication) -}}
+{{- if and (eq .componentValues.autoscaling.type "keda") (not .componentValues.autoscaling.keda.authentication) -}}
 {{- $_ := set $.facts "scaler" $.facts.hasReconciler -}}
 {{- end -}}
 {{- end -}}
@@ -268,7 +268,7 @@ admission policies look for the request in the StatefulSet.
 {{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
 {{- end -}}
 {{- range .facts.workers -}}
-{{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .values.resources "own" .own.resources) -}}
+{{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .componentValues.resources "own" .own.resources) -}}
 {{- end -}}
 {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}
 {{- end -}}
@@ -319,12 +319,12 @@ This step also sets each worker's `connection`.
   broker's, so that values written for a cluster's rules, such as OpenShift's user ids or
   tolerations, cover these pods too.
 - preHook: the same settings, for hooks that run before an install or upgrade.
-- adminCode: the ConfigMaps with the reconciler's code, see reconciler/_pod.tpl.
+- adminCode: the ConfigMaps with the reconciler's code, see reconciler/_admin-pod.tpl.
 */}}
 {{- define "rabbitmq-workers.facts.adminPods" -}}
 {{- $broker := .Values.broker -}}
 {{- $own := .Values.reconciler -}}
-{{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "values" $broker) -}}
+{{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "componentValues" $broker) -}}
 {{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
 {{- $_ := set .facts "admin" (dict
       "resources" .facts.resources.reconciler

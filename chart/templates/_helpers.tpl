@@ -2,7 +2,7 @@
 A helper's comment ends with "Usage:" and the argument that it takes. Square brackets mark optional
 keys. `root` is the root context, `$`. Most helpers take a SCOPE, which identifies a component:
 
-dict "root" $ "component" "broker" "values" .Values.broker
+dict "root" $ "component" "broker" "componentValues" .Values.broker
 
 A worker in `.facts.workers` is also a SCOPE.
 */}}

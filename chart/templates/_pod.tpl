@@ -4,11 +4,11 @@ RABBITMQ_NODE_PORT, which the broker reads. Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.podSpec" -}}
 serviceAccountName: {{ include "rabbitmq-workers.serviceAccountName" . | quote }}
-automountServiceAccountToken: {{ .values.serviceAccount.automount }}
+automountServiceAccountToken: {{ .componentValues.serviceAccount.automount }}
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ int .values.terminationGracePeriodSeconds }}
+terminationGracePeriodSeconds: {{ int .componentValues.terminationGracePeriodSeconds }}
 securityContext:
-  {{- toYaml (.values.podSecurityContext | default dict) | nindent 2 }}
+  {{- toYaml (.componentValues.podSecurityContext | default dict) | nindent 2 }}
 {{- /* Server-side apply refuses a name that occurs twice. */}}
 {{- $pullSecrets := list }}
 {{- range concat ((.root.Values.global).imagePullSecrets | default list) .root.Values.imagePullSecrets }}
@@ -20,22 +20,22 @@ imagePullSecrets:
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
-{{- with .values.nodeSelector }}
+{{- with .componentValues.nodeSelector }}
 nodeSelector:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .values.tolerations }}
+{{- with .componentValues.tolerations }}
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .values.affinity }}
+{{- with .componentValues.affinity }}
 affinity:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .values.priorityClassName }}
+{{- with .componentValues.priorityClassName }}
 priorityClassName: {{ quote . }}
 {{- end }}
-{{- with .values.topologySpreadConstraints }}
+{{- with .componentValues.topologySpreadConstraints }}
 topologySpreadConstraints:
   {{- range . }}
   - {{ toYaml . | nindent 4 | trim }}
@@ -46,7 +46,7 @@ topologySpreadConstraints:
     {{- end }}
   {{- end }}
 {{- end }}
-{{- with .values.dnsConfig }}
+{{- with .componentValues.dnsConfig }}
 dnsConfig:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -61,15 +61,15 @@ Usage: SCOPE ["labels" MAP] ["checksums" (dict NAME CONTENT)]
 {{- define "rabbitmq-workers.podMetadata" -}}
 labels:
   {{- include "rabbitmq-workers.selectorLabels" . | nindent 2 }}
-  {{- with merge (dict) (.labels | default dict) .values.podLabels .root.Values.commonLabels }}
+  {{- with merge (dict) (.labels | default dict) .componentValues.podLabels .root.Values.commonLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
-{{- if or .checksums .values.podAnnotations .root.Values.commonAnnotations }}
+{{- if or .checksums .componentValues.podAnnotations .root.Values.commonAnnotations }}
 annotations:
   {{- range $name, $content := .checksums }}
   checksum/{{ $name }}: {{ include "rabbitmq-workers.text" $content | sha256sum }}
   {{- end }}
-  {{- with merge (dict) .values.podAnnotations .root.Values.commonAnnotations }}
+  {{- with merge (dict) .componentValues.podAnnotations .root.Values.commonAnnotations }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
@@ -78,12 +78,12 @@ annotations:
 {{/*
 The probes that are enabled in the values. A probe uses its default handler from `handlers`, unless
 the values give it one. A probe that has neither is left out.
-Usage: dict "values" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
+Usage: dict "componentValues" VALUES "handlers" (dict "startupProbe" MAP "readinessProbe" MAP "livenessProbe" MAP)
 */}}
 {{- define "rabbitmq-workers.probes" -}}
 {{- $probes := dict -}}
 {{- range $name, $handler := .handlers -}}
-{{- with get $.values $name -}}
+{{- with get $.componentValues $name -}}
 {{- if pick . "httpGet" "exec" "tcpSocket" "grpc" -}}
 {{- $_ := set $probes $name . -}}
 {{- else if $handler -}}
@@ -131,7 +131,7 @@ env:
 
 {{/* Prints "true" if extraVolumeMounts already mounts /tmp. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.hasOwnTmp" -}}
-{{- with .values.extraVolumeMounts -}}
+{{- with .componentValues.extraVolumeMounts -}}
 {{- $mounts := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) -}}
 {{- if regexMatch "mountPath: *[\"']?/tmp/?[\"']? *(\n|$|,|})" $mounts }}true{{ end -}}
 {{- end -}}
@@ -139,10 +139,10 @@ env:
 
 {{/* Usage: include "rabbitmq-workers.serviceAccountName" SCOPE */}}
 {{- define "rabbitmq-workers.serviceAccountName" -}}
-{{- if .values.serviceAccount.create -}}
-{{- .values.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
+{{- if .componentValues.serviceAccount.create -}}
+{{- .componentValues.serviceAccount.name | default (include "rabbitmq-workers.componentName" .) -}}
 {{- else -}}
-{{- .values.serviceAccount.name | default "default" -}}
+{{- .componentValues.serviceAccount.name | default "default" -}}
 {{- end -}}
 {{- end -}}
 

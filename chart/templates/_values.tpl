@@ -64,9 +64,9 @@ Usage: root
 {{- $mode := (((.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" -}}
 {{- $isOpenShift := .Capabilities.APIVersions.Has "security.openshift.io/v1" -}}
 {{- if or (eq $mode "force") (and (eq $mode "auto") $isOpenShift) -}}
-{{- range $component := append .facts.workers (dict "values" .Values.broker) -}}
-{{- range $key, $context := pick .values "podSecurityContext" "securityContext" -}}
-{{- $_ := set $component.values $key (omit $context "runAsUser" "runAsGroup" "fsGroup") -}}
+{{- range $component := append .facts.workers (dict "componentValues" .Values.broker) -}}
+{{- range $key, $context := pick .componentValues "podSecurityContext" "securityContext" -}}
+{{- $_ := set $component.componentValues $key (omit $context "runAsUser" "runAsGroup" "fsGroup") -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -22,7 +22,7 @@ Usage: dict "root" $ "role" (a key of `.facts.users`)
 A worker with `framework: none` may declare its queues only if it has its own user. The shared
 `worker` user never gets that permission, because it also allows deleting the queue.
 */ -}}
-{{- if and (eq .user $.role) (or .hasFramework .values.user) -}}
+{{- if and (eq .user $.role) (or .hasFramework .componentValues.user) -}}
 {{- $_ := set $workersByVhost .vhost (append (dig .vhost list $workersByVhost) .) -}}
 {{- end -}}
 {{- end -}}

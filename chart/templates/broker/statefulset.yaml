@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if .Values.broker.enabled -}}
-{{- $scope := dict "root" . "component" "broker" "values" .Values.broker -}}
+{{- $scope := dict "root" . "component" "broker" "componentValues" .Values.broker -}}
 {{- with .Values.broker -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -91,7 +91,7 @@ spec:
                 "scheme" (upper $management.scheme)) }}
           {{- $listens := dict "tcpSocket" (dict "port" $.facts.listener.scheme) }}
           {{- $handlers := dict "startupProbe" $ready "readinessProbe" $ready "livenessProbe" $listens }}
-          {{- with include "rabbitmq-workers.probes" (dict "values" . "handlers" $handlers) }}
+          {{- with include "rabbitmq-workers.probes" (dict "componentValues" . "handlers" $handlers) }}
           {{- . | nindent 10 }}
           {{- end }}
           lifecycle:

@@ -126,15 +126,15 @@ create it.
 {{/* Checks a worker's own login. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.login" -}}
 {{- $users := .root.Values.users }}
-{{- with and .root.facts.hasReconciler .values.user }}
-{{- if and $.root.Values.broker.enabled $.values.existingSecret }}
+{{- with and .root.facts.hasReconciler .componentValues.user }}
+{{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}
 - {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the login: remove one of them; {{ $.path }}.envFrom takes a Secret with other variables
 {{- else if not (hasKey $users .) }}
 - {{ $.path }}.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
 {{- end }}
 {{- end }}
-{{- if not (or .values.env.MQ_URL .values.env.MQ_SECRETS_DIR .values.envFrom) }}
-{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .values.existingSecret "needed" (list "MQ_URL")) }}
+{{- if not (or .componentValues.env.MQ_URL .componentValues.env.MQ_SECRETS_DIR .componentValues.envFrom) }}
+{{- include "rabbitmq-workers.checks.secretKeys" (dict "root" .root "path" .path "secret" .componentValues.existingSecret "needed" (list "MQ_URL")) }}
 {{- end }}
 {{- end -}}
 
@@ -144,18 +144,18 @@ can't read the source of envFrom, `workers` reports the conflict when it starts.
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.secondUrl" -}}
-{{- $env := .values.env }}
-{{- if or .values.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
+{{- $env := .componentValues.env }}
+{{- if or .componentValues.existingSecret (hasKey $env "MQ_SECRETS_DIR") }}
 {{- /* Nothing to report: the worker doesn't use the chart's URL. */}}
 {{- else if $env.MQ_URL }}
 - {{ $.path }}.env.MQ_URL is set, but the chart provides the broker's URL: remove it. To use your own, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret
-{{- else if and .values.envFrom (not (hasKey $env "MQ_URL")) }}
+{{- else if and .componentValues.envFrom (not (hasKey $env "MQ_URL")) }}
 {{- $chartUrl := .connection.url }}
 {{- with and (not $chartUrl) .connection.urlFrom }}
 {{- $chartUrl = include "rabbitmq-workers.lookup.secretValue" (dict "root" $.root "name" .secret "key" .key) }}
 {{- end }}
 
-{{- range .values.envFrom }}
+{{- range .componentValues.envFrom }}
 {{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
 {{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
 - {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's: to use it, name a Secret with that key in {{ $.path }}.existingSecret; to ignore it, set {{ $.path }}.env.MQ_URL to ""

@@ -22,7 +22,7 @@ print the password.
 {{- end }}
 {{- else if not $external.existingSecret }}
 {{- $withoutBroker := list }}
-{{- range .facts.workers }}{{ if not .values.existingSecret }}{{ $withoutBroker = append $withoutBroker (printf "%s.existingSecret" .path) }}{{ end }}{{ end }}
+{{- range .facts.workers }}{{ if not .componentValues.existingSecret }}{{ $withoutBroker = append $withoutBroker (printf "%s.existingSecret" .path) }}{{ end }}{{ end }}
 {{- if $withoutBroker }}
 - broker.enabled is false, so the workers have no broker: set externalBroker.url, externalBroker.existingSecret or {{ join " and " $withoutBroker }}
 {{- end }}
@@ -62,7 +62,7 @@ can declare nothing.
 {{- $found = append $found (printf "queues.%s.%s" $name $key) }}
 {{- end }}
 {{- end }}
-{{- range .facts.workers }}{{ if .values.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
+{{- range .facts.workers }}{{ if .componentValues.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
 {{- if .Values.externalBroker.management.url }}{{ $found = append $found "externalBroker.management.url" }}{{ end }}
 {{- with $found }}
 - {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/guides/chart/shared-broker.md
@@ -86,7 +86,7 @@ create users or set policies that could match other releases' queues.
 {{- range $section, $entries := pick .Values "queues" "exchanges" }}
 {{- range $name, $entry := $entries }}{{ if $entry.vhost }}{{ $vhosts = append $vhosts (printf "%s.%s.vhost" $section $name) }}{{ end }}{{ end }}
 {{- end }}
-{{- range .facts.workers }}{{ if .values.vhost }}{{ $vhosts = append $vhosts (printf "%s.vhost" .path) }}{{ end }}{{ end }}
+{{- range .facts.workers }}{{ if .componentValues.vhost }}{{ $vhosts = append $vhosts (printf "%s.vhost" .path) }}{{ end }}{{ end }}
 {{- range $vhosts }}
 - {{ . }} is set, but on an external broker a release has one virtual host, the one in the workers' URL: remove it
 {{- end }}

@@ -21,22 +21,22 @@ connectTimeoutSeconds: 10
 {{/* Reports values that conflict with a worker's `framework` setting. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.checks.framework" -}}
 {{- if .hasFramework }}
-{{- range $key, $words := pick .values "command" "args" "ports" }}
+{{- range $key, $words := pick .componentValues "command" "args" "ports" }}
 {{- if $words }}
 - {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/getting-started/own-images.md
 {{- end }}
 {{- end }}
 {{- else }}
-{{- if or (not .hasImage) (and (eq (base .values.image.repository) "rabbitmq-workers") (not (or .values.command .values.args))) }}
+{{- if or (not .hasImage) (and (eq (base .componentValues.image.repository) "rabbitmq-workers") (not (or .componentValues.command .componentValues.args))) }}
 - {{ $.path }}.framework is none, but it has no image of yours: set {{ $.path }}.image.repository and {{ $.path }}.image.tag, or set {{ $.path }}.enabled to false
 {{- end }}
 {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
-{{- if and $probe (not (pick (get $.values $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
+{{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
 - {{ $.path }}.{{ $name }} has no check, and with framework none there is no default: add httpGet, exec, tcpSocket or grpc
 {{- end }}
 {{- end }}
 {{- include "rabbitmq-workers.checks.unreadOptions" . }}
-{{- if not .values.existingSecret }}{{ include "rabbitmq-workers.checks.wholeUrl" . }}{{ end }}
+{{- if not .componentValues.existingSecret }}{{ include "rabbitmq-workers.checks.wholeUrl" . }}{{ end }}
 {{- end }}
 {{- end -}}
 
@@ -74,7 +74,7 @@ Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.checks.wholeUrl" -}}
 {{- $values := .root.Values }}
-{{- if and $values.broker.enabled (not .values.user) }}
+{{- if and $values.broker.enabled (not .componentValues.user) }}
 - {{ $.path }}.framework is none, so it needs a login of its own: add `users: {app: {}}` and set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
 {{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
 - {{ $.path }}.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in {{ $.path }}.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url

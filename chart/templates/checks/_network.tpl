@@ -95,7 +95,7 @@ because a load balancer's address and node ports can't move with them.
 {{- if (get $values $kind).enabled }}{{ $clients = append $clients (printf "%s.enabled is true" $kind) }}{{ end }}
 {{- end }}
 {{- range $worker := $.facts.workers }}
-{{- with .values.autoscaling }}
+{{- with .componentValues.autoscaling }}
 {{- if and (eq .type "keda") (not .keda.managementUrl) }}{{ $clients = append $clients (printf "%s.autoscaling.type is keda" $worker.path) }}{{ end }}
 {{- end }}
 {{- end }}

@@ -24,7 +24,7 @@ its pattern matches only those values.
 {{- $_ := set $hints $key "set broker.tls.verifyClients, which also gives the workers a certificate" }}
 {{- end }}
 {{- range $.facts.workers }}
-{{- if not .values.existingSecret }}
+{{- if not .componentValues.existingSecret }}
 {{- $_ := set $hints "proxy_protocol\\s*=\\s*true" "the workers connect directly; give each an existingSecret with the proxy's URL" }}
 {{- end }}
 {{- end }}

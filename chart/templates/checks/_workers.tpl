@@ -12,7 +12,7 @@
 {{- else if .hasFramework }}
 {{- include "rabbitmq-workers.checks.consumer" . }}
 {{- end }}
-{{- if or .values.extraVolumes .values.extraVolumeMounts }}
+{{- if or .componentValues.extraVolumes .componentValues.extraVolumeMounts }}
 {{- $pod := (include "rabbitmq-workers.worker.template" . | fromYaml).spec }}
 {{- if $pod }}{{ include "rabbitmq-workers.checks.mounts" (dict "path" .path "pod" $pod) }}{{ end }}
 {{- end }}
@@ -54,10 +54,10 @@ overwrite the other.
 */}}
 {{- define "rabbitmq-workers.checks.serviceAccounts" -}}
 {{- $components := .facts.workers }}
-{{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "values" .Values.broker) }}{{ end }}
+{{- if .Values.broker.enabled }}{{ $components = prepend $components (dict "path" "broker" "componentValues" .Values.broker) }}{{ end }}
 {{- $creators := dict }}
 {{- range $components }}
-{{- $account := .values.serviceAccount }}
+{{- $account := .componentValues.serviceAccount }}
 {{- if and $account.create (hasKey $creators $account.name) }}
 - {{ get $creators $account.name }}.serviceAccount.name and {{ .path }}.serviceAccount.name are both {{ quote $account.name }}, and both would be created: set serviceAccount.create to false in one of them
 {{- else if and $account.create $account.name }}
@@ -90,7 +90,7 @@ sections while this worker falls back to the built-in default. That default woul
 real messages, publish Hello World, or use a queue that no other worker uses.
 */}}
 {{- $builtIn := dict "handler" "rabbitmq_workers.handlers:log_message" "queues" (list "test") "source" "counter" "queue" "test" }}
-{{- range $key, $value := pick .values "handler" "queues" "source" "queue" }}
+{{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
 {{- $notInherited := get (get $.root.Values $.role) $key }}
 {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
 {{- $isRead := or $.hasFramework (hasPrefix "queue" $key) }}
@@ -107,7 +107,7 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 {{- end }}
 
 {{- if not $values.broker.enabled }}
-{{- if and .values.vhost (not (or $values.externalBroker.url .values.existingSecret)) }}
+{{- if and .componentValues.vhost (not (or $values.externalBroker.url .componentValues.existingSecret)) }}
 - {{ $.path }}.vhost is {{ .vhost }}, but the URL comes from externalBroker.existingSecret: put the virtual host in that URL, or set externalBroker.url
 {{- end }}
 {{- else if has .vhost (prepend $values.vhosts "/") }}
@@ -118,15 +118,15 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 - {{ $.path }}.vhost is {{ $.vhost }}, but its queue {{ $queue }} is in the virtual host {{ first . }}, according to queues or another worker: use the same virtual host, or rename the queue
 {{- end }}
 {{- end }}
-{{- else if .values.vhost }}
+{{- else if .componentValues.vhost }}
 - {{ $.path }}.vhost is {{ .vhost }}, which is not in vhosts: add it there
 {{- end }}
 {{- end -}}
 
 {{/* Reports a PodDisruptionBudget that is invalid, or that would block every node drain. */}}
 {{- define "rabbitmq-workers.checks.disruptionBudget" -}}
-{{- $budget := .values.podDisruptionBudget }}
-{{- $replicas := eq .values.autoscaling.type "none" | ternary (int .values.replicas) 0 }}
+{{- $budget := .componentValues.podDisruptionBudget }}
+{{- $replicas := eq .componentValues.autoscaling.type "none" | ternary (int .componentValues.replicas) 0 }}
 {{- if $budget.enabled }}
 {{- if .isJob }}
 - {{ $.path }}.kind is Job, but {{ $.path }}.podDisruptionBudget.enabled is true: disable the budget, or use Deployment
@@ -139,13 +139,13 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 {{- end -}}
 
 {{- define "rabbitmq-workers.checks.producer" -}}
-{{- $body := include "rabbitmq-workers.bytes" .values.maxBody | int64 }}
+{{- $body := include "rabbitmq-workers.bytes" .componentValues.maxBody | int64 }}
 {{- with .root.Values.broker }}
 {{- if and .enabled (gt $body 16777216) (not (contains "max_message_size" (print .extraConfig .advancedConfig))) }}
-- {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.values.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
+- {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.componentValues.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
 {{- end }}
 {{- end }}
-{{- if and .isJob .hasFramework (eq .values.source "counter") }}
+{{- if and .isJob .hasFramework (eq .componentValues.source "counter") }}
 - {{ $.path }}.kind is Job, but {{ $.path }}.source is counter, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- end -}}
@@ -155,7 +155,7 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 Check the worker's options and each queue's separately, without merging them: a handler's decorator,
 which the chart can't see, may override the worker's options.
 */}}
-{{- $places := dict .path .values }}
+{{- $places := dict .path .componentValues }}
 {{- range .queues }}
 {{- $_ := set $places (print "queues." .) (dig . dict $.root.Values.queues) }}
 {{- if eq (dig "queues" . "type" "" $.root.facts) "stream" }}
@@ -177,7 +177,7 @@ would shrink to one pod and stay there.
 */}}
 {{- define "rabbitmq-workers.checks.autoscaling" -}}
 {{- $root := .root }}
-{{- $scaling := .values.autoscaling }}
+{{- $scaling := .componentValues.autoscaling }}
 {{- if and (ne $scaling.type "none") (gt (int $scaling.minReplicas) (int $scaling.maxReplicas)) }}
 - {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it, or raise the maximum
 {{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
@@ -186,7 +186,7 @@ would shrink to one pod and stay there.
 
 {{- if and .isJob (ne $scaling.type "none") }}
 - {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}: a Job cannot autoscale; set {{ $.path }}.replicas instead
-{{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .values))) }}
+{{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .componentValues))) }}
 - {{ $.path }}.autoscaling.type is hpa and scales on a percentage of {{ $.path }}.resources.requests.cpu, which is not set: set it, or {{ $.path }}.autoscaling.hpa.metrics
 {{- else if and (eq $scaling.type "keda") (eq .role "producer") }}
 - {{ $.path }}.autoscaling.type is keda, which scales only consumers: set {{ $.path }}.autoscaling.type to hpa or none

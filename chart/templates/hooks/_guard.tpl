@@ -164,10 +164,10 @@ What the previous revision recorded in the brokers' ConfigMap, see broker/config
 {{/*
 Prints pod values as JSON, with each limit scaled to `percent`, but never below its request.
 Requests are not scaled, because they may already be at a LimitRange's minimum.
-Usage: dict "values" VALUES "percent" NUMBER
+Usage: dict "componentValues" VALUES "percent" NUMBER
 */}}
 {{- define "rabbitmq-workers.guard.scaleLimits" -}}
-{{- $values := deepCopy .values -}}
+{{- $values := deepCopy .componentValues -}}
 {{- $limits := $values.resources.limits | default dict -}}
 {{- range $name, $limit := pick $limits "cpu" "memory" "ephemeral-storage" -}}
 {{- $request := get ($values.resources.requests | default dict) $name | default 0 -}}

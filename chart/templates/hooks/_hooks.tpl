@@ -47,5 +47,5 @@ Usage: SCOPE
 {{ splitList "+" .root.Chart.Version | first }}
 {{ include "rabbitmq-workers.podMetadata" . }}
 {{ include "rabbitmq-workers.podSpec" . }}
-{{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
+{{ include "rabbitmq-workers.resourcesAndSecurity" .componentValues }}
 {{- end -}}

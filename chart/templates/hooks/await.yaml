@@ -54,7 +54,7 @@ Usage: dict "root" $ "events" EVENTS "service" NAME
 */}}
 {{- define "rabbitmq-workers.await.spec" -}}
 {{- $root := .root -}}
-{{- $scope := dict "root" $root "component" "await" "values" $root.facts.admin -}}
+{{- $scope := dict "root" $root "component" "await" "componentValues" $root.facts.admin -}}
 {{- $isRollback := eq .events "post-rollback" -}}
 {{- $timeout := int $root.Values.reconciler.timeoutSeconds -}}
 {{- if $isRollback }}{{ $timeout = min $timeout 120 }}{{ end -}}
@@ -93,7 +93,7 @@ template:
             value: /code
           - name: RECONCILER_URL
             value: http://{{ $root.facts.fullname }}-reconciler:8080
-        {{- include "rabbitmq-workers.resourcesAndSecurity" $scope.values | nindent 8 }}
+        {{- include "rabbitmq-workers.resourcesAndSecurity" $scope.componentValues | nindent 8 }}
         volumeMounts:
           - name: code
             mountPath: /code/admin

@@ -18,14 +18,14 @@ keep it from ending.
       "serviceAccount" (dict "create" false "name" "" "automount" false)
       "podLabels" (dict "sidecar.istio.io/inject" "false")
       "podAnnotations" (dict "linkerd.io/inject" "disabled")
-      "resources" $worker.values.resources
-      "securityContext" $worker.values.securityContext
-      "podSecurityContext" $worker.values.podSecurityContext
-      "nodeSelector" $worker.values.nodeSelector
-      "tolerations" $worker.values.tolerations
-      "affinity" (pick $worker.values.affinity "nodeAffinity")
+      "resources" $worker.componentValues.resources
+      "securityContext" $worker.componentValues.securityContext
+      "podSecurityContext" $worker.componentValues.podSecurityContext
+      "nodeSelector" $worker.componentValues.nodeSelector
+      "tolerations" $worker.componentValues.tolerations
+      "affinity" (pick $worker.componentValues.affinity "nodeAffinity")
       "terminationGracePeriodSeconds" 5 -}}
-{{- $scope := dict "root" . "component" "code-check" "values" $values -}}
+{{- $scope := dict "root" . "component" "code-check" "componentValues" $values -}}
 {{- $script := .Subcharts.runtime.Files.Get "installer/check_syntax.py" -}}
 {{- $inputs := print (include "rabbitmq-workers.hookInputs" $scope) $worker.image $worker.pullPolicy $script (toJson $modules) -}}
 {{- $name := include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "check" "content" $inputs) -}}

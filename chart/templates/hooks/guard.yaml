@@ -49,7 +49,7 @@ spec:
 {{/* Usage: dict "root" $ "job" (an entry of guard.jobs) "configMaps" MAP */}}
 {{- define "rabbitmq-workers.guard.spec" -}}
 {{- $values := .root.facts.preHook -}}
-{{- $scope := dict "root" .root "component" "guard" "values" $values -}}
+{{- $scope := dict "root" .root "component" "guard" "componentValues" $values -}}
 backoffLimit: 0
 activeDeadlineSeconds: {{ if .job.mayShrink }}3600{{ else }}300{{ end }}
 # Helm keeps a failed Job, and `kubectl apply` keeps all.
@@ -66,9 +66,9 @@ template:
       The guard gets 25% of one container's limits and its sidecar 75%, so that a ResourceQuota on limits
       is less likely to block a rollback. Requests aren't split: each container asks for the full amount.
       */}}
-      {{- $values = include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 25) | fromJson }}
-      {{- $sidecar := include "rabbitmq-workers.guard.scaleLimits" (dict "values" $scope.values "percent" 75) | fromJson }}
-      {{- include "rabbitmq-workers.tools.container" (dict "root" .root "values" $sidecar) | nindent 6 }}
+      {{- $values = include "rabbitmq-workers.guard.scaleLimits" (dict "componentValues" $scope.componentValues "percent" 25) | fromJson }}
+      {{- $sidecar := include "rabbitmq-workers.guard.scaleLimits" (dict "componentValues" $scope.componentValues "percent" 75) | fromJson }}
+      {{- include "rabbitmq-workers.tools.container" (dict "root" .root "componentValues" $sidecar) | nindent 6 }}
         # A sidecar: it ends with the main container.
         restartPolicy: Always
     {{- end }}

@@ -12,7 +12,7 @@ wouldn't print the log of an init container in the guard.
 {{- if ne (toJson .facts.revision) (pick $liveLabels "rabbitmq-workers/revision" | toJson) -}}
 {{- $broker := .Values.broker -}}
 {{- $values := include "rabbitmq-workers.preflight.values" . | fromJson -}}
-{{- $scope := dict "root" . "component" "preflight" "values" $values -}}
+{{- $scope := dict "root" . "component" "preflight" "componentValues" $values -}}
 {{- /*
 Put the image's tag in the Job's name: if the image can't be pulled, that name is all that Helm
 prints.

@@ -3,7 +3,7 @@ The sidecar that runs RabbitMQ's command-line tools for charts/runtime/admin/bro
 tools connect as an Erlang node, so the sidecar has the brokers' image, settings and certificate.
 */}}
 
-{{/* The tools container. Usage: dict "root" $ "values" VALUES */}}
+{{/* The tools container. Usage: dict "root" $ "componentValues" VALUES */}}
 {{- define "rabbitmq-workers.tools.container" -}}
 - name: tools
   image: {{ include "rabbitmq-workers.broker.image" .root | quote }}
@@ -17,7 +17,7 @@ tools connect as an Erlang node, so the sidecar has the brokers' image, settings
         "RABBITMQ_NODENAME" (printf "rabbit@%s" (include "rabbitmq-workers.broker.host" (dict "root" .root "ordinal" 0)))
         "RABBITMQ_USE_LONGNAME" "true" }}
   {{- include "rabbitmq-workers.env" (list $env) | nindent 2 }}
-  {{- include "rabbitmq-workers.resourcesAndSecurity" .values | nindent 2 }}
+  {{- include "rabbitmq-workers.resourcesAndSecurity" .componentValues | nindent 2 }}
   volumeMounts:
     - name: code
       mountPath: /code/admin

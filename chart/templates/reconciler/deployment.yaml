@@ -2,7 +2,7 @@
 {{- if .facts.hasReconciler -}}
 {{- /* After SIGTERM, the reconciler finishes its request, which may import many queues. */ -}}
 {{- $values := merge (dict "terminationGracePeriodSeconds" 30) .facts.admin -}}
-{{- $scope := dict "root" . "component" "reconciler" "values" $values -}}
+{{- $scope := dict "root" . "component" "reconciler" "componentValues" $values -}}
 {{- $env := include "rabbitmq-workers.admin.managementEnv" (dict "root" . "host" .facts.broker) | fromYaml -}}
 {{- /*
 Under Helm, this pod gets ready even if the broker doesn't match the values: the await hook reports

@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.hasReconciler -}}
 {{- $spec := include "rabbitmq-workers.doctor.spec" . -}}
-{{- $metadata := include "rabbitmq-workers.podMetadata" (dict "root" . "component" "doctor" "values" .facts.admin) -}}
+{{- $metadata := include "rabbitmq-workers.podMetadata" (dict "root" . "component" "doctor" "componentValues" .facts.admin) -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 apiVersion: v1
 kind: Pod
@@ -21,7 +21,7 @@ spec:
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
-{{ include "rabbitmq-workers.podSpec" (dict "root" . "component" "doctor" "values" .facts.admin) }}
+{{ include "rabbitmq-workers.podSpec" (dict "root" . "component" "doctor" "componentValues" .facts.admin) }}
 containers:
   - name: doctor
     {{- include "rabbitmq-workers.admin.image" . | nindent 4 }}

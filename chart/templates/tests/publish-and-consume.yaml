@@ -1,7 +1,7 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- if and .Values.tests.enabled .facts.frameworkWorkers -}}
 {{- $worker := first .facts.frameworkWorkers -}}
-{{- $values := $worker.values -}}
+{{- $values := $worker.componentValues -}}
 {{- $spec := include "rabbitmq-workers.test.spec" $worker -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
 apiVersion: v1

@@ -26,7 +26,7 @@ Usage: SCOPE
 If the worker's env sets PATH or PYTHONPATH to a non-empty string, put it before the chart's value.
 Anything else that it sets for these three variables replaces the chart's value.
 */ -}}
-{{- range $name, $own := pick .values.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
+{{- range $name, $own := pick .componentValues.env "PATH" "PYTHONPATH" "PYTHONPYCACHEPREFIX" -}}
 {{- if and (hasKey $env $name) (hasSuffix "PATH" $name) (kindIs "string" $own) $own -}}
 {{- $_ := set $env $name (printf "%s:%s" $own (get $env $name)) -}}
 {{- else -}}

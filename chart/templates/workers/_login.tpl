@@ -16,7 +16,7 @@ Prints how a worker reaches the broker, as JSON. It is empty if the worker has i
 {{- $external := .root.Values.externalBroker -}}
 {{- $connection := dict "urlFrom" (dict "secret" (include "rabbitmq-workers.componentName" .) "key" "MQ_URL") -}}
 
-{{- if .values.existingSecret -}}
+{{- if .componentValues.existingSecret -}}
 {{- $connection = dict -}}
 
 {{- else if .root.Values.broker.enabled -}}
@@ -99,7 +99,7 @@ volume. The test pod and the CronJobs keep such a volume.
 Usage: dict "worker" SCOPE "name" NAME
 */}}
 {{- define "rabbitmq-workers.worker.needsVolume" -}}
-{{- $values := .worker.values -}}
+{{- $values := .worker.componentValues -}}
 {{- $paths := pick $values.env "MQ_TLS_CA" "MQ_TLS_CERT" "MQ_TLS_KEY" "MQ_SECRETS_DIR" "SSL_CERT_FILE" "SSL_CERT_DIR" "PIP_CERT" -}}
 {{- range $mount := include "rabbitmq-workers.rendered" (dict "root" .worker.root "value" $values.extraVolumeMounts) | fromYamlArray -}}
 {{- range $path := $paths -}}

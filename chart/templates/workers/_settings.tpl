@@ -21,7 +21,7 @@ MQ_{{ trimSuffix "Seconds" . | snakecase | upper }}
 
 {{/* The data of a worker's ConfigMap. toJson keeps large numbers from printing as 1e+06. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.settings" -}}
-{{- $values := .values -}}
+{{- $values := .componentValues -}}
 {{- if not .hasFramework -}}
 MQ_QUEUE: {{ first .queues | quote }}
 MQ_CH: {{ first .queues | quote }}
@@ -56,7 +56,7 @@ revisions share the ConfigMap: after a failed upgrade, old pods would restart wi
 Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.worker.codeSettings" -}}
-{{- $values := .values -}}
+{{- $values := .componentValues -}}
 {{- /* `workers wait` waits for this queue. */}}
 {{- if eq (len .queues) 1 }}
 MQ_QUEUE: {{ first .queues | quote }}
@@ -105,7 +105,7 @@ messages forever, because they have nowhere else to go.
 A variable in the worker's `env` wins over what the chart derived above. Users need that when they
 have replaced the queue's policy with their own.
 */ -}}
-{{- range $variable, $_ := .worker.values.env }}{{ $_ := unset $entry $variable }}{{ end -}}
+{{- range $variable, $_ := .worker.componentValues.env }}{{ $_ := unset $entry $variable }}{{ end -}}
 
 {{- $queue := get .worker.root.Values.queues .name | default dict -}}
 {{- range $key, $_ := include "rabbitmq-workers.worker.queueOptions" . | fromYaml -}}

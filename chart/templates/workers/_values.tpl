@@ -8,7 +8,7 @@ queue source rate kind maxUnconfirmed maxBody
 {{- end -}}
 
 {{/*
-Sets a worker's `values`: its own values, merged over workerDefaults. A plain merge would mix
+Sets a worker's `componentValues`: its own values, merged over workerDefaults. A plain merge would mix
 settings that exclude each other, such as two handlers of one probe. So where the worker makes its
 own choice, the conflicting default is removed first.
 Usage: {root, role, own}
@@ -61,5 +61,5 @@ select the default image, whatever the repository is.
 {{- $_ := set $own "envFrom" (concat $defaults.envFrom ($own.envFrom | default list)) -}}
 {{- $values := mergeOverwrite $defaults $own -}}
 {{- include "rabbitmq-workers.dropNulls" $values -}}
-{{- $_ := set . "values" $values -}}
+{{- $_ := set . "componentValues" $values -}}
 {{- end -}}

@@ -17,8 +17,8 @@ Usage: SCOPE
 If the pod sets no runAsUser, give this container the admin pods' user. The worker's image may have
 a non-root USER, but the Python image runs as root, which runAsNonRoot refuses.
 */ -}}
-{{- $values := pick .values "resources" "securityContext" | deepCopy -}}
-{{- if not (hasKey (.values.podSecurityContext | default dict) "runAsUser") -}}
+{{- $values := pick .componentValues "resources" "securityContext" | deepCopy -}}
+{{- if not (hasKey (.componentValues.podSecurityContext | default dict) "runAsUser") -}}
 {{- $user := pick ($facts.admin.podSecurityContext | default dict) "runAsUser" -}}
 {{- $values = merge $values (dict "securityContext" $user) -}}
 {{- end -}}

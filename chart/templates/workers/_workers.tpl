@@ -19,7 +19,7 @@
 
 {{/* Adds to a worker the fields above that depend only on its own values. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.describe" -}}
-{{- $image := .values.image -}}
+{{- $image := .componentValues.image -}}
 {{- /* Flux appends +DIGEST to the chart's version. */ -}}
 {{- $defaultTag := splitList "+" .root.Chart.Version | first -}}
 
@@ -34,22 +34,22 @@ fills that in. Workers with the placeholder start from the Python image.
 {{- $defaultTag = include "rabbitmq-workers.pythonTag" . -}}
 {{- end -}}
 
-{{- $hasFramework := ne .values.framework "none" -}}
+{{- $hasFramework := ne .componentValues.framework "none" -}}
 {{- $codeFiles := $hasFramework | ternary .root.facts.codeFiles dict -}}
-{{- $ports := $hasFramework | ternary (list (dict "name" "metrics" "containerPort" 8080)) .values.ports -}}
+{{- $ports := $hasFramework | ternary (list (dict "name" "metrics" "containerPort" 8080)) .componentValues.ports -}}
 {{- range $ports }}{{ if eq .name "metrics" }}{{ $_ := set $ "metricsPort" (int .containerPort) }}{{ end }}{{ end -}}
 {{- $_ := merge . (dict
       "ports" $ports
       "hasFramework" $hasFramework
       "codeFiles" $codeFiles
-      "queues" (.values.queues | default (list .values.queue))
-      "user" (.values.user | default "worker")
-      "usesOwnBroker" (and .root.Values.broker.enabled (not .values.existingSecret))
+      "queues" (.componentValues.queues | default (list .componentValues.queue))
+      "user" (.componentValues.user | default "worker")
+      "usesOwnBroker" (and .root.Values.broker.enabled (not .componentValues.existingSecret))
       "image" (include "rabbitmq-workers.image" (dict "root" .root "image" $image "tag" $defaultTag))
       "pullPolicy" $image.pullPolicy
       "hasImage" $hasImage
       "installs" (or (not $hasImage) (hasKey $codeFiles "requirements.txt"))
-      "isJob" (eq (.values.kind | default "") "Job")) -}}
+      "isJob" (eq (.componentValues.kind | default "") "Job")) -}}
 {{- end -}}
 
 {{/*
@@ -63,8 +63,8 @@ Usage: root
 {{- $_ := set $deadVhosts (printf "%s.dead" $name) $queue.vhost -}}
 {{- end -}}
 {{- range $worker := .facts.workers -}}
-{{- if and .values.vhost $.Values.broker.enabled -}}
-{{- range .queues }}{{ $_ := set $deadVhosts (printf "%s.dead" .) $worker.values.vhost }}{{ end -}}
+{{- if and .componentValues.vhost $.Values.broker.enabled -}}
+{{- range .queues }}{{ $_ := set $deadVhosts (printf "%s.dead" .) $worker.componentValues.vhost }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
@@ -73,7 +73,7 @@ Usage: root
 {{- range .facts.workers -}}
 {{- $name := first .queues -}}
 {{- $queue := get $.Values.queues $name | default dict -}}
-{{- $vhost := or .values.vhost $queue.vhost (get $deadVhosts $name) $default -}}
+{{- $vhost := or .componentValues.vhost $queue.vhost (get $deadVhosts $name) $default -}}
 {{- $_ := set . "vhost" $vhost -}}
 {{- range .queues }}{{ $_ := set $vhosts . (get $vhosts . | default $vhost) }}{{ end -}}
 {{- end -}}
@@ -98,8 +98,8 @@ workerDefaults.image.registry is empty, so nodes cannot pull {{ . }}: set that v
 
 {{/* Prints "true" for a worker that should have a pod at all times. Usage: SCOPE */}}
 {{- define "rabbitmq-workers.worker.alwaysRuns" -}}
-{{- $fewest := .values.autoscaling.minReplicas -}}
-{{- if eq .values.autoscaling.type "none" }}{{ $fewest = .values.replicas }}{{ end -}}
+{{- $fewest := .componentValues.autoscaling.minReplicas -}}
+{{- if eq .componentValues.autoscaling.type "none" }}{{ $fewest = .componentValues.replicas }}{{ end -}}
 {{- if and (gt (int $fewest) 0) (not .isJob) }}true{{ end -}}
 {{- end -}}
 

@@ -4,7 +4,7 @@
 {{- with get $.facts.consumers (.queue | default "") }}
 {{- $worker := first . }}
 {{- $values := include "rabbitmq-workers.schedule.values" $worker | fromYaml }}
-{{- $scope := merge (dict "values" $values "codeFiles" dict "installs" (not $worker.hasImage)) (omit $worker "values" "codeFiles" "installs") }}
+{{- $scope := merge (dict "componentValues" $values "codeFiles" dict "installs" (not $worker.hasImage)) (omit $worker "componentValues" "codeFiles" "installs") }}
 {{- $timeZone := $schedule.timeZone | default "Etc/UTC" }}
 {{- $cronJob := include "rabbitmq-workers.schedule.name" (list $ $name) }}
 ---
@@ -25,7 +25,7 @@ spec:
       backoffLimit: 1000
       template:
         metadata:
-          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "values" $values) | nindent 10 }}
+          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "componentValues" $values) | nindent 10 }}
         spec:
           {{- include "rabbitmq-workers.podSpec" $scope | nindent 10 }}
           restartPolicy: OnFailure
@@ -57,30 +57,30 @@ and node settings of the queue's consumer, but neither its code nor its other se
 Usage: the consumer's SCOPE
 */}}
 {{- define "rabbitmq-workers.schedule.values" -}}
-{{- $shared := omit .values "code" "envFrom" "topologySpreadConstraints" -}}
+{{- $shared := omit .componentValues "code" "envFrom" "topologySpreadConstraints" -}}
 {{ omit $shared "affinity" "resources" "serviceAccount" "env" "extraVolumes" "extraVolumeMounts" | toYaml }}
-affinity: {{ pick (.values.affinity | default dict) "nodeAffinity" | toJson }}
+affinity: {{ pick (.componentValues.affinity | default dict) "nodeAffinity" | toJson }}
 resources: {{ toJson .root.facts.resources.reconciler }}
 serviceAccount:
   automount: false
-  {{- omit .values.serviceAccount "automount" | toYaml | nindent 2 }}
+  {{- omit .componentValues.serviceAccount "automount" | toYaml | nindent 2 }}
 
 {{- /* Keep only the variables and volumes needed to install `workers` and to connect. */}}
 env:
   {{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
   {{- range $name, $value := pick $settings "MQ_APP_ID" "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" }}
-  {{- if not (hasKey $.values.env $name) }}
+  {{- if not (hasKey $.componentValues.env $name) }}
   {{ $name }}: {{ toJson $value }}
   {{- end }}
   {{- end }}
-  {{- range $name, $value := .values.env }}
+  {{- range $name, $value := .componentValues.env }}
   {{- if regexMatch "^(MQ_|PIP_|SSL_CERT_|(PYTHON)?PATH$|(?i:https?|no)_(?i:proxy)$)" $name }}
   {{ quote $name }}: {{ kindIs "string" $value | ternary (quote $value) (toJson $value) }}
   {{- end }}
   {{- end }}
 {{- range $key := list "extraVolumes" "extraVolumeMounts" }}
 {{ $key }}:
-  {{- range get $.values $key }}
+  {{- range get $.componentValues $key }}
   {{- $name := include "rabbitmq-workers.rendered" (dict "root" $.root "value" .name) }}
   {{- if include "rabbitmq-workers.worker.needsVolume" (dict "worker" $ "name" $name) }}
   - {{ toJson . }}

@@ -5,16 +5,16 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .values.annotations) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .componentValues.annotations) .) | nindent 2 }}
 spec:
-  {{- if eq .values.autoscaling.type "none" }}
-  replicas: {{ int .values.replicas }}
+  {{- if eq .componentValues.autoscaling.type "none" }}
+  replicas: {{ int .componentValues.replicas }}
   {{- end }}
   {{- if not (include "rabbitmq-workers.worker.probes" . | fromYaml).readinessProbe }}
   # Without a readiness probe, a pod is ready as soon as it starts. One that then crashes must not replace a healthy one.
   minReadySeconds: 15
   {{- end }}
-  {{- with .values.strategy }}
+  {{- with .componentValues.strategy }}
   strategy:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range $worker := .facts.workers }}
-{{- with .values.autoscaling }}
+{{- with .componentValues.autoscaling }}
 {{- if eq .type "hpa" }}
 ---
 apiVersion: autoscaling/v2

@@ -3,17 +3,17 @@
 {{- if .isJob }}
 {{- $template := include "rabbitmq-workers.worker.template" . }}
 {{- /* Jobs are immutable, so the name includes a hash of the pods. A change creates a new Job. */}}
-{{- $suffix := list (fromYaml $template) .values.replicas | toJson | sha256sum | trunc 8 }}
+{{- $suffix := list (fromYaml $template) .componentValues.replicas | toJson | sha256sum | trunc 8 }}
 {{- /* The name becomes the pods' label job-name, which holds 63 characters. */}}
 {{- $name := include "rabbitmq-workers.fittedName" (dict "root" $ "name" (print .component "-" $suffix) "length" 63) }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .values.annotations "name" $name) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .componentValues.annotations "name" $name) .) | nindent 2 }}
 spec:
-  completions: {{ int .values.replicas }}
-  parallelism: {{ int .values.replicas }}
+  completions: {{ int .componentValues.replicas }}
+  parallelism: {{ int .componentValues.replicas }}
   template:
     {{- $template | nindent 4 }}
 {{- end }}

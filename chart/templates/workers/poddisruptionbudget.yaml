@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range $worker := .facts.workers }}
-{{- with .values.podDisruptionBudget }}
+{{- with .componentValues.podDisruptionBudget }}
 {{- if .enabled }}
 ---
 apiVersion: policy/v1

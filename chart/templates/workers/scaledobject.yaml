@@ -1,6 +1,6 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range $worker := .facts.workers }}
-{{- with .values.autoscaling }}
+{{- with .componentValues.autoscaling }}
 {{- if eq .type "keda" }}
 {{- /* KEDA names the HPA keda-hpa-<name>, and refuses more than 63 characters for that. */}}
 {{- $name := include "rabbitmq-workers.fittedName" (dict "root" $ "name" $worker.component "length" 54) }}

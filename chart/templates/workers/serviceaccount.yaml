@@ -1,11 +1,11 @@
 {{- include "rabbitmq-workers.facts" . -}}
 {{- range .facts.workers }}
-{{- if .values.serviceAccount.create }}
+{{- if .componentValues.serviceAccount.create }}
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (pick .values.serviceAccount "name" "annotations") .) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (merge (pick .componentValues.serviceAccount "name" "annotations") .) | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}
 {{- end }}

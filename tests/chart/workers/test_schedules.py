@@ -143,7 +143,7 @@ def test_malformed_schedule_is_refused(render: Render, text: str) -> None:
 def test_new_pod_field_of_a_worker_reaches_its_tick(chart: Chart) -> None:
     """Pretend that the pods' priority class is a new value, `rank`."""
     changed = chart.without_schema.with_actions(
-        lambda action: action.replace(".values.priorityClassName", ".values.rank")
+        lambda action: action.replace(".componentValues.priorityClassName", ".componentValues.rank")
     )
 
     release = render_chart(changed, SCHEDULES | {"consumer": {"rank": "high"}})

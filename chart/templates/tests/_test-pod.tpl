@@ -10,19 +10,19 @@ Usage: SCOPE
 Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
 the workers run.
 */ -}}
-{{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .values "topologySpreadConstraints" "affinity") -}}
-{{- $_ := set $values "affinity" (omit (.values.affinity | default dict) "podAntiAffinity") -}}
-{{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "values" $values) }}
+{{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity") -}}
+{{- $_ := set $values "affinity" (omit (.componentValues.affinity | default dict) "podAntiAffinity") -}}
+{{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "componentValues" $values) }}
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
 initContainers:
   {{- /* Drop `volumeDevices`, because the claims behind them are replaced below. */}}
-  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .values.extraInitContainers) | fromYamlArray }}
+  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .componentValues.extraInitContainers) | fromYamlArray }}
   - {{ omit . "volumeDevices" | toYaml | indent 4 | trim }}
   {{- end }}
   {{- /* Run extraContainers as native sidecars, so that they don't keep the pod from ending. */}}
-  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .values.extraContainers) | fromYamlArray }}
+  {{- range include "rabbitmq-workers.rendered" (dict "root" .root "value" .componentValues.extraContainers) | fromYamlArray }}
   - {{ omit . "volumeDevices" "restartPolicy" | toYaml | indent 4 | trim }}
     restartPolicy: Always
   {{- end }}
@@ -71,7 +71,7 @@ MQ_SOURCE: ""
 MQ_HANDLER: ""
 {{- $settings := include "rabbitmq-workers.worker.settings" . | fromYaml }}
 {{- range $name, $value := pick $settings "MQ_SECRETS_DIR" "MQ_CONNECT_TIMEOUT" "MQ_HEARTBEAT" }}
-{{- if not (hasKey $.values.env $name) }}
+{{- if not (hasKey $.componentValues.env $name) }}
 {{ $name }}: {{ quote $value }}
 {{- end }}
 {{- end }}

@@ -18,11 +18,11 @@ spec:
   {{- if .isJob }}
   restartPolicy: OnFailure
   {{- end }}
-  {{- if or .hasFramework .usesOwnBroker .values.extraInitContainers }}
+  {{- if or .hasFramework .usesOwnBroker .componentValues.extraInitContainers }}
   initContainers:
   {{- end }}
     {{- /* These come first, because the worker may reach the broker through a sidecar. */}}
-    {{- with .values.extraInitContainers }}
+    {{- with .componentValues.extraInitContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
     {{- end }}
     {{- if .installs }}
@@ -48,7 +48,7 @@ spec:
       {{- with include "rabbitmq-workers.worker.probes" . }}
       {{- . | nindent 6 }}
       {{- end }}
-    {{- with .values.extraContainers }}
+    {{- with .componentValues.extraContainers }}
     {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 4 }}
     {{- end }}
   volumes:
@@ -64,7 +64,7 @@ Usage: SCOPE
 {{- $live := and .hasFramework (dict "httpGet" (dict "path" "/livez" "port" "metrics")) -}}
 {{- $ready := and .hasFramework (dict "httpGet" (dict "path" "/readyz" "port" "metrics")) -}}
 {{- $handlers := dict "startupProbe" $live "readinessProbe" $ready "livenessProbe" $live -}}
-{{- include "rabbitmq-workers.probes" (dict "values" .values "handlers" $handlers) -}}
+{{- include "rabbitmq-workers.probes" (dict "componentValues" .componentValues "handlers" $handlers) -}}
 {{- end -}}
 
 {{/*
@@ -77,10 +77,10 @@ imagePullPolicy: {{ .pullPolicy }}
 {{- if .hasFramework }}
 command: {{ .installCommand | default (list "workers" .command) | toJson }}
 {{- else }}
-{{- with .values.command }}
+{{- with .componentValues.command }}
 command: {{ toJson . }}
 {{- end }}
-{{- with .values.args }}
+{{- with .componentValues.args }}
 args: {{ toJson . }}
 {{- end }}
 {{- end }}
@@ -88,20 +88,20 @@ args: {{ toJson . }}
 workingDir: /src
 {{- end }}
 
-{{- $secret := .values.existingSecret }}
+{{- $secret := .componentValues.existingSecret }}
 {{- $url := dict }}
 {{- with and (not .hasFramework) .connection.urlFrom }}
 {{- /*
 With `framework: none`, MQ_URL is a variable. Pass it through envFrom where possible: an entry in
 `env` would silently override an MQ_URL from the worker's own envFrom.
 */}}
-{{- if and $.connection.url (not (hasKey $.values.env "MQ_URL")) }}
+{{- if and $.connection.url (not (hasKey $.componentValues.env "MQ_URL")) }}
 {{- $secret = .secret }}
 {{- else }}
 {{- $url = dict "MQ_URL" (dict "secretKeyRef" (dict "name" .secret "key" .key)) }}
 {{- end }}
 {{- end }}
-{{- if or .configMap .values.existingSecret .values.envFrom }}
+{{- if or .configMap .componentValues.existingSecret .componentValues.envFrom }}
 envFrom:
   {{- with .configMap }}
   - configMapRef:
@@ -111,16 +111,16 @@ envFrom:
   - secretRef:
       name: {{ quote . }}
   {{- end }}
-  {{- with .values.envFrom }}
+  {{- with .componentValues.envFrom }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- $tls := .hasFramework | ternary .root.facts.clientTls.env dict }}
 {{- $paths := include "rabbitmq-workers.installer.paths" . | fromJson }}
-{{- if or .hasFramework .values.env $url }}
-{{ include "rabbitmq-workers.env" (list .codeSettings $tls .values.env $url $paths .env) }}
+{{- if or .hasFramework .componentValues.env $url }}
+{{ include "rabbitmq-workers.env" (list .codeSettings $tls .componentValues.env $url $paths .env) }}
 {{- end }}
-{{ include "rabbitmq-workers.resourcesAndSecurity" .values }}
+{{ include "rabbitmq-workers.resourcesAndSecurity" .componentValues }}
 volumeMounts:
   {{- if .hasFramework }}
   - name: login
@@ -146,7 +146,7 @@ volumeMounts:
   - name: temporary
     mountPath: /tmp
   {{- end }}
-  {{- with .values.extraVolumeMounts }}
+  {{- with .componentValues.extraVolumeMounts }}
   {{- include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) | nindent 2 }}
   {{- end }}
 {{- end -}}
@@ -158,10 +158,10 @@ volumeMounts:
 - name: login
   projected:
     sources:
-      {{- if .values.existingSecret }}
+      {{- if .componentValues.existingSecret }}
       # Optional, because these can also be set as environment variables.
       - secret:
-          name: {{ quote .values.existingSecret }}
+          name: {{ quote .componentValues.existingSecret }}
           optional: true
           items:
             {{- range list "MQ_URL" "MQ_USERNAME" "MQ_PASSWORD" }}
@@ -213,7 +213,7 @@ volumeMounts:
 - name: temporary
   emptyDir: {}
 {{- end }}
-{{- with .values.extraVolumes }}
+{{- with .componentValues.extraVolumes }}
 {{ include "rabbitmq-workers.rendered" (dict "root" $.root "value" .) }}
 {{- end }}
 {{- end -}}
