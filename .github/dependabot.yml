@@ -22,9 +22,14 @@ updates:
       default-days: 7
     # chartproof and the workers are libraries, so keep their lower bounds.
     versioning-strategy: increase-if-necessary
-  # Dependabot skips a base image that comes from an ARG: dependabot/dependabot-core#2057.
+  # Dependabot reads neither Helm templates nor a base image that comes from an ARG
+  # (dependabot/dependabot-core#2057), so this folder repeats the chart's two images.
   - package-ecosystem: docker
-    directories: [/apps]
+    directories: [/.github/images]
+    # Otherwise a new release series would hide the patches of the series that the chart uses.
+    ignore:
+      - dependency-name: "*"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
     schedule:
       interval: weekly
     cooldown:

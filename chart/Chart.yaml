@@ -4,7 +4,7 @@ description: RabbitMQ, producers and consumers in one release, with at-least-onc
 type: application
 version: 0.5.0
 # The RabbitMQ release; the broker's image tag follows it.
-appVersion: "4.3.6"
+appVersion: "4.3.8"
 # The -0 allows vendor suffixes, as in 1.33.4-gke.1.
 kubeVersion: ">=1.29.0-0"
 # Original artwork: a queue between two arrows.
@@ -24,9 +24,9 @@ annotations:
     - {kind: added, description: "The first release"}
   artifacthub.io/images: |
     - name: rabbitmq
-      image: docker.io/library/rabbitmq:4.3.6-management
+      image: docker.io/library/rabbitmq:4.3.8-management
     - name: python
-      image: docker.io/library/python:3.13-slim
+      image: docker.io/library/python:3.13.16-slim
   artifacthub.io/links: |
     - name: RabbitMQ
       url: https://www.rabbitmq.com

@@ -174,4 +174,4 @@ Never. A mirror of the same image keeps the digest.
 {{- end -}}
 
 {{/* The default tag of reconciler.image, which workers without an image also use. */}}
-{{- define "rabbitmq-workers.pythonTag" }}3.13-slim{{ end -}}
+{{- define "rabbitmq-workers.pythonTag" }}3.13.16-slim{{ end -}}

@@ -37,6 +37,7 @@ from tests.docs.shell import Shell
 from tests.docs.test_tutorial import FIRST_SHOP, PAGE
 from tests.rabbitmq_workers.cli.dev.test_dev import dev
 from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.default_images import default_image
 from tests.support.processes import is_running
 from tests.support.servers import registry
 from tests.support.tools import DOCKER_REGISTRY
@@ -48,7 +49,7 @@ PACKAGES = ("base-files", "dash", "docker-buildx", "docker-cli", "docker.io", "i
 # The package's install script would select iptables-nft, but we only unpack the package.
 IPTABLES = {"usr/sbin/iptables": '#!/bin/sh\nexec iptables-nft "$@"\n'}
 DOCKER = Root("docker", "trixie", PACKAGES, IPTABLES)
-PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
+PYTHON_IMAGE = default_image("python")
 
 
 def test_docker_builds_both_images_runs_workers_dev_and_leaves_nothing_behind(

@@ -25,6 +25,7 @@ from devcluster.release.messages import check_messages
 from devcluster.status import Status, table
 from devcluster.up import Request, make_command, up
 from tests.devcluster.conftest import printed
+from tests.support.default_images import default_image
 
 
 def test_bad_input_is_refused_before_any_engine_is_asked(
@@ -63,7 +64,7 @@ def test_the_chart_runs_the_image_that_up_builds_and_never_pulls_it() -> None:
 def test_the_images_of_a_release_are_those_of_all_its_pods_each_once() -> None:
     values = {"broker": {"image": {"tag": "4"}}, "workerDefaults": {"image": {"tag": "1"}}}
     assert image_references(render(Chart.load(CHART), values)) == [
-        "docker.io/library/python:3.13-slim",
+        default_image("python"),
         "rabbitmq-workers:1",
         "docker.io/library/rabbitmq:4",
     ]

@@ -20,10 +20,11 @@ from chartproof.kubernetes.quantities import quantity
 from tests.admin.pod import mounted, mounted_code, pod_spec, variables, write_files
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
 from tests.chart.support.rendering import Render
+from tests.support.default_images import default_image
 
 Running = Callable[..., RenderOptions]
 
-IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
+IMAGE = default_image("rabbitmq")
 EXTERNAL = {
     "broker": {"enabled": False},
     "externalBroker": {"url": "amqps://u:p@broker.example.com/"},
@@ -178,7 +179,7 @@ def test_the_guard_logs_in_with_the_existing_secrets_keys(render: Render) -> Non
 def test_brokers_that_keep_their_image_need_no_guard(render: Render, running: Running) -> None:
     assert guard(render(options=running(1))) == []
     assert guard(render(options=running(1)), "pre-rollback"), "a later revision may change it"
-    assert guard(render(options=running(1, image=IMAGE.replace("4.3.6", "4.2.10"))))
+    assert guard(render(options=running(1, image="docker.io/library/rabbitmq:4.2.10-management")))
 
 
 @pytest.mark.parametrize(

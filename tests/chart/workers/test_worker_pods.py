@@ -11,6 +11,7 @@ from tests.admin.pod import desired
 from tests.chart.support.pods import container
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, settings
+from tests.support.default_images import default_image
 
 TMP = "/tmp"  # noqa: S108 - a path in a container
 MAILS = {"workers": {"mails": {"role": "consumer"}}}
@@ -66,7 +67,7 @@ def test_own_image_applies_to_all_containers_of_that_worker(render: Render) -> N
     main, wait = (container(pod(release, "mails"), name) for name in ("mails", "wait-for-broker"))
     assert main["image"] == wait["image"] == "ghcr.io/me/mails:7"
     assert main["imagePullPolicy"] == "Always"
-    assert container(pod(release, "consumer"), "consumer")["image"].endswith("/python:3.13-slim")
+    assert container(pod(release, "consumer"), "consumer")["image"] == default_image("python")
 
 
 def test_spread_constraint_selects_the_workers_pods_by_default(

@@ -29,12 +29,13 @@ from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.releases import worker_image_name
 from tests.support.custom_resources import definition
+from tests.support.default_images import default_image
 
 CHART = REPOSITORY / "chart"
 CASE = CHART / "ci/everything-on-values.yaml"
 OVERRIDES = Path(__file__).with_name("everything-on-here.yaml")
-BROKER_IMAGE = "docker.io/library/rabbitmq:4.3.6-management"
-PYTHON_IMAGE = "docker.io/library/python:3.13-slim"
+BROKER_IMAGE = default_image("rabbitmq")
+PYTHON_IMAGE = default_image("python")
 # The custom resources that the case everything-on creates. Their CRDs are enough: no controller
 # needs to act on them.
 KINDS = {
@@ -96,7 +97,7 @@ def tag_images(cluster: NodeCluster) -> dict[str, Any]:
         (worker, "registry.example.com/example/workers:1.2.3"),
         (worker, f"registry.example.com/example/producer@{digests[worker]}"),
         (worker, f"registry.example.com/plugins:{Chart.load(CHART).metadata['appVersion']}"),
-        (PYTHON_IMAGE, "registry.example.com/library/python:3.13-slim"),
+        (PYTHON_IMAGE, PYTHON_IMAGE.replace("docker.io", "registry.example.com")),
         (worker, "ghcr.io/example/tail:1"),
         (worker, "ghcr.io/example/prepare:1"),
         (PAUSE_IMAGE, "registry.example.com/tail:1"),

@@ -53,7 +53,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -111,7 +111,7 @@ spec:
               value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -155,7 +155,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-consumer
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

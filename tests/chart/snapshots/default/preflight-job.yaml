@@ -34,7 +34,7 @@ spec:
           command:
             - bash
             - /etc/rabbitmq/conf.d/preflight.sh
-          image: docker.io/library/rabbitmq:4.3.6-management
+          image: docker.io/library/rabbitmq:4.3.8-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -51,7 +51,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -109,7 +109,7 @@ spec:
               value: /app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -151,7 +151,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-producer
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

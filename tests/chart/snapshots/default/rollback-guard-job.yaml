@@ -36,7 +36,7 @@ spec:
             - -m
             - admin.guard
             - rollback
-            - --version=4.3.6
+            - --version=4.3.8
             - --replicas=1
             - --first-leaving-host=release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -46,7 +46,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -88,7 +88,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.6-management
+          image: docker.io/library/rabbitmq:4.3.8-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -37,7 +37,7 @@ spec:
             - admin.guard
             - upgrade
             - --generated=broker.auth.existingSecret
-            - --version=4.3.6
+            - --version=4.3.8
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
@@ -46,7 +46,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -179,7 +179,7 @@ spec:
         - name: registry
       initContainers:
         - name: plugins
-          image: registry.example.com/plugins:4.3.6
+          image: registry.example.com/plugins:4.3.8
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

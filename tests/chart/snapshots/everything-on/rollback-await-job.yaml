@@ -56,7 +56,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://orders-reconciler:8080
-          image: registry.example.com/library/python:3.13-slim
+          image: registry.example.com/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

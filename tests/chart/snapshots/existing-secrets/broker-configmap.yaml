@@ -72,4 +72,4 @@ data:
   management-url: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
   replicas: '1'
   start.sh: '<masked>'
-  version: '4.3.6'
+  version: '4.3.8'

@@ -54,7 +54,7 @@ spec:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -115,7 +115,7 @@ spec:
           envFrom:
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -161,7 +161,7 @@ spec:
                 name: release-name-rabbitmq-workers-consumer
             - secretRef:
                 name: consumer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -36,7 +36,7 @@ spec:
             - -m
             - admin.guard
             - upgrade
-            - --version=4.3.6
+            - --version=4.3.8
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
@@ -47,7 +47,7 @@ spec:
               value: https://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15671
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

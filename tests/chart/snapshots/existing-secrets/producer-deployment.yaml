@@ -53,7 +53,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -114,7 +114,7 @@ spec:
           envFrom:
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -158,7 +158,7 @@ spec:
                 name: release-name-rabbitmq-workers-producer
             - secretRef:
                 name: producer-environment
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

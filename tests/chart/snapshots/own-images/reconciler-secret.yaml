@@ -14,7 +14,7 @@ metadata:
 stringData:
   desired.json: |
     {
-      "version": "4.3.6",
+      "version": "4.3.8",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -61,7 +61,7 @@ stringData:
         "test",
         "test.helm-test"
       ],
-      "version": "4.3.6",
+      "version": "4.3.8",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure."
       ]

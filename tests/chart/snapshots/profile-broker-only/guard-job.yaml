@@ -36,7 +36,7 @@ spec:
             - -m
             - admin.guard
             - upgrade
-            - --version=4.3.6
+            - --version=4.3.8
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR
@@ -45,7 +45,7 @@ spec:
               value: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -52,4 +52,4 @@ data:
   management-url: http://release-name-rabbitmq-workers-broker.default.svc.cluster.local.:15672
   replicas: '1'
   start.sh: '<masked>'
-  version: '4.3.6'
+  version: '4.3.8'

@@ -41,7 +41,7 @@ spec:
               value: '<masked>'
             - name: PYTHONPATH
               value: /code
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

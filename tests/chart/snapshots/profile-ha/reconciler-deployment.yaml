@@ -54,7 +54,7 @@ spec:
               value: /code
             - name: RECONCILER_URL
               value: http://localhost:8080
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -109,7 +109,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:4.3.6-management
+          image: docker.io/library/rabbitmq:4.3.8-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -110,4 +110,4 @@ data:
         {verify, verify_peer}
       ]}
     ]}].
-  version: '4.3.6'
+  version: '4.3.8'

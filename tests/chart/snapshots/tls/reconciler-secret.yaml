@@ -14,7 +14,7 @@ metadata:
 stringData:
   desired.json: |
     {
-      "version": "4.3.6",
+      "version": "4.3.8",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -63,7 +63,7 @@ stringData:
         "test",
         "test.helm-test"
       ],
-      "version": "4.3.6",
+      "version": "4.3.8",
       "warnings": []
     }
 type: Opaque

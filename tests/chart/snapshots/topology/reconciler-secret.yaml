@@ -14,7 +14,7 @@ metadata:
 stringData:
   desired.json: |
     {
-      "version": "4.3.6",
+      "version": "4.3.8",
       "policyPriority": 0,
       "vhosts": ["/","reports"],
       "exchanges": [
@@ -90,7 +90,7 @@ stringData:
         "thumbnails",
         "weekly"
       ],
-      "version": "4.3.6",
+      "version": "4.3.8",
       "warnings": [
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",
         "workers.thumbnails consumes from thumbnails, and queues.thumbnails.type is classic: a message that crashes the worker is redelivered forever. Use quorum."

@@ -52,7 +52,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           livenessProbe:
             httpGet:
@@ -126,7 +126,7 @@ spec:
               value: /src:/app
             - name: PYTHONPYCACHEPREFIX
               value: /opt/packages/bytecode
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:
@@ -173,7 +173,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: release-name-rabbitmq-workers-invoices
-          image: docker.io/library/python:3.13-slim
+          image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
           resources:
             limits:

@@ -1,0 +1,13 @@
+"""The chart's two default images, as Chart.yaml lists them for Artifact Hub."""
+
+import yaml
+
+from devcluster import CHART
+
+
+def default_image(name: str) -> str:
+    """Return the full reference of the image "rabbitmq" or "python", with its tag."""
+    annotations = yaml.safe_load((CHART / "Chart.yaml").read_text("utf-8"))["annotations"]
+    images = yaml.safe_load(annotations["artifacthub.io/images"])
+    (reference,) = (image["image"] for image in images if image["name"] == name)
+    return str(reference)
