@@ -201,6 +201,7 @@ def test_chart_without_cases_is_tested_with_its_defaults(test: Run) -> None:
         {"ci/ha-values.yaml": "color: green"},
         {"ci/default-values.yaml": "# Not quite.\ncolor: green"},
         {"ci/default-values.yaml": "color: green", "ci/defaults-values.yaml": "color: green"},
+        {"ci/default-values.yaml": "color: green", "ci/no-values-values.yaml": "color: green"},
         {"chartproof.yaml": "cases: {default: {set: color=green}}"},
     ],
 )
@@ -213,6 +214,15 @@ def test_changed_default_that_every_case_overrides_fails(test: Run, files: dict[
 
     code, out, _ = test("chart")
     assert (code, "+   color: blue" in out) == (1, True)
+
+
+@pytest.mark.parametrize("name", ["no-values", "defaults"])
+def test_defaults_are_stored_as_no_values_if_default_sets_values(test: Run, name: str) -> None:
+    Path("chart/ci/default-values.yaml").write_text("color: green")
+
+    test("chart", "--update", "--case", name)
+
+    assert sorted(folder.name for folder in SNAPSHOTS.iterdir()) == ["default", "ha", "no-values"]
 
 
 @pytest.mark.parametrize("text", ["# The defaults.\n", "---\n{}\n"])

@@ -24,8 +24,8 @@ def run(
 
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
-    # The case that lint calls `defaults` is called `default` in snapshots.
-    chosen = [name if name in suite.cases else DEFAULT for name in chosen]
+    # The case that lint calls `defaults` is called `default` or `no-values` in snapshots.
+    chosen = [name if name in suite.cases else suite.defaults_name for name in chosen]
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.prerender(names)
     if failures := suite.check_masks(names):

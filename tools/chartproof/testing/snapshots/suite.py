@@ -35,6 +35,8 @@ DEFAULT = "default"
 
 It renders the chart's defaults, unless the chart defines a case of this name.
 """
+NO_VALUES = "no-values"
+"""The name of the case that renders the chart's defaults, if the case `default` sets values."""
 _VALUES_LINE = re.compile(rb"^ *(?!#|---\s*$|\{\})\S", re.MULTILINE)
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
@@ -52,10 +54,10 @@ class Suite:
 
         defaults, *written = all_cases(folder)
         self.cases = {case.name: with_secrets_masked(case) for case in written}
-        if DEFAULT not in self.cases:
-            self.cases[DEFAULT] = replace(defaults, name=DEFAULT)
-        elif _overrides(self.cases[DEFAULT], defaults):
-            self.cases[defaults.name] = defaults
+        self.defaults_name = DEFAULT
+        if DEFAULT in self.cases and _overrides(self.cases[DEFAULT], defaults):
+            self.defaults_name = defaults.name if NO_VALUES in self.cases else NO_VALUES
+        self.cases.setdefault(self.defaults_name, replace(defaults, name=self.defaults_name))
 
         self._pins = read_pins(folder)
         self._renders: dict[str, Texts] = {}
