@@ -26,8 +26,8 @@ def test_pip_installs_both_commands_from_a_clone(venv: Path, tmp_path: Path) -> 
     installs = [code for code in inline_code(PAGE) if code.startswith("pip install")]
     uses = [
         f"{venv}/bin/workers --help",
-        f"{venv}/bin/chartproof lint tests/chartproof/charts/cases",
-        f"{venv}/bin/chartproof test tests/chartproof/charts/cases --update",
+        f"{venv}/bin/chartproof lint tests/chartproof/fixtures/cases",
+        f"{venv}/bin/chartproof test tests/chartproof/fixtures/cases --update",
     ]
     page = "".join(f"```console\n$ {command}\n```\n" for command in installs + uses)
 

@@ -10,7 +10,7 @@ from chartproof import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.config.file import load_cases
 
-CHARTS = Path(__file__).parents[1] / "chartproof" / "charts"
+CHARTS = Path(__file__).parents[1] / "chartproof" / "fixtures"
 
 
 def chart(name: str) -> Chart:
