@@ -8,7 +8,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .PHONY: help up load status logs down broker test test-python test-slow test-all test-code test-cluster programs lint format docs vendor site
-.PHONY: coverage faults drills chaos soak-workers bench-workers bench-bad-deploy bench-failures bench-sizing bench-tools bench-recall
+.PHONY: coverage drills chaos bench
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
 help:
@@ -166,9 +166,6 @@ coverage: .venv/ready ## measure worker coverage; select tests with ONLY
 	$(BIN)/coverage combine --quiet
 	$(BIN)/coverage report $(if $(ONLY),--fail-under=0)
 
-faults: .venv/ready ## inject broker, network and worker faults; select with ONLY=name
-	$(PYTEST) tests/rabbitmq_workers/faults $(if $(ONLY),-k "$(ONLY)")
-
 drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks and mistakes (2 to 3 hours); select with ONLY=name
 	$(PYTEST) tests/clients/drills.py tests/devcluster/drills.py tests/drills/*.py tests/cluster/drills/*.py $(if $(ONLY),-k "$(ONLY)")
 
@@ -177,23 +174,12 @@ drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks
 chaos: .venv/plots ## inject random faults into three Kubernetes nodes for SECONDS
 	$(BIN)/python -m tests.benchmarks.chaos $(or $(SECONDS),600) $(or $(SEED),1) $(FAULTS)
 
-soak-workers: .venv/ready ## inject random faults for SECONDS (SEED=0: none)
-	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)
+# Each name is a module in tests/benchmarks. tests/README.md says what it measures.
+BENCHMARKS := workers bad-deploy failures sizing soak tools recall
+BENCH_ARGS_soak = $(or $(SECONDS),600) $(or $(SEED),1)
+BENCH_ARGS_recall = $(CLONES)
+BENCH_NEEDS_workers := .venv/plots
 
-bench-workers: .venv/plots ## compare with Celery, Dramatiq, FastStream, Taskiq and pika
-	$(BIN)/python -m tests.benchmarks.workers
-
-bench-bad-deploy: .venv/ready ## measure how long failing messages delay good ones
-	$(BIN)/python -m tests.benchmarks.bad_deploy
-
-bench-failures: .venv/ready ## measure the memory and CPU that failing handlers cost
-	$(BIN)/python -m tests.benchmarks.failures
-
-bench-sizing: .venv/ready ## measure how throughput grows with consumers, queues and brokers
-	$(BIN)/python -m tests.benchmarks.sizing
-
-bench-tools: .venv/ready ## time chartproof, helm-unittest and helm template
-	$(BIN)/python -m tests.benchmarks.tools
-
-bench-recall: .venv/ready ## lint public charts and their fixed bugs, cloned in CLONES
-	$(BIN)/python -m tests.benchmarks.recall $(CLONES) $(ARGS)
+bench: .venv/ready $(BENCH_NEEDS_$(NAME)) ## run one benchmark, such as NAME=workers; without NAME, list them
+	$(if $(filter $(BENCHMARKS),$(NAME)),,$(error NAME is "$(NAME)", expected one of: $(BENCHMARKS)))
+	$(BIN)/python -m tests.benchmarks.$(subst -,_,$(NAME)) $(BENCH_ARGS_$(NAME)) $(ARGS)

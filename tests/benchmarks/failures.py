@@ -1,6 +1,7 @@
-"""`make bench-failures`: the memory and CPU that failed uploads cost, beside Celery and Dramatiq.
+"""`make bench NAME=failures`: what failed uploads cost in memory and CPU.
 
-The workers are those of `make bench-bad-deploy`: each runs one handler at a time, logs at its
+It compares our workers with Celery and Dramatiq.
+The workers are those of `make bench NAME=bad-deploy`: each runs one handler at a time, logs at its
 default level, and schedules a retry. The last line of output is JSON, with the medians.
 """
 

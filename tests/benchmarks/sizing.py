@@ -1,4 +1,4 @@
-"""`make bench-sizing`: the figures of docs/reference/benchmarks.md; JSON in the last line.
+"""`make bench NAME=sizing`: the figures of docs/reference/benchmarks.md; JSON in the last line.
 
 On three nodes that share this machine, it measures how evenly consumers share a queue, how KEDA
 follows a backlog, and how throughput grows with consumers, queues and brokers.

@@ -32,7 +32,7 @@ def test_make_help_starts_with_the_everyday_targets() -> None:
 
     assert {"up", "test", "lint", "format", "docs"} <= set(targets)
     assert len(targets) <= 12
-    assert "make bench-workers" in rest
+    assert "make bench" in rest
 
 
 def test_make_up_passes_args_to_devcluster() -> None:
@@ -127,16 +127,27 @@ def test_github_workflow_runs_lint_and_every_test_that_needs_no_cluster() -> Non
 
 def test_modules_that_the_makefile_runs_exist() -> None:
     makefile = (REPOSITORY / "Makefile").read_text("utf-8")
-    modules = re.findall(r"python -m ((?:tests|scripts)\.[\w.]+)", makefile)
+    modules = re.findall(r"python -m ((?:tests|scripts)\.[\w.]+)\s", makefile)
 
     assert modules
     assert [name for name in modules if not find_spec(name)] == []
 
 
+def test_make_bench_with_an_unknown_name_lists_benchmarks_that_exist() -> None:
+    done = commands.make("bench", "NAME=typo")
+    (names,) = re.findall(r'NAME is "typo", expected one of: ([a-z -]+)', done.stderr)
+
+    assert done.returncode == 2
+    for name in names.split():
+        command = make("--dry-run", "bench", f"NAME={name}")
+        (module,) = re.findall(r"-m (tests\S+)", command)
+        assert find_spec(module)
+
+
 @pytest.mark.slow
 @pytest.mark.needs("broker")
-def test_make_soak_workers_loses_nothing_in_a_few_seconds() -> None:
-    *_, last = make("soak-workers", "SECONDS=5", "SEED=1").splitlines()
+def test_soak_benchmark_loses_nothing_in_a_few_seconds() -> None:
+    *_, last = make("bench", "NAME=soak", "SECONDS=5", "SEED=1").splitlines()
     figures = json.loads(last)
     assert figures["confirmed"] > 0
     assert figures["lost"] == 0

@@ -1,4 +1,4 @@
-"""`make bench-bad-deploy`: measures how long failing messages delay good ones.
+"""`make bench NAME=bad-deploy`: measures how long failing messages delay good ones.
 
 It writes the last section of docs/reference/worker-benchmarks.md, and prints JSON as its last line.
 A slow result doesn't fail the run.
@@ -112,7 +112,7 @@ def describe(results: Waits) -> str:
         f"| {name} | {' | '.join(map(cell, row.values()))} |" for name, row in results.items()
     )
     return f"""\
-In `make bench-bad-deploy`, a queue gets {PER_SECOND} good messages a second, {GOOD} in all,
+In `make bench NAME=bad-deploy`, a queue gets {PER_SECOND} good messages a second, {GOOD} in all,
 after or among uploads to a service that is down. The table has a good one's longest wait in
 seconds, in each of {ROUNDS} runs.
 

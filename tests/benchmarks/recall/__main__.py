@@ -1,4 +1,4 @@
-"""`make bench-recall CLONES=FOLDER`: which real bugs does lint find, and what does it cost?
+"""`make bench NAME=recall CLONES=FOLDER`: which real bugs does lint find, and what does it cost?
 
 FOLDER has a full clone of each repository in fixes.csv, as OWNER/NAME. Nothing is fetched.
 

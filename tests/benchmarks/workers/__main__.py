@@ -1,4 +1,4 @@
-"""`make bench-workers`: compares our sending and handling with four frameworks and bare pika.
+"""`make bench NAME=workers`: compares our sending and handling with four frameworks and bare pika.
 
 All contestants take turns on one broker and one quorum queue, and each figure is the median of its
 runs. ONLY=TEXT selects the contestants with that text in "WORKLOAD: NAME", and QUICK=1 runs one

@@ -15,7 +15,7 @@ from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH, Timing
 
 PAGE = Path(__file__).parents[3] / "docs/reference/worker-benchmarks.md"
 LAST_HEADING = "\n## Behind failing messages\n\n"
-"""The heading of the page's last section, which `make bench-bad-deploy` writes."""
+"""The heading of the page's last section, which `make bench NAME=bad-deploy` writes."""
 
 
 def write(results: Mapping[str, Runs], timing: Timing, rabbitmq: str) -> None:
@@ -31,7 +31,7 @@ def write(results: Mapping[str, Runs], timing: Timing, rabbitmq: str) -> None:
     PAGE.write_text(f"""\
 # Worker benchmarks
 
-`make bench-workers` writes this page. One process shares {os.cpu_count()} cores with
+`make bench NAME=workers` writes this page. One process shares {os.cpu_count()} cores with
 RabbitMQ {rabbitmq}. The peers are {peers}.
 
 Each figure is the median of {timing.rounds} runs of {timing.seconds:g} seconds. A contestant's

@@ -1,4 +1,4 @@
-"""The length and number of benchmark runs, which variables of `make bench-workers` can change."""
+"""The length and number of benchmark runs, which variables of `make bench` can change."""
 
 from __future__ import annotations
 
