@@ -117,7 +117,7 @@ test-code: .venv/compiled
 	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster
 
 programs: .venv/ready
-	nice $(BIN)/python -m tests.support.programs
+	nice $(BIN)/python -m tests.support.go_programs
 
 # Use Linux's batch scheduling policy. The cluster's nodes and pods inherit it, and it halves their
 # context switches.

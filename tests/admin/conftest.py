@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 import pytest
 
 from chartproof import Chart
-from tests.admin.deployment import OPERATOR, Deployment
 from tests.admin.services import Service, add_deployer
+from tests.support.deployment import OPERATOR, Deployment
 
 
 @pytest.fixture(scope="session")

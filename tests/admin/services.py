@@ -18,9 +18,9 @@ from admin.reconciler.status import Status
 from chartproof import Chart, Release, RenderOptions, render
 from chartproof.chart.values import merge
 from devcluster import REPOSITORY
-from tests.admin.deployment import EVERYTHING, Values
-from tests.admin.pod import ReconcilerPod, mounted, pod_spec, variables, write_files
 from tests.support.broker import Broker
+from tests.support.deployment import EVERYTHING, Values
+from tests.support.reconciler_pod import ReconcilerPod, mounted, pod_spec, variables, write_files
 
 PROFILE = REPOSITORY / "chart/profiles/external-broker.yaml"
 DEPLOYER = "deployer"

@@ -8,7 +8,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from prometheus_client.parser import text_string_to_metric_families
 
 from admin.commands import wait
 from admin.commands.doctor import Report, examine, show_report
@@ -16,11 +15,11 @@ from admin.commands.queues import Queue, queue_findings
 from admin.commands.wait import wait_for_match
 from admin.common.settings import Release
 from admin.reconciler.health import Broker, broker_findings
-from tests.admin.deployment import AUTH, OPERATOR, Deployment, Values
-from tests.admin.pod import described
-from tests.docs.guide import headings_by_anchor, read_page
-from tests.rabbitmq_workers.worker_process import ask
+from tests.support.deployment import AUTH, OPERATOR, Deployment, Values, deploy, metric
+from tests.support.guide import headings_by_anchor, read_page
+from tests.support.reconciler_pod import described
 from tests.support.waiting import wait_until
+from tests.support.worker_process import ask
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -35,10 +34,6 @@ def running(deployment: Deployment) -> Iterator[Deployment]:
     deployment.pod.stop()
 
 
-def deploy(running: Deployment, values: Values) -> None:
-    running.broker.deploy(running.render(values))
-
-
 def doctor(running: Deployment, monkeypatch: pytest.MonkeyPatch, **release: Any) -> Report:
     """Examine a release whose one broker is on loopback."""
     settings = running.pod.settings
@@ -51,12 +46,6 @@ def doctor(running: Deployment, monkeypatch: pytest.MonkeyPatch, **release: Any)
 
 def codes(report: Report) -> list[str]:
     return [finding.code for finding in report.findings if finding.severity == "error"]
-
-
-def metric(running: Deployment, name: str, **labels: str) -> float:
-    families = text_string_to_metric_families(ask(running.pod.port, "/metrics")[1])
-    samples = (sample for family in families for sample in family.samples)
-    return next(it.value for it in samples if (it.name, it.labels) == (name, labels))
 
 
 def test_wait_passes_once_the_broker_matches_and_lists_leftovers(running: Deployment) -> None:

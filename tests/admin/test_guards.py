@@ -19,13 +19,13 @@ from admin.common.management import NETWORK_SECONDS, Management
 from admin.common.settings import Login, Settings
 from admin.guard.__main__ import main
 from devcluster.host.forward import free_ports
-from tests.admin.pod import pod_spec
 from tests.admin.services import Service, consuming
-from tests.rabbitmq_workers.management import answers_of, serving
-from tests.rabbitmq_workers.worker_process import ask
 from tests.support.broker import Broker
 from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.management import answers_of, serving
+from tests.support.reconciler_pod import pod_spec
 from tests.support.waiting import wait_until
+from tests.support.worker_process import ask
 
 KHEPRI = ("khepri_db", "enabled", "stable")
 SILENT = "http://127.0.0.1:1"

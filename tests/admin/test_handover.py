@@ -7,7 +7,7 @@ import json
 import pytest
 
 from admin.common.findings import FOREIGN, REFUSED
-from tests.admin.deployment import AUTH, Deployment, Values
+from tests.support.deployment import AUTH, Deployment, Values
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

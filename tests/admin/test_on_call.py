@@ -14,10 +14,9 @@ from pika.exceptions import ConnectionClosedByBroker, NackError
 from admin.common.findings import DELETED, EDITED, REFUSED
 from admin.common.management import Management
 from admin.reconciler import deletions
-from tests.admin.deployment import Deployment, Values
 from tests.admin.services import Service, consuming
-from tests.admin.test_commands import deploy, metric
-from tests.docs.guide import Command, read_page, section, steps
+from tests.support.deployment import Deployment, Values, deploy, metric
+from tests.support.guide import Command, read_page, section, steps
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]

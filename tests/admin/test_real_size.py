@@ -12,14 +12,14 @@ from pika.exceptions import ChannelClosedByBroker
 
 from admin.topology.objects import delay_queue_names
 from chartproof import Release
-from tests.admin.deployment import OPERATOR, Deployment
 from tests.admin.services import Service
 from tests.chart.support.workers import settings
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support import company
 from tests.support.company_app import QUEUES, TEAMS
+from tests.support.deployment import OPERATOR, Deployment
+from tests.support.guide import read_files
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 

@@ -12,8 +12,8 @@ from admin.common.errors import InputError, LoginError
 from admin.common.findings import DIFFERS, LEFTOVER, REFUSED, WAITING, Finding
 from admin.common.settings import RECONCILER_USER
 from admin.reconciler import reconciler
-from tests.admin.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values, expected_pause
-from tests.admin.pod import mounted
+from tests.support.deployment import AUTH, EVERYTHING, OPERATOR, Deployment, Values, expected_pause
+from tests.support.reconciler_pod import mounted
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")

@@ -24,7 +24,7 @@ from admin.common.errors import ToolError
 from admin.common.management import Management
 from admin.common.settings import Login, Settings
 from admin.guard.shrink import refusals
-from tests.rabbitmq_workers.management import serving
+from tests.support.management import serving
 
 
 def queue(nodes: str, kind: str = "quorum", name: str = "q") -> Placement:

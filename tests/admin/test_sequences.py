@@ -29,7 +29,7 @@ from admin.common.findings import EDITED, LEFTOVER, REFUSED
 from admin.reconciler.pause import pause, resume
 from admin.topology.policies import name_without_limits
 from devcluster.host.broker import install_newest
-from tests.admin.deployment import (
+from tests.support.deployment import (
     ALWAYS_THERE,
     EVERYTHING,
     OPERATOR,

@@ -24,13 +24,13 @@ from admin.topology import notes
 from admin.topology.plan import Change
 from admin.topology.policies import group_by_name
 from chartproof import Chart
-from tests.admin.deployment import EVERYTHING, OPERATOR, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, add_deployer, consuming, topology
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.worker_process import ask
+from tests.support import program
 from tests.support.broker import OldBroker
+from tests.support.deployment import EVERYTHING, OPERATOR, Deployment, Values
+from tests.support.guide import read_files
 from tests.support.waiting import wait_until
+from tests.support.worker_process import ask
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

@@ -7,8 +7,8 @@ from collections.abc import Callable
 import pytest
 
 from admin.common.findings import DIFFERS, FOREIGN, REFUSED
-from tests.admin.deployment import EVERYTHING, Deployment, Values
 from tests.admin.services import DEPLOYER, Service, consuming
+from tests.support.deployment import EVERYTHING, Deployment, Values
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

@@ -24,8 +24,8 @@ from hypothesis.stateful import (
 )
 
 from admin.common.findings import Finding
-from tests.admin.deployment import OPERATOR, Deployment, Values
 from tests.admin.services import Service, consuming, topology
+from tests.support.deployment import OPERATOR, Deployment, Values
 
 PLATFORM, HAND = "chart", ""
 SERVICES = ("shop", "billing")

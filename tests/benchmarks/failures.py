@@ -19,9 +19,9 @@ from threading import Thread
 from typing import NamedTuple
 
 from tests.benchmarks.bad_deploy.worker import COMMANDS, running_worker
-from tests.benchmarks.measure import descendants
 from tests.rabbitmq_workers.handlers import outage
 from tests.support.broker import Broker
+from tests.support.processes import descendants
 
 ROUNDS = 3
 

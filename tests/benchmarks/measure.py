@@ -7,7 +7,7 @@ import re
 import subprocess
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -17,6 +17,7 @@ from typing import Self
 
 from chartproof.errors import ChartproofError
 from chartproof.shell import failure
+from tests.support.processes import descendants
 
 
 @dataclass(frozen=True)
@@ -101,15 +102,6 @@ class Peaks:
                     status = Path(f"/proc/{process}/status").read_text()
                     if peak := re.search(r"VmHWM:\s+(\d+)", status):
                         self._in_kb[process] = int(peak[1])
-
-
-def descendants(process: int) -> Iterator[int]:
-    """Yield the IDs of a process's children, grandchildren and so on."""
-    with suppress(OSError):
-        for thread in Path(f"/proc/{process}/task").iterdir():
-            for child in map(int, (thread / "children").read_text().split()):
-                yield child
-                yield from descendants(child)
 
 
 def one_by_one(commands: Sequence[Command]) -> Cost:

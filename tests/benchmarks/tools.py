@@ -1,4 +1,4 @@
-"""`make bench NAME=tools`: snapshot tests and lint compared with other tools, including startup time.
+"""`make bench NAME=tools`: snapshot tests and lint compared with other tools, with startup time.
 
 A ratio above 1 means that chartproof is faster. The tools take turns, and each figure is the median
 of ROUNDS runs (default 5). CASES overrides the number of cases.

@@ -12,7 +12,7 @@ import yaml
 
 from chartproof import Chart, Release
 from devcluster.host.programs import Program
-from tests.admin.pod import pod_spec
+from tests.support.reconciler_pod import pod_spec
 from tests.support.tools import HELM3, HELM4
 from tests.support.words import Words
 

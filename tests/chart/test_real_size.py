@@ -17,14 +17,14 @@ from chartproof.lint.rules import name_fits_its_limits
 from devcluster import CHART
 from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
-from tests.admin.pod import desired
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.sizes import spare_bytes
-from tests.docs.guide import read_files
 from tests.support import company
 from tests.support.command_line import runner
 from tests.support.company_app import JOBS, JOBS_QUEUE, QUEUES, TEAMS
+from tests.support.guide import read_files
+from tests.support.reconciler_pod import desired
 
 KIB = 1024
 MONITORS = ("serviceMonitor", "podMonitor", "prometheusRule", "dashboards")

@@ -12,6 +12,7 @@ import yaml
 
 from chartproof import Chart, ValuesError, load_values
 from tests.chart.support.rendering import Render
+from tests.chart.support.schema import keys_of_schema
 
 ROOT = Path(__file__).parents[2]
 # Schema keys that values.yaml doesn't have: a parent chart's condition, the library subchart, and
@@ -20,32 +21,6 @@ ONLY_IN_SCHEMA = {"enabled", "runtime", "workerDefaults.role"}
 # values.yaml lists the keys that these sections inherit only under workerDefaults.
 INHERITING = ("producer.", "consumer.")
 MARKER_AND_TYPE = re.compile(r"^-- (\(\w+\) )?")
-
-
-def keys_of_schema(schema: dict[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield the path and the schema of every key."""
-
-    def resolve(node: dict[str, Any]) -> dict[str, Any]:
-        """Merge a node over what it refers to, or extends with allOf."""
-        base = node.get("allOf", [node])[0]
-        if "$ref" not in base:
-            return node
-
-        base = resolve(schema["definitions"][base["$ref"].rpartition("/")[2]])
-        return {
-            **base,
-            **node,
-            "properties": node.get("properties", {}) | base.get("properties", {}),
-        }
-
-    def walk(node: dict[str, Any], prefix: str) -> Iterator[tuple[str, dict[str, Any]]]:
-        for key, child in node.get("properties", {}).items():
-            child = resolve(child)
-            yield prefix + key, child
-            if child.get("additionalProperties") is False:
-                yield from walk(child, f"{prefix}{key}.")
-
-    yield from walk(schema, "")
 
 
 def comments_of_values(text: str) -> dict[str, str]:

@@ -13,11 +13,11 @@ import pytest
 
 from chartproof import Chart, RenderOptions, ValuesError, load_values
 from chartproof import render as render_chart
-from tests.chart.installs.test_parent import with_aliases
+from tests.chart.support.parents import with_aliases
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.test_schema import keys_of_schema
+from tests.chart.support.schema import keys_of_schema
 
 PINNED = {"password": "a", "workerPassword": "b", "erlangCookie": "c"}
 FULL: dict[str, Any] = {

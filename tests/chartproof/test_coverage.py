@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import follow, read_page, section
 from tests.support.clones import commit
 from tests.support.command_line import Run, runner
+from tests.support.guide import follow, read_page, section
 from tests.support.inline import write_chart
 
 PAGE = section(read_page("guides/chartproof/snapshots.md"), "Coverage")

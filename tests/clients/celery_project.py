@@ -7,7 +7,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from tests.clients.workers import TIMEOUT_SECONDS, Workers
-from tests.docs.guide import File, read_page, section, steps
+from tests.support.guide import File, read_page, section, steps
 
 _, BASE, FANOUT = (
     step.text

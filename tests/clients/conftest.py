@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart
-from tests.admin.deployment import Deployment
 from tests.clients.workers import Workers
+from tests.support.deployment import Deployment
 
 
 @pytest.fixture(scope="session")

@@ -8,14 +8,14 @@ import pytest
 import yaml
 
 from devcluster import CHART
-from tests.admin.test_doctor import doctor
 from tests.clients.celery_project import BASE, FANOUT, LAYOUTS, assert_each_task_runs_once
 from tests.clients.libraries import python
 from tests.clients.tls import assert_public_cas_stay, assert_tls_is_verified
 from tests.clients.workers import TLS_MOUNT, Workers
-from tests.docs.commands import inline_code
-from tests.docs.guide import read_files, read_page
-from tests.support.programs import go_client
+from tests.support.commands import inline_code
+from tests.support.doctor import doctor
+from tests.support.go_programs import go_client
+from tests.support.guide import read_files, read_page
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]

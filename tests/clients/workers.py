@@ -14,10 +14,10 @@ import yaml
 from chartproof.chart.values import merge
 from devcluster.engines.pods import pod_spec, read_variables
 from devcluster.host.process_group import ProcessGroup
-from tests.admin.deployment import Deployment
-from tests.admin.test_doctor import loss_warnings
 from tests.clients.libraries import PROGRAMS
-from tests.docs.guide import File, read_page, steps
+from tests.support.deployment import Deployment
+from tests.support.doctor import loss_warnings
+from tests.support.guide import File, read_page, steps
 from tests.support.waiting import wait_until
 
 TIMEOUT_SECONDS = 180

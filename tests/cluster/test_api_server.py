@@ -23,9 +23,9 @@ from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.drills.runbooks import BROKER, OnCall
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import BROKERS, create_target, delete_namespace, helm
-from tests.docs.commands import shell_lines
-from tests.docs.guide import read_page
 from tests.support.command_line import CHARTPROOF
+from tests.support.commands import shell_lines
+from tests.support.guide import read_page
 from tests.support.inline import write_chart
 from tests.support.tools import HELM3, HELM4, KUBECTL
 from tests.support.waiting import wait_until

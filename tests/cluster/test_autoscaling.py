@@ -26,7 +26,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.support import programs
+from tests.support import go_programs
 from tests.support.tools import HELM4
 
 # With an empty cache, the first test also waits for KEDA to build.
@@ -110,7 +110,7 @@ def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> It
     values.write_text(yaml.safe_dump(VALUES))
     addons.keda(cluster)
     addons.metrics_server(cluster)
-    addons.load(cluster, "localhost/go-client:1", {"client": programs.go_client()})
+    addons.load(cluster, "localhost/go-client:1", {"client": go_programs.go_client()})
     install(target, values)
     yield target
     delete_namespace(target)

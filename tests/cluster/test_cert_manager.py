@@ -25,8 +25,8 @@ from tests.cluster.support.releases import (
     worker_image_values,
 )
 from tests.cluster.support.rotation import rotate_password_without_loss
-from tests.docs.commands import inline_code
-from tests.docs.guide import read_page
+from tests.support.commands import inline_code
+from tests.support.guide import read_page
 from tests.support.tools import HELM4
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

@@ -13,7 +13,7 @@ from tests.cluster.support.application import PAGE, application
 from tests.cluster.support.reader import reader
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import delete_namespace, worker_image_values
-from tests.docs.guide import section
+from tests.support.guide import section
 from tests.support.tools import HELM3
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4", "argocd")]

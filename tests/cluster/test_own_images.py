@@ -15,8 +15,8 @@ from devcluster.release.watch import Watch
 from tests.cluster.support.own_images import FULLNAME, PAGE, load_images, queue_types
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for
-from tests.docs.commands import shell_lines
-from tests.docs.guide import section
+from tests.support.commands import shell_lines
+from tests.support.guide import section
 from tests.support.tools import KUBECTL
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4", "go")]

@@ -14,9 +14,9 @@ from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.docs.commands import inline_code, shell_lines
-from tests.docs.guide import read_page, section
 from tests.support.certificates import Authority
+from tests.support.commands import inline_code, shell_lines
+from tests.support.guide import read_page, section
 from tests.support.servers import registry
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]

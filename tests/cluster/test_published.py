@@ -20,12 +20,12 @@ from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.package_index import package_index
 from tests.cluster.support.releases import wait_for
-from tests.docs.guide import follow, section
-from tests.docs.test_publishing_page import REGISTRY, USERS_PAGE
 from tests.support import servers
 from tests.support.command_line import CHARTPROOF
+from tests.support.guide import follow, section
 from tests.support.helm import Helm, homes
 from tests.support.keys import OWNER, Key, new_key
+from tests.support.publishing_pages import REGISTRY, USERS_PAGE
 from tests.support.servers import registry, web_server, with_password
 from tests.support.tools import HELM3, KUBECTL
 from tests.support.words import Words

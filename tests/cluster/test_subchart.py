@@ -11,7 +11,7 @@ import yaml
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace
-from tests.docs.guide import read_page, section
+from tests.support.guide import read_page, section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

@@ -20,10 +20,10 @@ from devcluster.release.clients import write_clients
 from tests.cluster.support.everything import tag
 from tests.cluster.support.reader import FULLNAME
 from tests.cluster.support.releases import create_target, delete_namespace, wait_for
-from tests.docs.commands import shell_lines
-from tests.docs.guide import File, read_page, section, steps
-from tests.docs.shell import Shell
 from tests.support.clones import clone_project
+from tests.support.commands import shell_lines
+from tests.support.guide import File, read_page, section, steps
+from tests.support.shell import Shell
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

@@ -35,10 +35,10 @@ from tests.cluster.support.releases import (
     loses_nothing,
     wait_for,
 )
-from tests.docs.shell import Shell
+from tests.support.bad_input import assert_up_without_root_is_refused
 from tests.support.clones import clone_project
 from tests.support.make import make
-from tests.test_bad_input import assert_up_without_root_is_refused
+from tests.support.shell import Shell
 
 pytestmark = pytest.mark.needs("cluster")
 

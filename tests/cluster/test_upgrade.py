@@ -34,7 +34,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.docs.guide import read_page, section
+from tests.support.guide import read_page, section
 from tests.support.tools import HELM4, KUBECTL
 from tests.support.words import Words
 

@@ -30,18 +30,17 @@ from devcluster.host.programs import KIND
 from devcluster.load import resolve_name
 from devcluster.progress import Progress
 from rabbitmq_workers.cli.dev.broker import IMAGE as BROKER_IMAGE
-from tests.benchmarks.measure import descendants
-from tests.docs.commands import shell_lines
-from tests.docs.guide import read_files, section
-from tests.docs.shell import Shell
-from tests.docs.test_tutorial import FIRST_SHOP, PAGE
-from tests.rabbitmq_workers.cli.dev.test_dev import dev
-from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.commands import shell_lines
 from tests.support.default_images import default_image
-from tests.support.processes import is_running
+from tests.support.dev_terminal import dev
+from tests.support.guide import read_files, section
+from tests.support.processes import descendants, is_running
 from tests.support.servers import registry
+from tests.support.shell import Shell
 from tests.support.tools import DOCKER_REGISTRY
+from tests.support.tutorial import FIRST_SHOP, PAGE
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WORKERS
 
 pytestmark = pytest.mark.needs("cluster")
 

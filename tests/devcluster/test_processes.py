@@ -19,8 +19,7 @@ from chartproof.errors import ChartproofError, InputError
 from devcluster import REPOSITORY
 from devcluster.progress import Progress
 from devcluster.up import Request, up
-from tests.benchmarks.measure import descendants
-from tests.support.processes import is_running
+from tests.support.processes import descendants, is_running
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.usefixtures("logs")]

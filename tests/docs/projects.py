@@ -7,8 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.guide import read_files
 
 SAMPLES = Path(__file__).with_name("samples")
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import follow, read_files, read_page, section
+from tests.support.guide import follow, read_files, read_page, section
 from tests.support.helm import homes
 from tests.support.tools import HELM4
 

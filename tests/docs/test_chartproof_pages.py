@@ -14,9 +14,9 @@ from chartproof import yamlio
 from scripts import snapshot_picture
 from scripts.values_docs import HELM_DOCS
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import check_page, read_page, section
 from tests.support.charts import helm_create
 from tests.support.clones import commit, git
+from tests.support.guide import check_page, read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
 

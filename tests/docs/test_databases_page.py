@@ -25,14 +25,14 @@ from devcluster import REPOSITORY
 from devcluster.host.process_group import ProcessGroup
 from devcluster.host.programs import Program
 from rabbitmq_workers.testing import MemoryBroker
-from tests.docs.guide import File, read_files, read_page
 from tests.docs.projects import copy_project
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.environments import python_with
+from tests.support.guide import File, read_files, read_page
+from tests.support.harness import WorkerHarness
 from tests.support.postgres import Postgres
 from tests.support.pythons import RELEASES
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker

@@ -13,8 +13,8 @@ import pytest
 
 from devcluster.host.forward import free_ports
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import check_page
 from tests.support.broker import Broker
+from tests.support.guide import check_page
 from tests.support.servers import running
 from tests.support.tools import installed
 

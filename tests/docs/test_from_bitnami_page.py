@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import read_files, read_page, section
 from tests.support.broker import Broker
+from tests.support.guide import read_files, read_page, section
 from tests.support.tools import JQ
 from tests.support.waiting import wait_until
 

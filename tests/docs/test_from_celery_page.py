@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import File, read_files
 from tests.docs.projects import copy_project, run_suite
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.guide import File, read_files
 
 RECIPES = read_files("guides/workers/from-celery.md")
 FLASK_PROJECT = {

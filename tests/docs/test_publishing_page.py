@@ -5,17 +5,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import follow, read_page, section
 from tests.support.clones import git
+from tests.support.guide import follow, read_page, section
 from tests.support.helm import HELMS, Helm
+from tests.support.publishing_pages import REGISTRY, USERS_PAGE, WEB
 from tests.support.servers import registry, web_server, with_password
 from tests.support.tools import HELM4
 
 pytestmark = pytest.mark.needs("helm3", "helm4", "gnupg", "web", "registry")
 
 PAGE = read_page("guides/chartproof/publishing.md")
-USERS_PAGE = read_page("getting-started/from-a-repository.md")
-WEB, REGISTRY = "127.0.0.1:8080", "127.0.0.1:5000"
 ARCHIVE = "rabbitmq-workers-1.0.0.tgz"
 
 

@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 from packaging.requirements import Requirement
 
-from tests.docs.commands import inline_code
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import check_page
 from tests.support.clones import clone_project
+from tests.support.commands import inline_code
+from tests.support.guide import check_page
 
 PAGE = (REPOSITORY / "README.md").read_text("utf-8")
 

@@ -12,9 +12,9 @@ import yaml
 from chartproof import Chart, render
 from scripts import command_pages
 from scripts.command_pages import PROGRAMS
-from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import headings_by_anchor, read_page, section
+from tests.support.commands import inline_code, shell_lines
+from tests.support.guide import headings_by_anchor, read_page, section
 
 PATTERNS = ("README.md", "CONTRIBUTING.md", "*/README.md", "apps/examples/**/*.md", "docs/**/*.md")
 PAGES = sorted(

@@ -11,8 +11,8 @@ import yaml
 
 from chartproof import Release, RenderOptions
 from chartproof.chart.values import merge
-from tests.admin.pod import mounted
-from tests.docs.guide import follow, read_files, read_page, section
+from tests.support.guide import follow, read_files, read_page, section
+from tests.support.reconciler_pod import mounted
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster")  # Only for kubectl: no cluster is started.

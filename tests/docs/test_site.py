@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import DOCS, read_page
+from tests.support.guide import DOCS, read_page
 
 
 def test_index_lists_every_page() -> None:

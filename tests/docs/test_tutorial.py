@@ -11,18 +11,10 @@ import pytest
 import yaml
 
 from chartproof import Chart, render
-from tests.docs.guide import File, check_page, read_page, section, steps
-from tests.docs.shell import Shell
-from tests.rabbitmq_workers.cli.dev.test_dev import dev
-
-PAGE = read_page("getting-started/first-worker.md") + read_page("getting-started/production.md")
-
-
-def files(heading: str) -> dict[str, str]:
-    return {it.name: it.text for it in steps(section(PAGE, heading)) if isinstance(it, File)}
-
-
-FIRST_SHOP = files("2. Write the service")["shop.py"]
+from tests.support.dev_terminal import dev
+from tests.support.guide import check_page, section
+from tests.support.shell import Shell
+from tests.support.tutorial import FIRST_SHOP, PAGE, files
 
 
 @pytest.mark.slow

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.guide import File, read_files
 from tests.docs.test_databases_page import DJANGO_PROJECT, queue  # noqa: F401 - a fixture
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.guide import File, read_files
+from tests.support.harness import WorkerHarness
 from tests.support.postgres import Postgres
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]

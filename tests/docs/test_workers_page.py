@@ -22,11 +22,11 @@ from rabbitmq_workers import ConfigError, Publisher, Publishing
 from rabbitmq_workers.cli.values.bundle import collect
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, ProducerMetrics
 from rabbitmq_workers.testing import MemoryBroker
-from tests.docs.commands import inline_code, shell_lines
 from tests.docs.conftest import REPOSITORY
-from tests.docs.guide import File, check_page, follow, read_files, read_page, section, steps
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.commands import inline_code, shell_lines
 from tests.support.environments import python_with
+from tests.support.guide import File, check_page, follow, read_files, read_page, section, steps
 from tests.support.servers import running
 from tests.support.tools import installed
 from tests.support.wheels import write_wheel

@@ -16,11 +16,11 @@ from pika.adapters.blocking_connection import BlockingChannel
 
 from chartproof import Chart, RenderOptions, render
 from devcluster.host.forward import free_ports
-from tests.admin.pod import ReconcilerPod
 from tests.chart.support import metrics
 from tests.support.broker import LOGIN, Broker
 from tests.support.certificates import Authority
 from tests.support.prometheus import SECONDS_PER_MINUTE, monitoring
+from tests.support.reconciler_pod import ReconcilerPod
 from tests.support.waiting import wait_until
 
 pytestmark = [

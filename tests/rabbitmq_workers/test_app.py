@@ -14,7 +14,7 @@ import pytest
 from rabbitmq_workers import App, ConfigError, Message, Reject
 from rabbitmq_workers.handlers import TYPES
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers import program
+from tests.support import program
 
 
 def book(body: str) -> str:

@@ -10,8 +10,8 @@ import pytest
 from rabbitmq_workers import App, BadMessageError, ConfigError, Message, Publisher, Retry, publish
 from rabbitmq_workers.delays import Duration, Hop, next_hop
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
+from tests.support.harness import WorkerHarness
 
 
 @pytest.mark.parametrize(

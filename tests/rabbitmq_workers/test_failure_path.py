@@ -12,12 +12,13 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers.amqp.properties import keep_raw_properties
-from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.rabbitmq_workers.conftest import failed_deliveries
 from tests.rabbitmq_workers.raw_headers import RawHeaders
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.broker import Broker
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -9,8 +9,9 @@ from time import time
 
 import pytest
 
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.conftest import failed_deliveries
+from tests.support import program
+from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

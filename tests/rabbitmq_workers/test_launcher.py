@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support.worker_process import WORKERS
 
 REPORTS_COLLECTOR = """
 import gc, _workers_launcher, rabbitmq_workers.cli.main

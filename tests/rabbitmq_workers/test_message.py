@@ -12,8 +12,8 @@ from rabbitmq_workers.amqp.encoding import encode_message as made
 from rabbitmq_workers.message import Outgoing, Publishing
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import Spans, trace_publish
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
+from tests.support.harness import WorkerHarness
 
 TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 PARENT = f"00-{TRACE_ID}-{SPAN_ID}-01"

@@ -34,7 +34,7 @@ from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker
 
 if TYPE_CHECKING:
-    from tests.rabbitmq_workers.conftest import WorkerHarness
+    from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

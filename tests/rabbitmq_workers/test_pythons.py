@@ -13,12 +13,12 @@ import pytest
 
 from devcluster import CHART
 from devcluster.host.programs import Program
-from tests.rabbitmq_workers.cli.values.test_bundle import write
+from tests.support.files import write
 from tests.support.pythons import RELEASES
 from tests.support.wheels import index_folder
 
 if TYPE_CHECKING:
-    from tests.rabbitmq_workers.conftest import WorkerHarness
+    from tests.support.harness import WorkerHarness
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages")]
 

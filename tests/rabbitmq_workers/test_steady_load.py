@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.broker import Broker
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -11,9 +11,9 @@ import yaml
 from admin.commands.queues import Queue, queue_findings
 from admin.common.findings import CLASSIC_QUEUE, DEAD_LETTERS, FOREIGN, Finding
 from admin.common.settings import Release
-from tests.admin.deployment import OPERATOR, Deployment, Values
-from tests.admin.pod import described
-from tests.admin.test_doctor import doctor, loss_warnings
+from tests.support.deployment import OPERATOR, Deployment, Values
+from tests.support.doctor import doctor, loss_warnings
+from tests.support.reconciler_pod import described
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from admin.common.findings import LEFTOVER, WAITING
-from tests.admin.deployment import OPERATOR, Deployment
+from tests.support.deployment import OPERATOR, Deployment
 
 pytestmark = pytest.mark.needs("broker")
 

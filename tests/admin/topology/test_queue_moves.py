@@ -10,8 +10,8 @@ from collections.abc import Callable
 import pytest
 
 from admin.common.findings import FOREIGN, LEFTOVER, REFUSED
-from tests.admin.deployment import OPERATOR, Deployment
 from tests.admin.services import Service, consuming
+from tests.support.deployment import OPERATOR, Deployment
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

@@ -15,10 +15,10 @@ from subprocess import DEVNULL, PIPE, Popen
 from tempfile import TemporaryDirectory
 from uuid import uuid4
 
-from tests.docs.guide import File, read_page, section, steps
-from tests.rabbitmq_workers.program import HANDLERS
 from tests.support.broker import Broker
 from tests.support.environments import python_with
+from tests.support.guide import File, read_page, section, steps
+from tests.support.program import HANDLERS
 from tests.support.waiting import wait_until
 
 TIMEOUT_SECONDS = 900

@@ -21,9 +21,9 @@ from time import monotonic, sleep
 from chartproof.errors import ChartproofError
 from tests.benchmarks.soak.faults import FAULTS, FaultContext
 from tests.benchmarks.soak.fleet import SHORT_TIMEOUTS, Fleet
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.broker import Broker
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 
 DELIVERY_LIMIT = 20
 """RabbitMQ's own default."""

@@ -9,8 +9,8 @@ from random import Random
 from time import sleep
 
 from tests.benchmarks.soak.fleet import Fleet
-from tests.rabbitmq_workers.fault_proxy import Direction, FaultProxy
 from tests.support.broker import Broker
+from tests.support.fault_proxy import Direction, FaultProxy
 from tests.support.frozen import frozen
 
 

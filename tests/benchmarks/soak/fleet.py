@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 from typing import Any
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 SHORT_TIMEOUTS = {"reconnect_wait": 1, "heartbeat": 2, "connect_timeout": 2, "confirm_timeout": 5}
 """Worker settings that detect a broken connection within seconds."""

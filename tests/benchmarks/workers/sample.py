@@ -11,7 +11,7 @@ from statistics import median
 from time import monotonic
 from typing import Self
 
-from tests.benchmarks.measure import descendants
+from tests.support.processes import descendants
 
 TICKS = os.sysconf("SC_CLK_TCK")
 MAX_BACKGROUND_CORES = 0.2

@@ -9,7 +9,6 @@ from typing import Any
 
 import pytest
 import yaml
-from pika.exceptions import ChannelClosedByBroker
 
 from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release
@@ -20,10 +19,10 @@ from rabbitmq_workers.settings import load_connection
 from tests.chart.support.pods import helm_test_pod
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.support.running import ChartBroker
+from tests.chart.support.running import ChartBroker, may
 from tests.chart.support.workers import pod, queue_settings, settings
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.guide import read_files
 
 WEB_VALUES = read_files("guides/workers/web-app.md")["values-web.yaml"]
 WEB_USER = yaml.safe_load(WEB_VALUES)["users"]["web"]
@@ -68,20 +67,6 @@ def installed(chart: Chart) -> Release:
 def broker(installed: Release) -> Iterator[ChartBroker]:
     with ChartBroker(installed) as running:
         yield running
-
-
-def may(broker: ChartBroker, user: str, method: str, *arguments: object) -> bool:
-    """Return whether the broker lets `user` call a channel method. The password is the username."""
-    with broker.connection(user, user) as connection:
-        channel = connection.channel()
-        channel.confirm_delivery()
-        try:
-            getattr(channel, method)(*arguments)
-        except ChannelClosedByBroker as error:
-            if error.reply_code != 403:
-                raise
-            return False
-    return True
 
 
 @pytest.mark.needs("broker")

@@ -13,15 +13,9 @@ from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
 from chartproof import Release
-from tests.admin.pod import desired
+from tests.chart.support.broker import configuration
 from tests.chart.support.rendering import Render
-
-
-def configuration(release: Release) -> dict[str, str]:
-    """Return the settings in the broker's conf.d. Later files override earlier ones."""
-    files = release.get("ConfigMap", "broker").body["data"]
-    text = "\n".join(files[name] for name in sorted(files) if name.endswith(".conf"))
-    return dict(re.findall(r"^([\w.]+) = (.*)$", text, re.MULTILINE))
+from tests.support.reconciler_pod import desired
 
 
 @pytest.mark.parametrize(

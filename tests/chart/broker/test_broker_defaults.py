@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from chartproof import Release
-from tests.admin.pod import pod_spec
+from tests.support.reconciler_pod import pod_spec
 
 
 def test_broker_image_is_the_official_one_with_management(release: Release) -> None:

@@ -12,18 +12,13 @@ import pytest
 from chartproof import Release, RenderOptions
 from chartproof.chart.rendering.manifest import Manifest
 from rabbitmq_workers.address import parse_address
-from tests.admin.pod import mounted
+from tests.chart.support.credentials import secret
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import mounted
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
-
-
-def secret(release: Release, name: str) -> dict[str, str]:
-    """Return what a Secret of the release holds."""
-    data: dict[str, str] = release.get("Secret", name).body["stringData"]
-    return data
 
 
 def login(release: Release, deployment: str) -> dict[str, tuple[str, str]]:

@@ -12,11 +12,11 @@ import pytest
 from chartproof import Release
 from devcluster.engines.pods import Body, read_variables, write_volumes
 from devcluster.host.standin import is_broker
-from tests.admin.pod import pod_spec
 from tests.chart.support.rendering import Render
-from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces
 from tests.support.container import Container, Mount, start
 from tests.support.images import broker_image, local_image
+from tests.support.network_namespaces import NetworkNamespaces
+from tests.support.reconciler_pod import pod_spec
 from tests.support.waiting import wait_until
 
 WITHIN_S = 180

@@ -14,11 +14,11 @@ from cryptography import x509
 
 from chartproof import Release, RenderOptions, ValuesError, merge
 from rabbitmq_workers.settings import variables
-from tests.admin.pod import pod_spec
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import erlang_settings
+from tests.support.reconciler_pod import pod_spec
 
 Values = dict[str, Any]
 

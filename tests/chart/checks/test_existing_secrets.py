@@ -2,27 +2,18 @@
 
 from __future__ import annotations
 
-import json
-from base64 import b64encode
 from typing import Any
 
 import pytest
 
-from chartproof import RenderOptions, load_values
+from chartproof import load_values
+from tests.chart.support.credentials import cluster_with
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 
 OTHER_BROKER = "amqp://anna:s3cret@elsewhere/"
 OWN_BROKER = "amqp://anna:s3cret@release-name-rabbitmq-workers-broker:5672/"
 FROM_SECRET = {"envFrom": [{"secretRef": {"name": "mine"}}]}
-
-
-def cluster_with(data: dict[str, str], kind: str = "Secret") -> RenderOptions:
-    """Return a cluster that has a Secret or ConfigMap named mine."""
-    if kind == "Secret":
-        data = {key: b64encode(text.encode()).decode() for key, text in data.items()}
-    found = {"apiVersion": "v1", "kind": kind, "metadata": {"name": "mine"}, "data": data}
-    return RenderOptions(objects=(json.dumps(found),))
 
 
 @pytest.mark.parametrize("has_workers", [True, False])

@@ -10,7 +10,7 @@ import pytest
 
 from chartproof import Chart, RenderOptions, ValuesError
 from chartproof import render as render_chart
-from tests.chart.installs.test_parent import with_aliases
+from tests.chart.support.parents import with_aliases
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 

@@ -7,12 +7,12 @@ import yaml
 
 from chartproof import RenderOptions, ValuesError, load_values
 from devcluster import CHART
-from tests.admin.pod import pod_spec
-from tests.chart.broker.test_broker import configuration
+from tests.chart.support.broker import configuration
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.docs.guide import read_page, section
+from tests.support.guide import read_page, section
+from tests.support.reconciler_pod import pod_spec
 
 KIB, MIB, GIB = 2**10, 2**20, 2**30
 

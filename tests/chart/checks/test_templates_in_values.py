@@ -10,7 +10,7 @@ import yaml
 from chartproof import load_values
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.docs.guide import read_files
+from tests.support.guide import read_files
 
 POD_EXTRAS = ("extraContainers", "extraInitContainers", "extraVolumes", "extraVolumeMounts")
 WORKING = {

@@ -10,9 +10,9 @@ import yaml
 
 from chartproof import Manifest, Release, RenderOptions, load_values
 from devcluster import CHART
-from tests.admin.pod import pod_spec
 from tests.chart.support.rendering import Render
 from tests.support.helm import HELMS, Helm
+from tests.support.reconciler_pod import pod_spec
 
 LOG_POLICY = "helm.sh/hook-output-log-policy"
 CODE = r"workerDefaults.code.files.shop\.py=pass"

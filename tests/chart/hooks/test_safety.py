@@ -17,10 +17,10 @@ import pytest
 
 from chartproof import Release, RenderOptions, ValuesError
 from chartproof.kubernetes.quantities import quantity
-from tests.admin.pod import mounted, mounted_code, pod_spec, variables, write_files
 from tests.chart.support.pods import container, helm_test_pod, pod_specs
 from tests.chart.support.rendering import Render
 from tests.support.default_images import default_image
+from tests.support.reconciler_pod import mounted, mounted_code, pod_spec, variables, write_files
 
 Running = Callable[..., RenderOptions]
 

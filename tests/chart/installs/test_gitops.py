@@ -6,8 +6,8 @@ import pytest
 
 from admin.guard.__main__ import main
 from chartproof import Release, RenderOptions, load_values
-from tests.admin.pod import pod_spec
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import pod_spec
 
 PINNED = "broker.auth.password=a,broker.auth.workerPassword=b,broker.auth.erlangCookie=c"
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from chartproof import Chart, Release, RenderOptions, load_values, render
-from tests.chart.installs.test_parent import with_aliases
+from tests.chart.support.parents import with_aliases
 from tests.chart.support.pods import pod_specs, violations
 
 OPENSHIFT = RenderOptions(api_versions=("security.openshift.io/v1",))

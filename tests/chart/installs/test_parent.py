@@ -4,33 +4,20 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 from collections import Counter
 from pathlib import Path
 
 import pytest
-import yaml
 
 from chartproof import Chart, Release, RenderOptions
 from chartproof import render as render_chart
+from tests.chart.support.parents import with_aliases
 from tests.chart.support.pods import containers, pod_specs
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import settings
 
 ALIASES = ("orders", "bills")
 REGISTRY = "registry.example.com:5000"
-
-
-def with_aliases(chart: Chart, folder: Path, *aliases: str) -> Chart:
-    """Write a parent chart that includes this chart under each alias."""
-    shutil.copytree(chart.path, folder / "charts" / chart.name)
-    parts = [
-        {"name": chart.name, "version": "*-0", "alias": alias, "condition": f"{alias}.enabled"}
-        for alias in aliases
-    ]
-    about = {"apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": parts}
-    (folder / "Chart.yaml").write_text(yaml.safe_dump(about))
-    return Chart.load(folder)
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ import pytest
 
 from chartproof import Release, ValuesError
 from chartproof.kubernetes.selectors import matches
-from tests.admin.pod import pod_spec, variables
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import pod_spec, variables
 
 Labels = dict[str, str]
 

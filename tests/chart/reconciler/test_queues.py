@@ -10,10 +10,10 @@ import pytest
 import yaml
 
 from chartproof import Release, load_values
-from tests.admin.pod import desired
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings, settings
+from tests.support.reconciler_pod import desired
 
 Values = dict[str, Any]
 

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 
 from chartproof import Release
-from tests.admin.pod import desired
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings
+from tests.support.reconciler_pod import desired
 
 Values = dict[str, Any]
 

@@ -10,10 +10,10 @@ import pytest
 
 from chartproof import RenderOptions
 from chartproof.chart.values import merge
-from tests.admin.pod import described
 from tests.chart.support.pods import pod_specs
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import described
 
 Values = dict[str, Any]
 

@@ -11,10 +11,10 @@ import pytest
 
 from admin.topology.objects import delay_queue_names
 from chartproof import Chart, Release, ValuesError, load_values, render
-from tests.admin.pod import PAUSE, desired
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.running import ChartBroker
+from tests.support.reconciler_pod import PAUSE, desired
 
 Named = dict[str, Any]
 

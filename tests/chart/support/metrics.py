@@ -16,9 +16,9 @@ from admin.reconciler.loop import Loop
 from admin.reconciler.reconciler import Reconciler
 from chartproof import Release
 from devcluster.host.forward import free_ports
-from tests.rabbitmq_workers.worker_process import WorkerProcess, ask
 from tests.support import promql
 from tests.support.broker import Broker
+from tests.support.worker_process import WorkerProcess, ask
 
 QUEUE = "watched"
 

@@ -10,14 +10,14 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pika
-from pika.exceptions import AMQPConnectionError
+from pika.exceptions import AMQPConnectionError, ChannelClosedByBroker
 
 from admin.common.findings import Finding
 from admin.reconciler.status import Status
 from chartproof import Release
 from devcluster.engines.processes import BROKER_HOME, SECRETS
-from tests.admin.pod import ReconcilerPod, Secrets, desired, mounted
 from tests.support.broker import WITH_CACHED_CODE_PATH, Broker
+from tests.support.reconciler_pod import ReconcilerPod, Secrets, desired, mounted
 
 
 def erlang_settings(release: Release, folder: Path, addresses: str) -> list[str]:
@@ -120,3 +120,17 @@ class ChartBroker(Broker):
         # Like the chart by default, ask for no client certificate.
         tls = super()._configuration().replace("no_peer_cert = true", "no_peer_cert = false")
         return tls + kept.replace(BROKER_HOME, str(self._node.home))
+
+
+def may(broker: ChartBroker, user: str, method: str, *arguments: object) -> bool:
+    """Return whether the broker lets `user` call a channel method. The password is the username."""
+    with broker.connection(user, user) as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        try:
+            getattr(channel, method)(*arguments)
+        except ChannelClosedByBroker as error:
+            if error.reply_code != 403:
+                raise
+            return False
+    return True

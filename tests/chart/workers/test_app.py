@@ -18,7 +18,7 @@ from rabbitmq_workers.settings import (
     load_settings,
 )
 from tests.chart.support.workers import settings
-from tests.rabbitmq_workers import program
+from tests.support import program
 
 
 def shop(**options: Any) -> App:

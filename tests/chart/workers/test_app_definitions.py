@@ -15,8 +15,8 @@ from rabbitmq_workers import App
 from rabbitmq_workers.cli.values.generate import chart_values
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.errors import ConfigError
-from tests.admin.pod import PAUSE, desired
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.reconciler_pod import PAUSE, desired
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:

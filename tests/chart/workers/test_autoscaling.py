@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from chartproof import Release, RenderOptions
-from tests.admin.pod import mounted
-from tests.chart.broker.test_credentials import secret
+from tests.chart.support.credentials import secret
 from tests.chart.support.rendering import Render
+from tests.support.reconciler_pod import mounted
 
 KEDA = {"consumer": {"autoscaling": {"type": "keda", "minReplicas": 0}}}
 

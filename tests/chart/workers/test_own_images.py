@@ -10,14 +10,13 @@ import pytest
 from chartproof import Release, load_values
 from devcluster.engines.pods import read_variables
 from installer.wait_for_broker import declarable_queues
-from tests.admin.pod import desired
-from tests.chart.broker.test_access import may
-from tests.chart.checks.test_existing_secrets import cluster_with
+from tests.chart.support.credentials import cluster_with
 from tests.chart.support.pods import containers, helm_test_pod, pod_specs, violations
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.support.running import ChartBroker
+from tests.chart.support.running import ChartBroker, may
 from tests.chart.support.workers import pod, settings
+from tests.support.reconciler_pod import desired
 
 OWN_IMAGES = (
     "users.app.password=,workerDefaults.framework=none,workerDefaults.user=app",

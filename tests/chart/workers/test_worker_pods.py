@@ -7,11 +7,11 @@ from typing import Any
 import pytest
 
 from chartproof import ValuesError
-from tests.admin.pod import desired
 from tests.chart.support.pods import container
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, settings
 from tests.support.default_images import default_image
+from tests.support.reconciler_pod import desired
 
 TMP = "/tmp"  # noqa: S108 - a path in a container
 MAILS = {"workers": {"mails": {"role": "consumer"}}}

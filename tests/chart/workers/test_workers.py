@@ -16,12 +16,12 @@ from rabbitmq_workers.settings import (
     load_settings,
     variables,
 )
-from tests.admin.pod import desired
 from tests.chart.support.pods import container, helm_test_pod
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import pod, queue_settings, settings
 from tests.support.charts import rendering_cases
+from tests.support.reconciler_pod import desired
 
 ROLES = ("producer", "consumer")
 

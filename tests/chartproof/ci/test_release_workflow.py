@@ -10,8 +10,8 @@ import pytest
 
 from chartproof import Chart, render, yamlio
 from tests.chartproof.ci.release_job import ROOT, TAG, VERSION, run_step, write_script
-from tests.docs.guide import read_page
 from tests.support.clones import clone_project
+from tests.support.guide import read_page
 
 REGISTRY = "example.com/shop"
 DIGEST = "sha256:" + "ab" * 32

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.chartproof.ci.release_job import MANIFEST, VERSION, ReleaseJob
-from tests.docs.guide import Outcome, follow, read_page, section
+from tests.support.guide import Outcome, follow, read_page, section
 from tests.support.helm import homes
 from tests.support.servers import registry
 from tests.support.tools import HELM3, HELM4

@@ -10,10 +10,10 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import unpack_files
-from tests.chartproof.diff.test_crds import TEXT, crd, record, version
-from tests.chartproof.lint.test_generated_cases import BAD_MOUNT, CRASH, when
 from tests.support.command_line import Run, runner
 from tests.support.inline import write_chart
+from tests.support.inline_crds import TEXT, crd, record, version
+from tests.support.inline_templates import BAD_MOUNT, CRASH, when
 
 HIDDEN_BUGS = {
     "values.yaml": "{a: false, b: false, unread: 1}",

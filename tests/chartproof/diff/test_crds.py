@@ -1,25 +1,18 @@
 """`diff` names what a CRD stops accepting, and reports a harmless change in one line."""
 
-import json
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from chartproof.diff import Level, Verdict, compare_charts
 from tests.chartproof.diff.planted import text_of
 from tests.support.inline import write_chart
+from tests.support.inline_crds import TEXT, Schema, crd, record, version
 
-Schema = dict[str, Any]
-TEXT = {"type": "string"}
 OPEN = {"x-kubernetes-preserve-unknown-fields": True}
 PORT = {"x-kubernetes-int-or-string": True, "anyOf": [{"type": "integer"}, TEXT]}
 
 in_both_folders = pytest.mark.parametrize("folder", ["crds", "templates"])
-
-
-def record(**properties: Schema) -> Schema:
-    return {"type": "object", "properties": properties}
 
 
 def list_of(items: Schema) -> Schema:
@@ -28,21 +21,6 @@ def list_of(items: Schema) -> Schema:
 
 def map_of(values: Schema) -> Schema:
     return {"type": "object", "additionalProperties": values}
-
-
-def version(spec: Schema, name: str = "v1", *, served: bool = True) -> Schema:
-    return {"name": name, "served": served, "schema": {"openAPIV3Schema": record(spec=spec)}}
-
-
-def crd(*versions: Schema, scope: str = "Namespaced") -> str:
-    names = {"kind": "Shop", "plural": "shops"}
-    body = {
-        "apiVersion": "apiextensions.k8s.io/v1",
-        "kind": "CustomResourceDefinition",
-        "metadata": {"name": "shops.example.org"},
-        "spec": {"group": "example.org", "scope": scope, "names": names, "versions": versions},
-    }
-    return json.dumps(body, indent=1)
 
 
 def compare(tmp_path: Path, folder: str, old: str, new: str, new_folder: str = "") -> Verdict:

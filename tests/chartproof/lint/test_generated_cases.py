@@ -23,25 +23,13 @@ from chartproof.lint.run import lint, lint_with_waivers
 from chartproof.lint.synthetic.made_up import MISSING_OBJECT_RULES
 from tests.support.helm import HELMS, Helm
 from tests.support.inline import write_chart
+from tests.support.inline_templates import BAD_MOUNT, CRASH, pod, when
 
 DEFAULTS = Case("defaults")
-CRASH = '{{ include "missing" . }}'
-
-
-def when(condition: str, body: str) -> str:
-    return f"{{{{ if {condition} }}}}\n{body}\n{{{{ end }}}}\n"
-
-
-def pod(container: str) -> str:
-    spec = f"spec:\n  containers:\n  - name: a\n    image: a:1\n    {container}"
-    return f"apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\n{spec}"
 
 
 def config_map(value: str) -> str:
     return f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: a}}\ndata:\n  a: {value}"
-
-
-BAD_MOUNT = pod("volumeMounts: [{name: data, mountPath: /data}]")
 
 
 def lint_generated(

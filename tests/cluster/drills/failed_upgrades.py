@@ -27,8 +27,8 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.docs.commands import shell_lines
-from tests.docs.guide import read_page, section
+from tests.support.commands import shell_lines
+from tests.support.guide import read_page, section
 from tests.support.tools import HELM3, HELM4
 
 pytestmark = pytest.mark.needs("cluster", "helm3", "helm4")
@@ -111,7 +111,7 @@ def test_command_for_pipelines_undoes_a_failed_rename_and_keeps_the_new_queues_m
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     # The command may take its 15 minutes twice: for the upgrade, and for the rollback.
-    monkeypatch.setattr("tests.docs.guide.COMMAND_TIMEOUT_SECONDS", 31 * 60)
+    monkeypatch.setattr("tests.support.guide.COMMAND_TIMEOUT_SECONDS", 31 * 60)
     user = replace(reader(cluster, f"rename-{helm.version[0]}", tmp_path), helm=helm)
     request.addfinalizer(lambda: delete_namespace(user.target))
     maintainer = Maintainer(user.target, helm)

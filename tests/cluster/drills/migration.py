@@ -28,7 +28,7 @@ from tests.cluster.support.migrating_clients import HEADLESS, IDLE, LIVE, NEW, O
 from tests.cluster.support.probe_pods import reachable, start_probe_pod
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import TIMEOUT_SECONDS, delete_namespace, helm, wait_for
-from tests.docs.guide import read_page, section
+from tests.support.guide import read_page, section
 from tests.support.inline import write_chart
 from tests.support.tools import HELM4
 

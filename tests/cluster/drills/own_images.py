@@ -17,7 +17,7 @@ from tests.cluster.support.probe_pods import NON_ROOT_USER, RESTRICTED
 from tests.cluster.support.reader import reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
 from tests.cluster.support.releases import create_target, delete_namespace, rabbitmqctl, wait_for
-from tests.docs.guide import read_files, read_page, section
+from tests.support.guide import read_files, read_page, section
 
 pytestmark = pytest.mark.needs("cluster", "helm4", "go")
 

@@ -13,8 +13,8 @@ import yaml
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.reader import FULLNAME, Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers.test_periodic import ACCEPTED, REFUSED, USELESS
+from tests.support.cron import ACCEPTED, REFUSED, USELESS
+from tests.support.guide import read_files
 
 pytestmark = pytest.mark.needs("cluster", "helm4")
 

@@ -24,7 +24,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.cluster.test_rollback import (
+from tests.cluster.support.rollbacks import (
     BAD_POLICY,
     BROKER,
     NO_WORKERS,

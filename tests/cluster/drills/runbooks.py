@@ -42,7 +42,7 @@ from tests.cluster.support.releases import (
     wait_for,
     worker_image_values,
 )
-from tests.docs.guide import Command, headings_by_anchor, read_page, section, steps
+from tests.support.guide import Command, headings_by_anchor, read_page, section, steps
 from tests.support.tools import KUBECTL
 
 pytestmark = pytest.mark.needs("cluster", "helm4")

@@ -23,7 +23,7 @@ from tests.cluster.support.node_logs import following
 from tests.cluster.support.reader import Reader
 from tests.cluster.support.releases import GENTLE_RATE, count_ready_pods, loses_nothing, wait_for
 from tests.cluster.support.shared_broker import platform_reader, read_guide
-from tests.docs.guide import section
+from tests.support.guide import section
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
 

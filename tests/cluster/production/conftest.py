@@ -27,7 +27,7 @@ from tests.cluster.support.releases import (
     worker_image_values,
 )
 from tests.cluster.support.rotation import rotate_password_without_loss
-from tests.docs.guide import read_page, section
+from tests.support.guide import read_page, section
 from tests.support.tools import HELM4
 
 CHART = REPOSITORY / "chart"

@@ -27,7 +27,7 @@ from devcluster.engines.oci import Entry
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
 from tests.cluster.support.releases import helm
-from tests.support import programs
+from tests.support import go_programs
 from tests.support.go_modules import CERT_MANAGER, KEDA, METRICS_SERVER, GoModule
 from tests.support.tools import HELM4
 from tests.support.words import Words
@@ -47,7 +47,7 @@ def network_policies(cluster: NodeCluster) -> None:
     """Start the NetworkPolicy controller on every running node. It runs until the node stops."""
     layout = cluster.layout
     for node in cluster.running_nodes():
-        shutil.copy(programs.network_policies(), node.config / "network-policies")
+        shutil.copy(go_programs.network_policies(), node.config / "network-policies")
         login = kubeconfig(layout.pki, "admin", layout.api, layout.name)
         save_secret(node.config / "admin.kubeconfig", login.encode())
         command = [f"{CONFIG}/network-policies", f"{CONFIG}/admin.kubeconfig"]
@@ -65,7 +65,7 @@ def network_policies(cluster: NodeCluster) -> None:
 
 def keda(cluster: NodeCluster) -> None:
     """Install KEDA's operator, metrics API, CRDs and RBAC, but not its admission webhooks."""
-    built = programs.keda()
+    built = go_programs.keda()
     load(cluster, KEDA_IMAGE, {"keda": built / "operator", "keda-adapter": built / "adapter"})
     objects = [_with_image(each, KEDA_IMAGE) for each in manifests(KEDA, "config", KEDA_MANIFESTS)]
     install(cluster, "keda", objects)
@@ -73,7 +73,7 @@ def keda(cluster: NodeCluster) -> None:
 
 def metrics_server(cluster: NodeCluster) -> None:
     """Install metrics-server from its own chart, set to verify the kubelets' certificates."""
-    built = programs.metrics_server()
+    built = go_programs.metrics_server()
     load(cluster, METRICS_SERVER_IMAGE, {"metrics-server": built / "metrics-server"})
     repository, _, tag = METRICS_SERVER_IMAGE.rpartition(":")
     values = {
@@ -93,7 +93,7 @@ def cert_manager(cluster: NodeCluster) -> Iterator[None]:
     """Install cert-manager's CRDs, and run its issuing controllers as a process on this machine."""
     objects = manifests(CERT_MANAGER, "deploy", ["crds"])
     install(cluster, "cert-manager", objects)
-    command: Words = [programs.cert_manager() / "proof", "--kubeconfig", cluster.kubeconfig]
+    command: Words = [go_programs.cert_manager() / "proof", "--kubeconfig", cluster.kubeconfig]
     with subprocess.Popen(command) as controllers:
         try:
             yield

@@ -20,8 +20,8 @@ from tests.cluster.support.argo_cd import argo_cd
 from tests.cluster.support.reader import reader
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import TIMEOUT_SECONDS, delete_namespace, wait_for
-from tests.docs.guide import read_files, read_page, section
 from tests.support.clones import commit, git
+from tests.support.guide import read_files, read_page, section
 
 PAGE = read_page("guides/chart/gitops.md")
 

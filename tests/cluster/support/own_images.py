@@ -12,8 +12,8 @@ from devcluster.engines import docker
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.debian import install_missing
 from tests.cluster.support.reader import Reader
-from tests.docs.guide import Command, read_page, section, steps
-from tests.support import programs
+from tests.support import go_programs
+from tests.support.guide import Command, read_page, section, steps
 from tests.support.make import make
 
 PAGE = read_page("getting-started/own-images.md")
@@ -28,7 +28,7 @@ def build_image(name: str, command: str) -> None:
 
     entrypoint = json.dumps(["/client", command])
     with tempfile.TemporaryDirectory() as folder:
-        shutil.copy(programs.go_client(), Path(folder, "client"))
+        shutil.copy(go_programs.go_client(), Path(folder, "client"))
         dockerfile = f"FROM scratch\nCOPY client /\nENTRYPOINT {entrypoint}\n"
         Path(folder, "Dockerfile").write_text(dockerfile)
         run([builder, "build", "--tag", name, folder])

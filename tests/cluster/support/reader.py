@@ -16,7 +16,7 @@ from devcluster.release.helm import Target
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
-from tests.docs.guide import Outcome, follow
+from tests.support.guide import Outcome, follow
 from tests.support.helm import homes
 from tests.support.tools import HELM4, JQ, KUBECTL
 

@@ -10,7 +10,7 @@ from devcluster.engines.node.cluster import NodeCluster
 from devcluster.release.helm import Target
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, worker_image_values
-from tests.docs.guide import read_page
+from tests.support.guide import read_page
 
 
 @contextmanager

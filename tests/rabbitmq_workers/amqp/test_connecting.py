@@ -18,9 +18,9 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
-from tests.rabbitmq_workers.fault_proxy import RESET, FaultProxy
+from tests.support.fault_proxy import RESET, FaultProxy
+from tests.support.harness import WorkerHarness
 
 TIMEOUT = 0.5
 

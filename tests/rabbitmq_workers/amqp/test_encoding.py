@@ -29,8 +29,8 @@ from pydantic import (
 from rabbitmq_workers import BadMessageError, Publisher, Publishing, publish, publish_many
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.test_payloads import Placed
+from tests.support.harness import WorkerHarness
 
 SECRET = "s3cret"
 NOON = datetime(2026, 1, 1, 12, tzinfo=UTC)

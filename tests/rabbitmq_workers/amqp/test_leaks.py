@@ -27,7 +27,8 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, ProducerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
-from tests.rabbitmq_workers.conftest import WorkerHarness, consumer_of
+from tests.rabbitmq_workers.conftest import consumer_of
+from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -12,9 +12,9 @@ from threading import Timer
 import pytest
 
 from rabbitmq_workers import Publisher, PublishError, publish, publish_async, publishing
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.support import program
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

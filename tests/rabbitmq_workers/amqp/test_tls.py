@@ -11,9 +11,9 @@ import pytest
 from rabbitmq_workers.address import TlsFiles
 from rabbitmq_workers.cli.dev.topology import Management, ManagementError
 from rabbitmq_workers.settings import load_connection
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.management import serving
 from tests.support.certificates import Authority, be_strict_like_python_3_13
+from tests.support.harness import WorkerHarness
+from tests.support.management import serving
 
 pytestmark = pytest.mark.needs("broker")
 

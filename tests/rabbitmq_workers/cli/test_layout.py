@@ -10,8 +10,8 @@ import yaml
 
 from chartproof import Chart, render
 from devcluster import CHART
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.cli.values.test_bundle import write
+from tests.support import program
+from tests.support.files import write
 
 APP = """\
 import rabbitmq_workers

@@ -10,7 +10,7 @@ import pytest
 
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import variables
-from tests.rabbitmq_workers import program
+from tests.support import program
 
 COMMANDS = "dev run publish trigger values definitions produce wait tick dead"
 

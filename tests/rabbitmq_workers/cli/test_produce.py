@@ -16,9 +16,9 @@ from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings, load_connection
 from rabbitmq_workers.telemetry.metrics import ProducerMetrics
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.places import with_source_line
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

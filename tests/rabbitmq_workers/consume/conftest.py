@@ -13,8 +13,8 @@ import pytest
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.consume.delivery import Delivery
-from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import RETRIES, WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker

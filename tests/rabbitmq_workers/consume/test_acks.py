@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from rabbitmq_workers.consume.acks import OpenTags, audit_handled, compress_ids
 from rabbitmq_workers.message import Message
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.harness import WorkerHarness
 
 TAGS = (1, 2, 4, 5)
 """The delivery tags. 3 is missing, as when pika itself rejects a message that it can't decode."""

@@ -13,11 +13,11 @@ from pika.spec import Basic
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.cli.dead.report import DeadLetter
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

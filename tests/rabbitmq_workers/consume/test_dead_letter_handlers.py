@@ -9,8 +9,8 @@ from pika import BasicProperties
 
 from rabbitmq_workers import App, Message, Reject
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support import program
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
 
 

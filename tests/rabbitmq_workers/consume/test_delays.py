@@ -15,10 +15,10 @@ from pika.frame import Method
 from pika.spec import Basic
 
 from rabbitmq_workers import Publisher, Publishing, UnroutableError
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.consume.conftest import AppHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.support.broker import Broker, OldBroker
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")

@@ -9,10 +9,11 @@ from functools import partial
 import pytest
 from pika import BasicProperties
 
-from tests.rabbitmq_workers.conftest import RETRIES, WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.conftest import failed_deliveries
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested, timestamp
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import RETRIES, WorkerHarness
 from tests.support.processes import is_running
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from tests.docs.guide import read_page, section
 from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.support.guide import read_page, section
 
 pytestmark = pytest.mark.needs("broker")
 

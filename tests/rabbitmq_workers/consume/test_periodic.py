@@ -10,8 +10,8 @@ import pytest
 
 from rabbitmq_workers import Publisher, Publishing
 from rabbitmq_workers.periodic import create_tick
-from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
+from tests.support import program
 
 APP = """
 app = App()

@@ -8,7 +8,7 @@ import pytest
 from pika import BasicProperties
 
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

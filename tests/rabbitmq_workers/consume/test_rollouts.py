@@ -10,8 +10,8 @@ from pika import BasicProperties
 
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.consume.conftest import AppHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 

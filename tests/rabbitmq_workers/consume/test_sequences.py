@@ -27,13 +27,13 @@ from pika import BasicProperties
 from rabbitmq_workers import Publisher
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.handlers.scripted import RETRY_AFTER
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
-from tests.rabbitmq_workers.worker_process import WorkerProcess
 from tests.support.broker import Broker
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 

@@ -11,8 +11,8 @@ from urllib.parse import urlsplit
 import pytest
 from pika import BasicProperties
 
-from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
+from tests.support import program
 
 pytestmark = pytest.mark.needs("broker")
 

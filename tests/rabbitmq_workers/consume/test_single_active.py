@@ -11,10 +11,10 @@ from itertools import pairwise
 import pytest
 from pika import BasicProperties
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
-from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import Line, WorkerProcess
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.parametrize("kind", ["classic", "quorum"])]
 

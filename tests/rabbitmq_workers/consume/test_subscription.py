@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.harness import WorkerHarness
 
 
 def declare(harness: WorkerHarness, **arguments: Any) -> None:

@@ -11,8 +11,8 @@ from uuid import UUID
 import pytest
 
 from rabbitmq_workers import publishing
-from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.support import program
 from tests.support.waiting import wait_until
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import TypeVar
 from urllib.parse import quote
 
-from tests.rabbitmq_workers.faults.network_namespaces import NetworkNamespaces, inside
 from tests.support.broker import LOGIN, START_TIMEOUT_SECONDS, Broker
+from tests.support.network_namespaces import NetworkNamespaces, inside
 from tests.support.waiting import wait_until
 
 NAMES = ("a", "b", "c")

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.faults.flow import Flow
 from tests.support.broker import Broker
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 
 WAIT = 0.5
 """The workers' maximum backoff in seconds, kept short for fast tests."""

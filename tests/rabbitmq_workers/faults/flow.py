@@ -9,9 +9,9 @@ from typing import Any
 
 from pika.exceptions import ConnectionClosedByBroker
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import TIMEOUT_SECONDS, WorkerProcess
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import TIMEOUT_SECONDS, WorkerProcess
 
 RATE = 300
 """The producers' default rate, in messages per second."""

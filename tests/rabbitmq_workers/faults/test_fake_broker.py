@@ -10,7 +10,7 @@ import pytest
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
 from tests.rabbitmq_workers.faults import invalid_frames
 from tests.rabbitmq_workers.faults.flow import Flow
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
 from tests.rabbitmq_workers.faults.flow import Flow
+from tests.support.fault_proxy import FaultProxy
 
 pytestmark = [pytest.mark.needs("broker"), pytest.mark.slow]
 

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.faults.flow import Flow
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

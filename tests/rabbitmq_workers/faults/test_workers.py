@@ -6,8 +6,8 @@ import signal
 
 import pytest
 
-from tests.rabbitmq_workers.conftest import RETRIES
 from tests.rabbitmq_workers.faults.flow import Flow
+from tests.support.harness import RETRIES
 
 pytestmark = pytest.mark.needs("broker")
 

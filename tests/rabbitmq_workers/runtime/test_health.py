@@ -15,8 +15,8 @@ from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.health import MAX_CONNECTIONS
 from rabbitmq_workers.telemetry.metrics import LIVE_WITHIN, ProcessStatus, Status
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import ask
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import ask
 
 
 @pytest.fixture

@@ -13,8 +13,8 @@ from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.worker import Worker
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import Line, WorkerProcess
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import Line, WorkerProcess
 
 pytestmark = pytest.mark.needs("broker")
 

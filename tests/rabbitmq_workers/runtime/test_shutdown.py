@@ -8,7 +8,8 @@ import time
 import pytest
 
 from rabbitmq_workers.runtime.shutdown import DUPLICATE_SIGNAL_SECONDS
-from tests.rabbitmq_workers.conftest import WorkerHarness, failed_deliveries
+from tests.rabbitmq_workers.conftest import failed_deliveries
+from tests.support.harness import WorkerHarness
 
 pytestmark = pytest.mark.needs("broker")
 

@@ -25,7 +25,7 @@ from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.settings import load_connection, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.tracing import trace_publish
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.harness import WorkerHarness
 from tests.support.processes import is_running
 
 

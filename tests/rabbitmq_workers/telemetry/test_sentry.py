@@ -5,15 +5,10 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
-from chartproof.shell import run
-from devcluster.host.cache import cache_dir, once
-from tests.rabbitmq_workers import program
-
-SDK_VERSIONS = [3, pytest.param(2, marks=pytest.mark.slow)]
+from tests.support.sentry import SDK_VERSIONS, environment_with_sdk
 
 FAIL = """
 import logging
@@ -32,18 +27,6 @@ for _ in range(2):
 logs.event("lifespan_failed", logging.ERROR, detail="no database")
 monitored.sentry_sdk.capture_message("the app's own")
 """
-
-
-def install_version_2(folder: Path) -> None:
-    pip = [sys.executable, "-m", "pip"]
-    run([*pip, "install", "--no-deps", "--target", folder, "sentry-sdk==2.78.0"])
-
-
-def environment_with_sdk(version: int) -> dict[str, str]:
-    environment = program.environment()
-    if version == 2:
-        environment["PYTHONPATH"] += f":{once(cache_dir() / 'wheels/sentry-2', install_version_2)}"
-    return environment
 
 
 @pytest.mark.parametrize("version", SDK_VERSIONS)

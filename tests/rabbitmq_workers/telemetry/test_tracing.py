@@ -21,8 +21,8 @@ from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.message import Body, Outgoing, Publishing
 from rabbitmq_workers.telemetry.tracing import Spans, trace_publish
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 TRACE_ID, SPAN_ID = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 GIVEN = {"traceparent": f"00-{TRACE_ID}-{SPAN_ID}-01", "tracestate": "a=b"}

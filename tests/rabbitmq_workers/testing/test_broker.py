@@ -18,8 +18,8 @@ import rabbitmq_workers
 from rabbitmq_workers import App, LifespanError, Message, Publishing, Reject, Retry, UnroutableError
 from rabbitmq_workers.errors import InvalidPayloadError, MalformedPayloadError, UnknownTypeError
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.testing.one_handler import deliver
+from tests.support.harness import WorkerHarness
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker

@@ -17,11 +17,11 @@ from rabbitmq_workers import Message, Publisher, Reject
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.testing import Consumed, MemoryBroker
-from tests.rabbitmq_workers.conftest import DELIVERY_LIMIT, WorkerHarness
 from tests.rabbitmq_workers.fake_queue import consume
 from tests.rabbitmq_workers.handlers import faithful
 from tests.rabbitmq_workers.testing.one_handler import deliver
-from tests.rabbitmq_workers.worker_process import WorkerProcess
+from tests.support.harness import DELIVERY_LIMIT, WorkerHarness
+from tests.support.worker_process import WorkerProcess
 
 DONE = ("ok", "fail once", "fail twice", "reject", "fail", "exit")
 HANDLED, FAILED = Result.HANDLED, Result.FAILED

@@ -14,7 +14,7 @@ from rabbitmq_workers.delays import find_owner
 from rabbitmq_workers.dispatch import key_matches
 from rabbitmq_workers.message import MAX_BODY_BYTES
 from rabbitmq_workers.testing import MemoryBroker
-from tests.rabbitmq_workers.conftest import WorkerHarness
+from tests.support.harness import WorkerHarness
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker

@@ -17,12 +17,12 @@ from pika import BasicProperties
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli.dead.scan import BATCH
 from rabbitmq_workers.runtime.shutdown import Exit
-from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.cli.dead.test_scan import scanning
-from tests.rabbitmq_workers.conftest import WorkerHarness
 from tests.rabbitmq_workers.raw_headers import RawHeaders, nested
-from tests.rabbitmq_workers.worker_process import WORKERS
+from tests.support import program
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
+from tests.support.worker_process import WORKERS
 
 pytestmark = pytest.mark.needs("broker")
 

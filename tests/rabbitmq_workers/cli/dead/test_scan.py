@@ -14,8 +14,8 @@ from rabbitmq_workers.amqp.link import open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from rabbitmq_workers.cli.dead import scan
 from rabbitmq_workers.settings import load_connection
-from tests.rabbitmq_workers.conftest import WorkerHarness
-from tests.rabbitmq_workers.fault_proxy import FaultProxy
+from tests.support.fault_proxy import FaultProxy
+from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("broker")

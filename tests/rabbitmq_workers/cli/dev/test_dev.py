@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import signal
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -18,16 +16,14 @@ from uuid import uuid4
 
 import pytest
 
-from tests.benchmarks.measure import descendants
-from tests.docs.guide import read_files
-from tests.rabbitmq_workers import program
-from tests.rabbitmq_workers.worker_process import WORKERS
-from tests.support.processes import is_running
+from tests.support import program
+from tests.support.dev_terminal import dev
+from tests.support.guide import read_files
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
-    from tests.rabbitmq_workers.conftest import WorkerHarness
     from tests.support.broker import Broker
+    from tests.support.harness import WorkerHarness
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -40,55 +36,6 @@ app = rabbitmq_workers.App()
 def book(order: dict) -> None:
     print("{version}", 1 / order["n"])
 """
-
-
-class Terminal:
-    """Runs `workers dev` in a folder and in its own process group, as a shell would."""
-
-    def __init__(self, folder: Path, *options: str, **variables: str) -> None:
-        self._log = folder / "terminal.log"
-        self._position = 0
-        with self._log.open("w") as log:
-            self.process = subprocess.Popen(
-                [WORKERS, "dev", "shop:app", *options],
-                cwd=folder,
-                env=program.environment(**variables),
-                stdout=log,
-                stderr=log,
-                process_group=0,
-            )
-
-    @property
-    def text(self) -> str:
-        return self._log.read_text()
-
-    def expect(self, pattern: str) -> re.Match[str]:
-        """Wait until new output matches a pattern, and return the match."""
-        expression = re.compile(pattern)
-        try:
-            found = wait_until(lambda: expression.search(self.text, self._position))
-        except AssertionError:
-            pytest.fail(f"no {pattern!r} in:\n{self.text}")
-        self._position = found.end()
-        return found
-
-    def end(self, number: int, whole_group: bool) -> None:
-        """Signal `workers dev`, and wait until it and its descendants are gone."""
-        started = list(descendants(self.process.pid))
-        (os.killpg if whole_group else os.kill)(self.process.pid, number)
-        self.process.wait(60)
-        wait_until(lambda: not any(map(is_running, started)))
-
-
-@contextmanager
-def dev(folder: Path, *options: str, **variables: str) -> Iterator[Terminal]:
-    terminal = Terminal(folder, *options, **variables)
-    try:
-        yield terminal
-    finally:
-        with suppress(ProcessLookupError):
-            os.killpg(terminal.process.pid, signal.SIGKILL)
-        terminal.process.wait()
 
 
 @pytest.fixture

@@ -7,7 +7,6 @@ import os
 import random
 import subprocess
 import sys
-from collections.abc import Mapping
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -19,7 +18,8 @@ from rabbitmq_workers.cli.values import generate
 from rabbitmq_workers.cli.values.bundle import KIB, collect
 from rabbitmq_workers.cli.values.command import NOT_VALUES
 from rabbitmq_workers.errors import ConfigError
-from tests.rabbitmq_workers import program
+from tests.support import program
+from tests.support.files import write
 from tests.support.tools import HELM3, HELM4
 
 APP = "import rabbitmq_workers\napp = rabbitmq_workers.App()\napp.consumer('orders')(print)\n"
@@ -36,12 +36,6 @@ CLUTTER = [
     "values.yaml",
     "values-prod.yaml",
 ]
-
-
-def write(folder: Path, files: Mapping[str, str]) -> None:
-    for path, text in files.items():
-        (folder / path).parent.mkdir(parents=True, exist_ok=True)
-        (folder / path).write_text(text, "utf-8")
 
 
 def git(folder: Path, *arguments: str) -> None:

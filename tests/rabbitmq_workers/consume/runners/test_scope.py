@@ -15,10 +15,10 @@ import pytest
 
 from rabbitmq_workers import Message
 from rabbitmq_workers.telemetry import logs
-from tests.rabbitmq_workers import program
 from tests.rabbitmq_workers.consume.conftest import AppHarness
 from tests.rabbitmq_workers.fake_queue import QUEUE, consume
-from tests.rabbitmq_workers.telemetry.test_sentry import SDK_VERSIONS, environment_with_sdk
+from tests.support import program
+from tests.support.sentry import SDK_VERSIONS, environment_with_sdk
 
 WORKER = """
     import users

@@ -18,7 +18,7 @@ from typing import Any, TypeVar
 from prometheus_client.parser import text_string_to_metric_families
 
 from devcluster.engines import linux
-from tests.rabbitmq_workers import program
+from tests.support import program
 
 WORKERS = program.WORKERS
 TIMEOUT_SECONDS = 120.0

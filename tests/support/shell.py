@@ -6,7 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from tests.docs.guide import Command, File, Outcome, steps
+from tests.support.guide import Command, File, Outcome, steps
 
 END = "the command has ended with "
 

@@ -6,6 +6,8 @@ import json
 import subprocess
 from typing import Any
 
+from prometheus_client.parser import text_string_to_metric_families
+
 from admin.common.findings import Finding
 from admin.common.management import path
 from admin.common.settings import PRIVATE_VHOST, RECONCILER_USER
@@ -14,8 +16,9 @@ from admin.topology.objects import delay_queue_names
 from admin.topology.policies import name_without_limits
 from chartproof import Chart, Release, render
 from devcluster.host.broker import install_newest
-from tests.admin.pod import PAUSE, Secrets
 from tests.chart.support.running import ChartBroker
+from tests.support.reconciler_pod import PAUSE, Secrets
+from tests.support.worker_process import ask
 
 Values = dict[str, Any]
 AUTH = {
@@ -155,3 +158,13 @@ class Deployment:
         if self.get("vhosts", PRIVATE_VHOST):
             self.send("DELETE", "vhosts", PRIVATE_VHOST)
         assert self.broker.upgrade(self._default_release) == []
+
+
+def deploy(running: Deployment, values: Values) -> None:
+    running.broker.deploy(running.render(values))
+
+
+def metric(running: Deployment, name: str, **labels: str) -> float:
+    families = text_string_to_metric_families(ask(running.pod.port, "/metrics")[1])
+    samples = (sample for family in families for sample in family.samples)
+    return next(it.value for it in samples if (it.name, it.labels) == (name, labels))
