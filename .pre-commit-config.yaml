@@ -30,8 +30,8 @@ repos:
         files: ^(chart|tools)/
         pass_filenames: false
       - id: values-docs
-        name: chart/README.md and the schema
+        name: the page of values, chart/README.md and the schema
         entry: .venv/bin/python -m scripts.values_docs
         language: system
-        files: ^chart/(README|values)
+        files: ^(chart/(README|values)|tools/scripts/values)
         pass_filenames: false

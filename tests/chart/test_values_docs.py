@@ -1,10 +1,14 @@
-"""README.md and values.schema.json say what values.yaml says."""
+"""The generated pages and values.schema.json say what values.yaml says."""
 
 import json
 from pathlib import Path
 
-from scripts.values_docs import CHART, readme, schema
+from scripts.values_docs import CHART, PAGE, page, readme, schema
 from tests.support.inline import write_chart
+
+
+def test_page_of_values_matches_make_docs() -> None:
+    assert PAGE.read_text("utf-8") == page(CHART), "run: make docs"
 
 
 def test_readme_matches_make_docs() -> None:

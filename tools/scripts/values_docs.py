@@ -1,7 +1,10 @@
 """Documents the chart's values from their comments in values.yaml, for `make docs`.
 
-helm-docs makes README.md from README.md.gotmpl. The schema gets the same descriptions and defaults,
-for editors to show. The schema is formatted by hand, so only those two fields are rewritten.
+helm-docs makes docs/reference/values.md and the chart's README.md. The tables of values aren't in
+the README, because Helm stores that file in the release's Secret, which holds only 1 MiB.
+
+The schema gets the same descriptions and defaults, for editors to show. The schema is formatted by
+hand, so only those two fields are rewritten.
 """
 
 import json
@@ -19,14 +22,22 @@ from chartproof.shell import run
 from devcluster.host.programs import Program
 
 CHART = Path(__file__).parents[2] / "chart"
+PAGE = CHART.parent / "docs/reference/values.md"
 HELM_DOCS = Program("helm-docs", "helm-docs", "1.14.2")
+PAGE_TEMPLATE = Path(__file__).with_name("values.md.gotmpl")
 DESCRIPTIONS_TEMPLATE = Path(__file__).with_name("descriptions.gotmpl")
 
 
 def main() -> None:
-    """Write README.md and values.schema.json."""
+    """Write the page of values, README.md and values.schema.json."""
+    PAGE.write_text(page(CHART), "utf-8")
     (CHART / "README.md").write_text(readme(CHART), "utf-8")
     (CHART / "values.schema.json").write_text(schema(CHART), "utf-8")
+
+
+def page(chart: Path) -> str:
+    """Return the text of docs/reference/values.md."""
+    return _helm_docs(chart, PAGE_TEMPLATE)
 
 
 def readme(chart: Path) -> str:
