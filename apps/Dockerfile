@@ -15,6 +15,7 @@ RUN python3 -m venv --without-pip /opt/build \
  && python3 -m pip --python /opt/workers install --no-compile --require-hashes -r /source/image.lock
 COPY pyproject.toml LICENSE README.md _workers_launcher.py /source/
 COPY rabbitmq_workers /source/rabbitmq_workers
+COPY sample_workers /source/sample_workers
 # Compile now, because the root file system is read-only at runtime. Validate bytecode by hash,
 # because image builders may round file timestamps.
 RUN python3 -m pip --python /opt/build wheel --no-index --no-deps --no-build-isolation --wheel-dir /wheels /source \

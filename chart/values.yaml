@@ -445,7 +445,7 @@ workerDefaults:
   ## Consumers only.
 
   # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
-  handler: rabbitmq_workers.handlers:log_message
+  handler: sample_workers.consumer:handle
   # -- Queues to consume from. The chart declares them, except on an external broker
   queues: [test]
   # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
@@ -472,9 +472,9 @@ workerDefaults:
 
   # -- Queue to publish to. The chart declares it, except on an external broker
   queue: test
-  # -- What to publish: counter (Hello World messages) or module:function (your code). A finite
-  # source starts over unless kind is Job
-  source: counter
+  # -- A generator that yields the messages to publish, as module:function. The default yields Hello
+  # World messages. A finite source starts over unless kind is Job
+  source: sample_workers.producer:greetings
   # -- Messages per second per pod; 0 for as fast as the broker confirms
   rate: 1
   # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that

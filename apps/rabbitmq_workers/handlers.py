@@ -24,7 +24,6 @@ from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
 from rabbitmq_workers.runtime import loader
-from rabbitmq_workers.telemetry import logs
 
 Manager: TypeAlias = AbstractContextManager[object] | AbstractAsyncContextManager[object]
 _ManagerOrGenerator: TypeAlias = Manager | Iterator[object] | AsyncIterator[object]
@@ -32,7 +31,6 @@ Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _Manag
 MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 
 VARIABLE = "MQ_HANDLER"
-LOGGED_BYTES = 1000
 SHAPE = "expected a payload, and optionally message: Message"
 TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
@@ -40,12 +38,6 @@ POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 class UndefinedNameError(ConfigError):
     """An annotation names something that its module has not defined, or not yet."""
-
-
-def log_message(message: Message) -> None:
-    """The default handler: log the body's size and its first bytes."""
-    start = message.body[:LOGGED_BYTES].decode(errors="replace")
-    logs.event("message", body=start, size=len(message.body), **logs.message_fields(message))
 
 
 @dataclass(frozen=True)

@@ -157,9 +157,9 @@ class ProducerSettings(ProcessSettings):
         description="messages to publish per second; 0: no limit",
     )
     source: str = Field(
-        default="counter",
+        default="sample_workers.producer:greetings",
         min_length=1,
-        description="what to publish: counter or module:function",
+        description="what to publish: a generator, as module:function",
     )
     max_body: int = Field(
         default=MAX_BODY_BYTES,
@@ -173,7 +173,7 @@ class ConsumerSettings(ProcessSettings):
     """What `workers run` reads."""
 
     handler: str = Field(
-        default="rabbitmq_workers.handlers:log_message",
+        default="sample_workers.consumer:handle",
         description="what to run: module:app or module:function",
     )
     prefetch_bytes: int = Field(

@@ -30,7 +30,7 @@ from rabbitmq_workers import Message, Reject
 def handle(message: Message) -> None:
     raise Reject("this is no order")
 """
-FIXED_HANDLER = "rabbitmq_workers.handlers:log_message"
+FIXED_HANDLER = "sample_workers.consumer:handle"
 
 
 @pytest.fixture(scope="module")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from functools import partial
 from pathlib import Path
 from typing import Any, List, Protocol  # noqa: UP035 (a case that is tested)
@@ -13,6 +12,7 @@ from rabbitmq_workers import Message, handlers
 from rabbitmq_workers.app import load_app
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
+from sample_workers import consumer
 from tests.rabbitmq_workers.places import with_source_line
 
 INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
@@ -169,18 +169,6 @@ def test_any_callable_taking_one_message_is_accepted(handler: Any) -> None:
     handlers.HandlerSpec(handler).check()
 
 
-def test_the_default_handler_logs_the_body(caplog: pytest.LogCaptureFixture) -> None:
-    message = Message(b"Hello World 7! \xff", "a-7", False, None, {})
-    with caplog.at_level(logging.INFO, logger="rabbitmq_workers"):
-        handlers.log_message(message)
-    [record] = caplog.records
-    assert vars(record)["fields"] == {
-        "body": "Hello World 7! \N{REPLACEMENT CHARACTER}",
-        "size": 16,
-        "id": "a-7",
-    }
-
-
 class Counting:
     """A handler that is an object."""
 
@@ -217,7 +205,7 @@ def takes_anything(message) -> None:  # type: ignore[no-untyped-def]
         (takes_for_checkers, True),
         (takes_strings, True),
         (takes_anything, False),
-        (handlers.log_message, False),
+        (consumer.handle, False),
         (print, False),
     ],
 )

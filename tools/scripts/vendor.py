@@ -58,7 +58,11 @@ def dependencies() -> list[str]:
 
 def source_files() -> dict[str, bytes]:
     """Return what the archive should hold, by path in site-packages."""
-    paths = [*APPS.glob("*.py"), *(APPS / "rabbitmq_workers").rglob("*.py")]
+    paths = [
+        *APPS.glob("*.py"),
+        *APPS.glob("rabbitmq_workers/**/*.py"),
+        *APPS.glob("sample_workers/*.py"),
+    ]
     paths = [path for path in paths if not path.is_relative_to(VALUES_COMMAND)]
     files = {path.relative_to(APPS).as_posix(): path.read_bytes() for path in paths}
 

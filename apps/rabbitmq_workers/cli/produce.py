@@ -6,7 +6,7 @@ import argparse
 import inspect
 import logging
 import secrets
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Generator, Iterable
 from math import inf
 from threading import Lock, Thread
 from time import monotonic, sleep
@@ -35,14 +35,8 @@ from rabbitmq_workers.telemetry.metrics import (
 )
 
 VARIABLE = "MQ_SOURCE"
-COUNTER = "counter"
 MAX_LAG = 1.0
 """How many seconds behind MQ_RATE the producer still catches up. More would cause a burst."""
-WINDOWS_PER_LIST = 10
-"""The most that the `counter` source yields at once, as a multiple of MQ_MAX_UNCONFIRMED.
-
-The broker is idle between two lists, so longer lists are faster.
-"""
 CLOSE_WITHIN = 1.0
 """Seconds to wait for a source to close."""
 
@@ -82,8 +76,7 @@ def produce(_arguments: argparse.Namespace) -> Exit:
 def open_source(spec: str) -> Iterable[Body]:
     """Call the function that MQ_SOURCE names. Raises ConfigError."""
     if ":" not in spec:
-        reason = f"there is no such source; expected {COUNTER} or module:function"
-        raise loader.config_error(VARIABLE, spec, reason)
+        raise loader.config_error(VARIABLE, spec, "expected module:function")
 
     function = loader.find(VARIABLE, spec)
 
@@ -120,7 +113,7 @@ class Feed:
         self._drain = drain
         self._status = status
         self._publisher = NumberingPublisher(settings, sender)
-        self._source = self._count() if settings.source == COUNTER else open_source(settings.source)
+        self._source = open_source(settings.source)
 
         self._lock = Lock()
         """Keeps a message from being taken just after a shutdown has found nothing in flight."""
@@ -178,6 +171,11 @@ class Feed:
                 return
 
             self._publish(taken)
+            if unsent := self.in_flight:
+                # Don't resume the source, or an outbox would mark these messages as sent.
+                detail = "stopped while there was no connection to the broker"
+                logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
+                return
 
             # Resume the source after a fully published list, even the last one, so that an outbox
             # can mark those rows as sent.
@@ -186,9 +184,12 @@ class Feed:
                 return
 
     def _publish(self, messages: list[Body]) -> None:
+        """Publish messages and wait for their confirms. Give up in a shutdown without a broker."""
         start = 0
         while start < len(messages):
             count = self._wait_until_due(len(messages) - start)
+            if not count:
+                return
             self.pace.spend(count, monotonic())
 
             due = messages[start : start + count]
@@ -197,24 +198,19 @@ class Feed:
             start += count
 
     def _wait_until_due(self, most: int) -> int:
-        """Wait until MQ_RATE allows messages, and return how many. In a shutdown, don't wait."""
+        """Wait for a connection and for MQ_RATE, and return how many messages to publish now.
+
+        A shutdown doesn't wait: it publishes all the messages, or none if there is no connection.
+        """
         while not self._drain.requested:
             now = monotonic()
-            if due := self.pace.due(now):
-                return int(min(due, most))
-            sleep(min(self.pace.wait(now), TICK))
-        return most
-
-    def _count(self) -> Iterator[list[str]]:
-        """The `counter` source. It yields only what can be sent now, so a shutdown needn't wait."""
-        while self._wanted:
-            count = self._wait_until_due(WINDOWS_PER_LIST * self._settings.max_unconfirmed)
-            if self._status.unready:
+            if not self._status.connected:
                 sleep(TICK)
-                continue
-
-            first = self._taken + 1
-            yield [f"Hello World {number}!" for number in range(first, first + count)]
+            elif due := self.pace.due(now):
+                return int(min(due, most))
+            else:
+                sleep(min(self.pace.wait(now), TICK))
+        return most if self._status.connected else 0
 
     def _fail(self, reason: str) -> None:
         self.has_failed = True

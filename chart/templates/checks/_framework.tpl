@@ -5,9 +5,9 @@ template can't read that file.
 {{- define "rabbitmq-workers.frameworkOptions" -}}
 code: {files: {}}
 packageIndex: {url: "", existingSecret: ""}
-handler: rabbitmq_workers.handlers:log_message
+handler: sample_workers.consumer:handle
 {{ include "rabbitmq-workers.worker.queueOptions" . }}
-source: counter
+source: sample_workers.producer:greetings
 rate: 1
 maxUnconfirmed: 500
 maxBody: 16Mi

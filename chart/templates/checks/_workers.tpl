@@ -89,7 +89,7 @@ Entries of `workers` don't inherit from `producer` or `consumer`. Report a value
 sections while this worker falls back to the built-in default. That default would log and discard
 real messages, publish Hello World, or use a queue that no other worker uses.
 */}}
-{{- $builtIn := dict "handler" "rabbitmq_workers.handlers:log_message" "queues" (list "test") "source" "counter" "queue" "test" }}
+{{- $builtIn := dict "handler" "sample_workers.consumer:handle" "queues" (list "test") "source" "sample_workers.producer:greetings" "queue" "test" }}
 {{- range $key, $value := pick .componentValues "handler" "queues" "source" "queue" }}
 {{- $notInherited := get (get $.root.Values $.role) $key }}
 {{- $fallsBack := and (not (hasKey $.own $key)) (deepEqual $value (get $builtIn $key)) }}
@@ -145,8 +145,8 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 - {{ $.path }}.maxBody is {{ include "rabbitmq-workers.text" $.componentValues.maxBody }}, but the broker accepts at most 16Mi: add `max_message_size = {{ $body }}` to broker.extraConfig
 {{- end }}
 {{- end }}
-{{- if and .isJob .hasFramework (eq .componentValues.source "counter") }}
-- {{ $.path }}.kind is Job, but {{ $.path }}.source is counter, which never ends: use Deployment, or a finite source
+{{- if and .isJob .hasFramework (eq .componentValues.source "sample_workers.producer:greetings") }}
+- {{ $.path }}.kind is Job, but {{ $.path }}.source is the sample producer, which never ends: use Deployment, or a finite source
 {{- end }}
 {{- end -}}
 

@@ -72,8 +72,8 @@ def test_extra_worker_inherits_nothing_from_consumer(render: Render) -> None:
 @pytest.mark.parametrize(
     ("role", "key", "built_in"),
     [
-        ("consumer", "handler", "rabbitmq_workers.handlers:log_message"),
-        ("producer", "source", "counter"),
+        ("consumer", "handler", "sample_workers.consumer:handle"),
+        ("producer", "source", "sample_workers.producer:greetings"),
     ],
 )
 def test_extra_worker_that_would_fall_back_to_built_in_code_is_refused(

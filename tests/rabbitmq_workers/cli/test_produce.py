@@ -105,8 +105,11 @@ def test_body_over_broker_limit_is_logged_with_sequence_number(
     assert "17000000" in line["detail"]
 
 
-def test_counter_publishes_each_greeting_once_and_in_order(harness: WorkerHarness) -> None:
-    assert harness.start("produce", count=250, max_unconfirmed=10).exit_code() == 0
+@pytest.mark.parametrize("rate", [0, 199.5])
+def test_sample_publishes_each_greeting_once_and_in_order(
+    harness: WorkerHarness, rate: float
+) -> None:
+    assert harness.start("produce", rate=rate, count=250, max_unconfirmed=10).exit_code() == 0
     assert bodies(harness) == [b"Hello World %d!" % number for number in range(1, 251)]
 
 
@@ -135,6 +138,35 @@ def test_sigterm_publishes_the_rest_of_a_list_regardless_of_the_rate(
     assert producer.wait_for("confirmed")["through"] == 1
     assert producer.stop() == 0
     assert bodies(harness) == [b"one", b"two", b"three"]
+
+
+def test_outbox_stopped_before_it_has_a_broker_exits_with_0_and_marks_nothing(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    noted = tmp_path / "noted"
+    monkeypatch.setenv("TRIAL_NOTED", str(noted))
+    producer = harness.start("produce", source="sources:outbox", url="amqp://u:p@127.0.0.1:1")
+    producer.wait_for("disconnected")
+
+    assert producer.stop() == 0
+    assert not noted.exists()
+
+
+def test_outbox_stopped_after_losing_the_broker_leaves_a_half_sent_list_unmarked(
+    harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    noted = tmp_path / "noted"
+    monkeypatch.setenv("TRIAL_NOTED", str(noted))
+    with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
+        url = f"amqp://guest:guest@127.0.0.1:{proxy.port}"
+        producer = harness.start("produce", source="sources:outbox", url=url, rate=0.001)
+        producer.wait_for("confirmed")
+    producer.wait_for("disconnected")
+
+    assert producer.stop() == 0
+    assert producer.find("unsent", count=99)
+    assert bodies(harness) == [b"1"]
+    assert not noted.exists()
 
 
 @pytest.mark.parametrize(("count", "marked"), [(199, "100"), (200, "200")])
@@ -178,7 +210,7 @@ def test_producer_sends_at_most_max_unconfirmed_to_a_silent_broker(harness: Work
 def test_unknown_source_exits_with_2(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="conter")
     assert producer.exit_code() == 2
-    assert producer.lines[-1]["line"].endswith("expected counter or module:function")
+    assert producer.lines[-1]["line"].endswith("expected module:function")
 
 
 def test_source_without_signature_is_called_without_arguments() -> None:
@@ -269,7 +301,7 @@ def test_a_message_is_due_exactly_when_there_is_no_wait(rate: float, now: float)
         send_all_due(pace, now)
 
 
-@pytest.mark.parametrize("source", ["counter", "sources:numbers"])
+@pytest.mark.parametrize("source", ["sample_workers.producer:greetings", "sources:numbers"])
 def test_feed_publishes_at_the_configured_rate(
     harness: WorkerHarness, monkeypatch: pytest.MonkeyPatch, source: str
 ) -> None:

@@ -10,8 +10,6 @@ from collections.abc import Iterator
 
 import pytest
 
-from rabbitmq_workers import Message
-from rabbitmq_workers.handlers import log_message
 from rabbitmq_workers.telemetry import logs
 
 
@@ -74,13 +72,6 @@ def test_event_is_written_once_by_a_users_console_handler(
     logging.root.handlers[:] = [logging.StreamHandler()]
     logs.event("failed", logging.ERROR, id="a\x1b")
     assert capsys.readouterr() == ("", "failed  id=a\\x1b\n")
-
-
-def test_default_handler_logs_only_the_start_of_a_body(capsys: pytest.CaptureFixture[str]) -> None:
-    logs.set_up("info", "json")
-    log_message(Message(b"x" * 100_000))
-    line = json.loads(capsys.readouterr().out)
-    assert (len(line["body"]), line["size"]) == (1000, 100_000)
 
 
 def test_lines_below_the_level_are_left_out(capsys: pytest.CaptureFixture[str]) -> None:

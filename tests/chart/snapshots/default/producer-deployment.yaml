@@ -41,7 +41,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_SOURCE
-              value: counter
+              value: sample_workers.producer:greetings
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH
@@ -141,7 +141,7 @@ spec:
             - name: MQ_QUEUE
               value: test
             - name: MQ_SOURCE
-              value: counter
+              value: sample_workers.producer:greetings
             - name: PATH
               value: /opt/packages/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             - name: PYTHONPATH

@@ -39,7 +39,7 @@ spec:
             - name: MQ_BACKOFF
               value: 0.5,60
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_MAX_MESSAGES_PER_PROCESS
               value: '1000'
             - name: MQ_QUEUE
@@ -111,7 +111,7 @@ spec:
             - name: MQ_BACKOFF
               value: 0.5,60
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_MAX_MESSAGES_PER_PROCESS
               value: '1000'
             - name: MQ_QUEUE

@@ -37,7 +37,7 @@ spec:
             - run
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: mails
             - name: MQ_QUEUES
@@ -105,7 +105,7 @@ spec:
             - wait
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: mails
             - name: MQ_QUEUES

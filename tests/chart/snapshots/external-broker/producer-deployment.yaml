@@ -40,7 +40,7 @@ spec:
             - name: MQ_QUEUE
               value: orders.new
             - name: MQ_SOURCE
-              value: counter
+              value: sample_workers.producer:greetings
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT
@@ -104,7 +104,7 @@ spec:
             - name: MQ_QUEUE
               value: orders.new
             - name: MQ_SOURCE
-              value: counter
+              value: sample_workers.producer:greetings
             - name: MQ_TLS_CA
               value: /run/secrets/broker-tls/ca.crt
             - name: MQ_TLS_CERT

@@ -39,7 +39,7 @@ spec:
             - run
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES
@@ -141,7 +141,7 @@ spec:
             - wait
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: test
             - name: MQ_QUEUES

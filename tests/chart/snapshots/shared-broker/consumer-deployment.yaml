@@ -37,7 +37,7 @@ spec:
             - run
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES
@@ -97,7 +97,7 @@ spec:
             - wait
           env:
             - name: MQ_HANDLER
-              value: rabbitmq_workers.handlers:log_message
+              value: sample_workers.consumer:handle
             - name: MQ_QUEUE
               value: invoices
             - name: MQ_QUEUES

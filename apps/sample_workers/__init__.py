@@ -1,0 +1,1 @@
+"""The producer and the consumer that the chart runs until you give it your own code."""
