@@ -104,7 +104,7 @@ def test_two_services_share_a_broker_and_one_fails_and_leaves_without_a_loss(
     uninstalling, deleting = section(page, "Retire a service").split("So `billing-invoices`")
     timeline = Timeline()
 
-    user.run_page(section(page, "1. Install the broker") + section(page, "2. Hand out the logins"))
+    user.run_page(section(page, "1. Install the broker") + section(page, "2. Copy the credentials"))
     with ExitStack() as stack:
         stack.enter_context(following(cluster.layout, "shop", ["*"], timeline.record))
         user.run_page(section(page, "3. Install a service"))
@@ -146,7 +146,7 @@ def test_keda_scales_from_zero_with_the_management_login(
     page = page.replace("-f - --wait", f"-f - --set {','.join(SCALING)} --wait")
 
     with platform_reader(cluster, tmp_path) as user:
-        for heading in ("1. Install the broker", "2. Hand out the logins", "3. Install a service"):
+        for heading in ("1. Install the broker", "2. Copy the credentials", "3. Install a service"):
             user.run_page(section(page, heading))
 
         shop = Watch(Target(cluster, "shop", "shop"))
