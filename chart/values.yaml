@@ -326,6 +326,15 @@ broker:
   hostAliases: []
   # -- The pods' DNS settings, as in a pod's dnsConfig
   dnsConfig: {}
+  # -- The pods' DNS policy, such as None to use only dnsConfig. If empty, Kubernetes uses
+  # ClusterFirst
+  dnsPolicy: ""
+  # -- The RuntimeClass of the brokers' pods, such as gvisor
+  runtimeClassName: ""
+  # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the brokers' pods
+  # get them. The chart refuses a field that it sets itself or has a value for. If you mistype a
+  # field, Helm 4 refuses it, but Helm 3 drops it with a warning
+  extraPodSpec: {}
 
 # Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry
 # of `queues`, which apply to each queue whose type has them. Unused with an external broker.
@@ -573,6 +582,16 @@ workerDefaults:
   extraVolumeMounts: []
   # -- Rollout strategy, as in a Deployment
   strategy: {}
+  # -- (int) How many seconds a new pod must stay ready before a rollout continues. The default is
+  # 0, or 15 for a worker without a readiness probe
+  minReadySeconds: null
+  # -- (int) How many seconds a rollout may stall before Kubernetes reports it as failed. The
+  # default is 600
+  progressDeadlineSeconds: null
+  # -- (int) How many old ReplicaSets the Deployment keeps. The default is 10
+  revisionHistoryLimit: null
+  # -- Labels of the worker's Deployment or Job. To label its pods, use podLabels
+  labels: {}
   # -- Annotations of the Deployment
   annotations: {}
   serviceAccount:
@@ -607,6 +626,25 @@ workerDefaults:
   topologySpreadConstraints: []
   # -- Priority class of the pods
   priorityClassName: ""
+  # -- Entries for the pods' /etc/hosts, such as [{ip: 10.0.0.5, hostnames: [mq.internal]}].
+  # Schedules and `helm test` also use a worker's hostAliases, dnsConfig and dnsPolicy. With an
+  # external broker, so do the reconciler and its hooks
+  hostAliases: []
+  # -- The pods' DNS settings, such as {searches: [corp.example.com]}
+  dnsConfig: {}
+  # -- The pods' DNS policy, such as None to use only dnsConfig. If empty, Kubernetes uses
+  # ClusterFirst
+  dnsPolicy: ""
+  # -- The RuntimeClass of the worker's pods, such as nvidia. Schedules, hooks and `helm test` don't
+  # use it
+  runtimeClassName: ""
+  # -- Lifecycle hooks of the worker's container, such as {preStop: {exec: {command: [sleep,
+  # "5"]}}}. The time that preStop takes counts towards terminationGracePeriodSeconds
+  lifecycle: {}
+  # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the worker's own
+  # pods get them. The chart refuses a field that it sets itself or has a value for. If you mistype
+  # a field, Helm 4 refuses it, but Helm 3 drops it with a warning
+  extraPodSpec: {}
 
 # The broker to use when broker.enabled is false.
 externalBroker:
@@ -653,7 +691,8 @@ externalBroker:
     serverName: ""
 
 # Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
-# contexts, node affinity, priority class and DNS settings from `broker`.
+# contexts, node affinity, priority class and DNS settings from `broker`. With an external broker,
+# any DNS setting that `broker` leaves empty comes from the first enabled worker.
 reconciler:
   # Any image with Python 3.11 or newer as `python3`. Workers without an image also start from it,
   # and need its pip.

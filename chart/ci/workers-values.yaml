@@ -78,6 +78,19 @@ workers:
     user: mailer
     handler: mails.outgoing:send
     concurrency: 8
+    labels:
+      team: mail
+    minReadySeconds: 5
+    progressDeadlineSeconds: 900
+    revisionHistoryLimit: 3
+    dnsPolicy: ClusterFirst
+    runtimeClassName: gvisor
+    lifecycle:
+      preStop:
+        exec:
+          command: [sleep, "5"]
+    extraPodSpec:
+      shareProcessNamespace: true
     autoscaling:
       type: hpa
       minReplicas: 2

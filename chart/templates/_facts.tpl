@@ -326,6 +326,9 @@ This step also sets each worker's `connection`.
 {{- $own := .Values.reconciler -}}
 {{- $account := include "rabbitmq-workers.serviceAccountName" (dict "root" . "component" "broker" "componentValues" $broker) -}}
 {{- if .facts.isShared }}{{ $account = printf "%s-reconciler" .facts.fullname }}{{ end -}}
+{{- /* These pods must resolve an external broker's name as the workers do. */ -}}
+{{- $worker := dict -}}
+{{- if .facts.isShared }}{{ $worker = (first .facts.workers | default dict).componentValues | default .Values.workerDefaults }}{{ end -}}
 {{- $_ := set .facts "admin" (dict
       "resources" .facts.resources.reconciler
       "podLabels" $own.podLabels
@@ -336,7 +339,9 @@ This step also sets each worker's `connection`.
       "priorityClassName" $broker.priorityClassName
       "podSecurityContext" $broker.podSecurityContext
       "securityContext" $broker.securityContext
-      "dnsConfig" $broker.dnsConfig
+      "hostAliases" ($broker.hostAliases | default $worker.hostAliases)
+      "dnsConfig" ($broker.dnsConfig | default $worker.dnsConfig)
+      "dnsPolicy" ($broker.dnsPolicy | default $worker.dnsPolicy)
       "serviceAccount" (dict "create" false "name" $account "automount" false)
       "terminationGracePeriodSeconds" 5) -}}
 {{- /* These hooks use the default ServiceAccount, because the release's may not exist yet. */ -}}

@@ -50,6 +50,28 @@ topologySpreadConstraints:
 dnsConfig:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- with .componentValues.dnsPolicy }}
+dnsPolicy: {{ . }}
+{{- end }}
+{{- with $aliases := .componentValues.hostAliases }}
+{{- /* Server-side apply refuses an address that occurs twice. */}}
+{{- $addresses := list }}
+{{- range $aliases }}{{ $addresses = append $addresses .ip }}{{ end }}
+hostAliases:
+  {{- range $ip := uniq $addresses }}
+  {{- $hostnames := list }}
+  {{- range $aliases }}{{ if eq .ip $ip }}{{ $hostnames = concat $hostnames .hostnames }}{{ end }}{{ end }}
+  - ip: {{ quote $ip }}
+    hostnames: {{ uniq $hostnames | toJson }}
+  {{- end }}
+{{- end }}
+{{- with .componentValues.runtimeClassName }}
+runtimeClassName: {{ quote . }}
+{{- end }}
+{{- /* In extraPodSpec, the schema refuses every field that the chart sets. */}}
+{{- with .componentValues.extraPodSpec }}
+{{ toYaml . }}
+{{- end }}
 {{- end -}}
 
 {{/*

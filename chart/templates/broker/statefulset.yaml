@@ -40,18 +40,6 @@ spec:
                 {{- toYaml $term | nindent 16 }}
           {{- end }}
       {{- end }}
-      {{- with $aliases := .hostAliases }}
-      {{- /* Server-side apply refuses an address that occurs twice. */}}
-      {{- $addresses := list }}
-      {{- range $aliases }}{{ $addresses = append $addresses .ip }}{{ end }}
-      hostAliases:
-        {{- range $ip := uniq $addresses }}
-        {{- $hostnames := list }}
-        {{- range $aliases }}{{ if eq .ip $ip }}{{ $hostnames = concat $hostnames .hostnames }}{{ end }}{{ end }}
-        - ip: {{ quote $ip }}
-          hostnames: {{ uniq $hostnames | toJson }}
-        {{- end }}
-      {{- end }}
       {{- with .extraInitContainers }}
       initContainers:
         {{- include "rabbitmq-workers.rendered" (dict "root" $ "value" .) | nindent 8 }}

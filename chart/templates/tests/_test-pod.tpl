@@ -8,9 +8,9 @@ Usage: SCOPE
 {{- $scope := merge (dict "env" $env) . -}}
 {{- /*
 Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
-the workers run.
+the workers run. Its runtime class and extraPodSpec are only for the worker's own pods.
 */ -}}
-{{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity") -}}
+{{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity" "runtimeClassName" "extraPodSpec") -}}
 {{- $_ := set $values "affinity" (omit (.componentValues.affinity | default dict) "podAntiAffinity") -}}
 {{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "componentValues" $values) }}
 restartPolicy: Never

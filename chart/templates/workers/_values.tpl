@@ -48,9 +48,10 @@ select the default image, whatever the repository is.
 {{- $_ := set $defaults.podDisruptionBudget "enabled" false -}}
 {{- end -}}
 
-{{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe. */ -}}
+{{- /* Kubernetes accepts one strategy, one source per variable and one handler per probe or hook. */ -}}
 {{- if eq (dig "strategy" "type" "" $own | toString) "Recreate" }}{{ $_ := set $defaults "strategy" dict }}{{ end -}}
 {{- range $name, $_ := $own.env }}{{ $_ := unset $defaults.env $name }}{{ end -}}
+{{- range $name, $_ := $own.lifecycle }}{{ $_ := unset $defaults.lifecycle $name }}{{ end -}}
 {{- range $name, $probe := pick $own "startupProbe" "readinessProbe" "livenessProbe" -}}
 {{- if and $probe (or $probe.httpGet $probe.exec $probe.tcpSocket $probe.grpc) -}}
 {{- $timing := omit (get $defaults $name | default dict) "httpGet" "exec" "tcpSocket" "grpc" -}}

@@ -45,6 +45,10 @@ spec:
       ports:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with .componentValues.lifecycle }}
+      lifecycle:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- with include "rabbitmq-workers.worker.probes" . }}
       {{- . | nindent 6 }}
       {{- end }}

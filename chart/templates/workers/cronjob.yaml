@@ -57,7 +57,7 @@ and node settings of the queue's consumer, but neither its code nor its other se
 Usage: the consumer's SCOPE
 */}}
 {{- define "rabbitmq-workers.schedule.values" -}}
-{{- $shared := omit .componentValues "code" "envFrom" "topologySpreadConstraints" -}}
+{{- $shared := omit .componentValues "code" "envFrom" "topologySpreadConstraints" "runtimeClassName" "extraPodSpec" -}}
 {{ omit $shared "affinity" "resources" "serviceAccount" "env" "extraVolumes" "extraVolumeMounts" | toYaml }}
 affinity: {{ pick (.componentValues.affinity | default dict) "nodeAffinity" | toJson }}
 resources: {{ toJson .root.facts.resources.reconciler }}

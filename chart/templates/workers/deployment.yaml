@@ -5,12 +5,16 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .componentValues.annotations) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "labels" .componentValues.labels "annotations" .componentValues.annotations) .) | nindent 2 }}
 spec:
   {{- if eq .componentValues.autoscaling.type "none" }}
   replicas: {{ int .componentValues.replicas }}
   {{- end }}
-  {{- if not (include "rabbitmq-workers.worker.probes" . | fromYaml).readinessProbe }}
+  {{- range $field, $number := pick .componentValues "minReadySeconds" "progressDeadlineSeconds" "revisionHistoryLimit" }}
+  {{ $field }}: {{ int $number }}
+  {{- end }}
+  {{- $probes := include "rabbitmq-workers.worker.probes" . | fromYaml }}
+  {{- if not (or $probes.readinessProbe (hasKey .componentValues "minReadySeconds")) }}
   # Without a readiness probe, a pod is ready as soon as it starts. One that then crashes must not replace a healthy one.
   minReadySeconds: 15
   {{- end }}

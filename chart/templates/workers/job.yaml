@@ -10,7 +10,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "rabbitmq-workers.metadata" (merge (dict "annotations" .componentValues.annotations "name" $name) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (merge (dict "labels" .componentValues.labels "annotations" .componentValues.annotations "name" $name) .) | nindent 2 }}
 spec:
   completions: {{ int .componentValues.replicas }}
   parallelism: {{ int .componentValues.replicas }}
