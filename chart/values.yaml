@@ -522,6 +522,8 @@ workerDefaults:
     hpa:
       # -- Target CPU use, as a percentage of resources.requests.cpu
       targetCPUUtilizationPercentage: 80
+      # -- (int) Also scale on memory, with this target as a percentage of the memory request
+      targetMemoryUtilizationPercentage: null
       # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
       metrics: []
     # KEDA polls the management API, where queue length includes unacknowledged messages, so the
@@ -848,7 +850,9 @@ ingress:
   # -- Annotations of the Ingress. With broker.tls.enabled and no plainListeners, the backend speaks only
   # HTTPS. Tell your controller so, as with `nginx.ingress.kubernetes.io/backend-protocol: HTTPS`
   annotations: {}
-  # -- Hostnames for the UI
+  # -- Hosts of the management UI. Each is a hostname, or a map such as {host: mq.example.com,
+  # paths: [{path: /, pathType: Prefix}]}. The default path is broker.managementPath, where the
+  # broker serves the UI
   hosts: []
   # -- Certificates: a list of `secretName` and `hosts`
   tls: []

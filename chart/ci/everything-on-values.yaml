@@ -438,6 +438,10 @@ ingress:
     example.com/whitelist: 10.0.0.0/8
   hosts:
     - rabbitmq.example.com
+    - host: api.example.com
+      paths:
+        - path: /api
+          pathType: ImplementationSpecific
   tls:
     - secretName: rabbitmq-certificate
       hosts:

@@ -95,6 +95,7 @@ workers:
       type: hpa
       minReplicas: 2
       hpa:
+        targetMemoryUtilizationPercentage: 75
         metrics:
           - type: External
             external:

@@ -12,16 +12,19 @@ spec:
   {{- end }}
   rules:
     {{- range .hosts }}
-    - host: {{ . | quote }}
+    {{- $rule := kindIs "map" . | ternary . (dict "host" .) }}
+    - host: {{ quote $rule.host }}
       http:
         paths:
-          - path: {{ $.Values.broker.managementPath | default "/" }}
-            pathType: Prefix
+          {{- range $rule.paths | default (list dict) }}
+          - path: {{ .path | default $.Values.broker.managementPath | default "/" | quote }}
+            pathType: {{ .pathType | default "Prefix" }}
             backend:
               service:
                 name: {{ include "rabbitmq-workers.componentName" $scope }}
                 port:
                   name: {{ $.facts.uiPort.name }}
+          {{- end }}
     {{- end }}
   {{- with .tls }}
   tls:

@@ -29,6 +29,14 @@ spec:
           type: Utilization
           averageUtilization: {{ int .hpa.targetCPUUtilizationPercentage }}
     {{- end }}
+    {{- with .hpa.targetMemoryUtilizationPercentage }}
+    - type: Resource
+      resource:
+        name: memory
+        target:
+          type: Utilization
+          averageUtilization: {{ int . }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
