@@ -103,7 +103,8 @@ broker:
     enabled: true
     # -- Size of each broker's volume: at least 3Gi, or 1.5 times the memory watermark if that is less
     size: 8Gi
-    # -- Storage class; empty for the cluster's default
+    # -- The StorageClass of the volumes. If empty, the chart uses global.storageClass, then
+    # global.defaultStorageClass, and then the cluster's default
     storageClass: ""
     # -- Access modes
     accessModes:
@@ -882,6 +883,11 @@ global:
   imageRegistry: ""
   # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
   imagePullSecrets: []
+  # -- The StorageClass of the brokers' volumes, unless broker.persistence.storageClass names one.
+  # As in Bitnami's charts, "-" asks for volumes without a class
+  storageClass: ""
+  # -- Like global.storageClass, but used only if that value is empty too
+  defaultStorageClass: ""
   compatibility:
     openshift:
       # -- Remove the pods' user and group ids, which OpenShift assigns itself: auto (on OpenShift),

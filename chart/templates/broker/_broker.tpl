@@ -77,8 +77,8 @@ spec:
     {{- range .accessModes }}
     - {{ . }}
     {{- end }}
-  {{- with .storageClass }}
-  storageClassName: {{ quote . }}
+  {{- with coalesce .storageClass ($.Values.global).storageClass ($.Values.global).defaultStorageClass }}
+  storageClassName: {{ eq . "-" | ternary "" . | quote }}
   {{- end }}
   resources:
     requests:

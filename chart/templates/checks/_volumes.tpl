@@ -32,7 +32,8 @@ Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
 {{- if deepEqual $wanted (get $live $key) }}
 {{- /* Unchanged, so nothing to report. */}}
 {{- else if ne $key "size" }}
-- broker.persistence.{{ $key }} is {{ toJson $wanted }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/operations/runbooks.md#change-the-volumes
+{{- $isGlobal := and (eq $key "storageClass") $wanted (not $.root.Values.broker.persistence.storageClass) }}
+- broker.persistence.{{ $key }} is {{ toJson $wanted }}{{ if $isGlobal }} (from global.storageClass or global.defaultStorageClass){{ end }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/operations/runbooks.md#change-the-volumes
 {{- else if lt $wanted $live.size }}
 - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: a volume cannot shrink; set it to {{ $liveSize }}
 {{- else }}

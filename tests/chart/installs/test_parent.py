@@ -110,3 +110,19 @@ def test_an_upgrade_does_not_mistake_the_other_alias_for_a_renamed_broker(
     live = tuple(json.dumps(it.body) for it in render_chart(shop, values).of_kind("StatefulSet"))
     upgraded = render_chart(shop, values, RenderOptions(is_upgrade=True, objects=live))
     assert len(upgraded.of_kind("StatefulSet")) == 2
+
+
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ("global.defaultStorageClass=slow", "slow"),
+        ("global.defaultStorageClass=slow,global.storageClass=fast", "fast"),
+        ("global.storageClass=fast,broker.persistence.storageClass=own", "own"),
+        ("global.storageClass=-", ""),
+    ],
+)
+def test_global_storage_class_applies_unless_the_broker_has_its_own(
+    render_with: Render, sets: str, expected: str
+) -> None:
+    (claim,) = render_with(sets).get("StatefulSet", "broker").body["spec"]["volumeClaimTemplates"]
+    assert claim["spec"]["storageClassName"] == expected

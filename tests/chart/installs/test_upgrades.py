@@ -195,3 +195,10 @@ def test_long_node_names_are_turned_off_by_an_unquoted_false(render_with: Render
     env = "broker.env.RABBITMQ_NODENAME=rabbit@old,broker.env.RABBITMQ_USE_LONGNAME=false"
     broker = container(pod_templates(render_with(env))[BROKER]["spec"], "broker")
     assert {"name": "RABBITMQ_USE_LONGNAME", "value": "false"} in broker["env"]
+
+
+def test_global_storage_class_set_after_the_install_is_refused(render: Render) -> None:
+    (refusal,) = refusals(render, {"global": {"storageClass": "fast"}}, upgrade_of(render({})))
+
+    assert '"fast" (from global.storageClass' in refusal
+    assert refusal.endswith("runbooks.md#change-the-volumes")
