@@ -388,11 +388,11 @@ workerDefaults:
   enabled: true
   # -- Number of pods, unless autoscaling sets it
   replicas: 1
-  # -- Requests and limits
+  # -- Requests and limits. Unless you set a memory request, a worker requests as much memory as its
+  # limit. With the default limit of 256Mi, or with no limit, it requests 64Mi
   resources:
     requests:
       cpu: 50m
-      memory: 64Mi
     limits:
       memory: 256Mi
   # With no registry, tag or digest, the workers start from reconciler.image and install `workers`
@@ -713,7 +713,7 @@ reconciler:
   # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
   # the values. Keep it 30 seconds or more below Helm's `--timeout`, so that Helm can print the reason
   timeoutSeconds: 240
-  # -- Requests and limits, also of the hooks that check the brokers, and of `schedules`
+  # -- Requests and limits, also of the hooks, including the syntax check, and of `schedules`
   resources:
     requests:
       cpu: 10m

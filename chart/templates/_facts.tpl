@@ -254,7 +254,7 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 - resources: the requests and limits of the `broker` and the `reconciler`.
 - memory: the brokers' memory and disk thresholds, see broker/_broker.tpl.
 
-This step also applies fitResources to each worker's values.
+This step also completes the resources in each worker's values.
 */}}
 {{- define "rabbitmq-workers.facts.resources" -}}
 {{- $_ := set .facts "resources" (dict "broker" .Values.broker.resources "reconciler" .Values.reconciler.resources | deepCopy) -}}
@@ -268,6 +268,7 @@ admission policies look for the request in the StatefulSet.
 {{- include "rabbitmq-workers.fitResources" (dict "path" $path "resources" $resources) -}}
 {{- end -}}
 {{- range .facts.workers -}}
+{{- include "rabbitmq-workers.worker.requestMemory" . -}}
 {{- include "rabbitmq-workers.fitResources" (dict "path" .path "resources" .componentValues.resources "own" .own.resources) -}}
 {{- end -}}
 {{- $_ := set .facts "memory" (include "rabbitmq-workers.broker.memory" . | fromJson) -}}

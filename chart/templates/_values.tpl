@@ -83,7 +83,7 @@ Usage: dict "path" PATH "resources" MAP ["own" RESOURCES_TO_KEEP]
 {{- $defaults := dict
       "broker" (dict "requests.cpu" "250m" "limits.memory" "1Gi")
       "reconciler" (dict "requests.cpu" "10m" "requests.memory" "64Mi" "limits.memory" "256Mi")
-      "workerDefaults" (dict "requests.cpu" "50m" "requests.memory" "64Mi" "limits.memory" "256Mi") -}}
+      "workerDefaults" (dict "requests.cpu" "50m" "limits.memory" "256Mi") -}}
 {{- range $key, $default := get $defaults .path | default $defaults.workerDefaults -}}
 {{- $kind := splitList "." $key | first -}}
 {{- $name := splitList "." $key | last -}}

@@ -18,7 +18,7 @@ keep it from ending.
       "serviceAccount" (dict "create" false "name" "" "automount" false)
       "podLabels" (dict "sidecar.istio.io/inject" "false")
       "podAnnotations" (dict "linkerd.io/inject" "disabled")
-      "resources" $worker.componentValues.resources
+      "resources" .facts.resources.reconciler
       "securityContext" $worker.componentValues.securityContext
       "podSecurityContext" $worker.componentValues.podSecurityContext
       "nodeSelector" $worker.componentValues.nodeSelector

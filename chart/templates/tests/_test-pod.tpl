@@ -5,14 +5,15 @@ Usage: SCOPE
 */}}
 {{- define "rabbitmq-workers.test.spec" -}}
 {{- $env := include "rabbitmq-workers.test.variables" . | fromYaml -}}
-{{- $scope := merge (dict "env" $env) . -}}
 {{- /*
 Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
 the workers run. Its runtime class and extraPodSpec are only for the worker's own pods.
 */ -}}
 {{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity" "runtimeClassName" "extraPodSpec") -}}
 {{- $_ := set $values "affinity" (omit (.componentValues.affinity | default dict) "podAntiAffinity") -}}
-{{ include "rabbitmq-workers.podSpec" (dict "root" .root "component" .component "componentValues" $values) }}
+{{- $_ := set $values "resources" (include "rabbitmq-workers.test.resources" .componentValues.resources | fromYaml) -}}
+{{- $scope := merge (dict "env" $env "componentValues" $values) (omit . "componentValues") -}}
+{{ include "rabbitmq-workers.podSpec" $scope }}
 restartPolicy: Never
 {{- /* Fail before the five-minute timeout of `helm test`, which would print no logs. */}}
 activeDeadlineSeconds: 270
@@ -27,7 +28,7 @@ initContainers:
     restartPolicy: Always
   {{- end }}
   {{- if .installs }}
-  {{- include "rabbitmq-workers.installer.container" . | nindent 2 }}
+  {{- include "rabbitmq-workers.installer.container" (omit $scope "env") | nindent 2 }}
   {{- end }}
   - name: wait-for-broker
     {{- include "rabbitmq-workers.worker.container" (merge (dict "command" "wait") $scope) | nindent 4 }}
@@ -74,5 +75,21 @@ MQ_HANDLER: ""
 {{- if not (hasKey $.componentValues.env $name) }}
 {{ $name }}: {{ quote $value }}
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/*
+The test pod's resources, as YAML: the worker's, with less memory and without devices such as GPUs.
+The pod runs no handler of the user's, but it may have to install the user's packages.
+Usage: the worker's RESOURCES
+*/}}
+{{- define "rabbitmq-workers.test.resources" -}}
+{{- range $kind, $quantities := . }}
+{{- $kept := pick $quantities "cpu" "memory" "ephemeral-storage" }}
+{{- $most := eq $kind "requests" | ternary "256Mi" "1Gi" }}
+{{- if gt (include "rabbitmq-workers.bytes" $kept.memory | int64) (include "rabbitmq-workers.bytes" $most | int64) }}
+{{- $_ := set $kept "memory" $most }}
+{{- end }}
+{{ $kind }}: {{ toJson $kept }}
 {{- end }}
 {{- end -}}

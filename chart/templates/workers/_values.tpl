@@ -64,3 +64,18 @@ select the default image, whatever the repository is.
 {{- include "rabbitmq-workers.dropNulls" $values -}}
 {{- $_ := set . "componentValues" $values -}}
 {{- end -}}
+
+{{/*
+Gives a worker a memory request, unless the values set one or remove it with null. A worker requests
+its limit, as in Kubernetes, except that the default worker stays small. The 64Mi aren't in
+values.yaml, because a template couldn't tell them from a request that the user chose.
+Usage: SCOPE
+*/}}
+{{- define "rabbitmq-workers.worker.requestMemory" -}}
+{{- $resources := .componentValues.resources -}}
+{{- $ownRequests := (.own.resources).requests | default dict -}}
+{{- if and (hasKey $resources "requests") (not (hasKey $resources.requests "memory")) (not (hasKey $ownRequests "memory")) -}}
+{{- $limit := dig "limits" "memory" "256Mi" $resources -}}
+{{- $_ := set $resources.requests "memory" (eq (toString $limit) "256Mi" | ternary "64Mi" $limit) -}}
+{{- end -}}
+{{- end -}}

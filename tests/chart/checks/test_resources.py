@@ -114,6 +114,44 @@ def test_broker_requests_its_memory_limit_unless_the_request_is_set(
     assert broker["resources"]["requests"]["memory"] == expected
 
 
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ("consumer.resources.limits.cpu=1", "64Mi"),
+        ("consumer.resources.limits.memory=128Mi", "128Mi"),
+        ("workerDefaults.resources.limits.memory=24Gi", "24Gi"),
+        ("workerDefaults.resources.limits.memory=24Gi,consumer.resources.limits.memory=1Gi", "1Gi"),
+        (
+            "workerDefaults.resources.requests.memory=64Mi,consumer.resources.limits.memory=1Gi",
+            "64Mi",
+        ),
+        ("consumer.resources.requests.memory=null", None),
+    ],
+)
+def test_worker_requests_a_changed_memory_limit_unless_the_request_is_set(
+    render_with: Render, sets: str, expected: str | None
+) -> None:
+    (worker,) = pod_spec(render_with(sets), "consumer")["containers"]
+    assert worker["resources"]["requests"].get("memory") == expected
+
+
+@pytest.mark.parametrize("requests", [{}, {"memory": "24Gi"}])
+def test_large_worker_leaves_the_hooks_and_the_test_pod_small(
+    render: Render, requests: dict[str, str]
+) -> None:
+    large = {"requests": requests, "limits": {"memory": "24Gi", "nvidia.com/gpu": 1}}
+
+    release = render({"workerDefaults": {"resources": large, "code": {"files": {"shop.py": ""}}}})
+
+    pods = dict(pod_specs(release))
+    for name in pods.keys() & {hook.name for hook in release.hooks}:
+        for each in containers(pods[name]):
+            request = in_bytes(each["resources"]["requests"]["memory"])
+            assert request <= 256 * MIB, name
+            assert in_bytes(each["resources"]["limits"]["memory"]) <= 4 * request, name
+            assert "nvidia.com/gpu" not in each["resources"]["limits"], name
+
+
 @pytest.mark.parametrize("path", ["broker", "reconciler", "workerDefaults", "consumer"])
 @pytest.mark.parametrize(
     ("key", "quantity", "spelling"),

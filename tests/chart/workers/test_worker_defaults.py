@@ -56,7 +56,7 @@ def test_own_value_beats_the_default_for_that_worker_only(render: Render, worker
 
     assert (replicas(release, worker), settings(release, worker)["MQ_LOG_LEVEL"]) == (0, "debug")
     assert main_container(release, worker)["resources"] == {
-        "requests": {"cpu": "50m", "memory": "64Mi"},
+        "requests": {"cpu": "50m", "memory": "1Gi"},
         "limits": {"memory": "1Gi"},
     }
     for other in {"producer", "consumer", "mails"} - {worker}:
