@@ -198,7 +198,8 @@ broker:
   env: {}
   # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom
   envFrom: []
-  # -- Sidecar containers; supports templates
+  # -- Sidecar containers. Helm evaluates templates in them, so escape each expression that is meant
+  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``
   extraContainers: []
   # -- Extra init containers; supports templates
   extraInitContainers: []
@@ -574,7 +575,8 @@ workerDefaults:
     timeoutSeconds: 5
   # -- Seconds a pod has to drain before it is killed; allow more than your slowest message takes
   terminationGracePeriodSeconds: 30
-  # -- Sidecar containers; supports templates
+  # -- Sidecar containers. Helm evaluates templates in them, so escape each expression that is meant
+  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``
   extraContainers: []
   # -- Init containers, started before the worker waits for the broker. Set restartPolicy Always for
   # a sidecar; supports templates

@@ -15,7 +15,7 @@ this check before any template is evaluated, because Helm's own error would prin
 
 {{- range $path, $list := $lists }}
 {{- range $index, $item := $list }}
-{{- range include "rabbitmq-workers.templateInputs" (kindIs "string" $item | ternary $item (toYaml $item)) | splitList " " | compact | uniq }}
+{{- range include "rabbitmq-workers.templateInputs" (kindIs "string" $item | ternary $item (toYaml $item)) | splitList "," | compact | uniq }}
 {{- if not (hasKey $ (trimPrefix "." .)) }}
 - {{ $path }}[{{ $index }}] has a template that reads {{ . }} instead of a field such as .Values or .Release: if it is for another program, escape each whole expression, as in {{ printf "{{`{{ %s }}`}}" . }}
 {{- end }}
@@ -25,21 +25,25 @@ this check before any template is evaluated, because Helm's own error would prin
 {{- end -}}
 
 {{/*
-Prints what a template reads from its caller, separated by spaces: fields such as .password, variables
-such as $labels, and a dot if it prints its whole context, which here has a cycle. It skips strings,
-comments, and the bodies of blocks such as `range`, where the dot is something else.
+Prints what a template reads from its caller, separated by commas: fields such as .password or
+`index . "tls.key"`, variables such as $labels, and a dot if it prints its whole context, which
+here has a cycle. It skips strings, comments, and the bodies of blocks such as `range`, where the dot
+is something else.
 Usage: TEXT
 */}}
 {{- define "rabbitmq-workers.templateInputs" -}}
 {{- $literal := "(?s:\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|/\\*.*?\\*/)" -}}
 {{- $depth := 0 -}}
 {{- range regexFindAll (printf `(?s)\{\{(?:%s|.)*?\}\}` $literal) . -1 -}}
-{{- $action := regexReplaceAll `(?:index|get)\s+\.\s+"(\w+)[^"]*"` . ".${1}" -}}
+{{- $action := regexReplaceAll `(?:index|get)\s+\.\s+"([A-Za-z_]\w*)"` . ".${1}" -}}
+{{- /* Put any other key in angle brackets, so that it isn't removed with the strings. */ -}}
+{{- $action = regexReplaceAll `(?:index|get)\s+\.\s+"([^"]+)"` $action "<${1}>" -}}
 {{- $action = regexReplaceAll $literal $action "" -}}
 {{- if not $depth -}}
-{{- range regexFindAll `[^\w)]\.[A-Za-z_]\w*` $action -1 }} .{{ splitList "." . | last }}{{ end -}}
-{{- if not (contains ":=" $) }} {{ regexFind `\$\w+` $action }}{{ end -}}
-{{- if regexMatch `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` $action }} .{{ end -}}
+{{- range regexFindAll `<.+?>` $action -1 }},index . {{ trimAll "<>" . | quote }}{{ end -}}
+{{- range regexFindAll `[^\w)<]\.[A-Za-z_]\w*` $action -1 }},.{{ splitList "." . | last }}{{ end -}}
+{{- if not (contains ":=" $) }},{{ regexFind `\$\w+` $action }}{{ end -}}
+{{- if regexMatch `(\{\{-?|range|range.*:=|to[A-Z]\w+)\s*\.\s*(-?\}\}|\|\s*(to[A-Z]|b64|quote|n?indent))` $action }},.{{ end -}}
 {{- end -}}
 
 {{- $opening := eq $depth 0 | ternary "with|range|define|block" "with|range|block|if" -}}

@@ -23,6 +23,7 @@ WORKING = {
     "{{ $it := .Release }}{{ $it.Name }}-{{ (.Release).Namespace }}": "release-name-default",
     '{{ (index . "Release").Name }}{{/* not .password }} */}}': "release-name",
     "{{`{{ .password }}:{{ .user }}`}}": "{{ .password }}:{{ .user }}",
+    '{{`{{ with secret "db" }}`}}': '{{ with secret "db" }}',
     '{{ "{{ .password }}" }}': "{{ .password }}",
     '{{ "{{" }} .password }}': "{{ .password }}",
 }
@@ -112,6 +113,18 @@ def test_template_that_reads_its_whole_context_or_an_undeclared_variable_is_refu
     (refusal,) = refusals(render, {"extraObjects": [config_map(template)]})
 
     assert refusal.startswith(f"extraObjects[0] has a template that reads {found} instead")
+
+
+@pytest.mark.parametrize("key", ["rabbit-password", "tls.key", ".dockerconfigjson", "2fa"])
+def test_advice_for_a_key_that_is_no_identifier_keeps_the_template(
+    render: Render, key: str
+) -> None:
+    template = f'{{{{ index . "{key}" }}}}'
+    (refusal,) = refusals(render, {"extraObjects": [config_map(template)]})
+
+    release = render({"extraObjects": [config_map(refusal.rpartition("as in ")[2])]})
+
+    assert release.get("ConfigMap", "mine").body["data"] == {"a": template}
 
 
 @pytest.mark.parametrize("key", POD_EXTRAS)
