@@ -35,6 +35,6 @@ def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
     done = subprocess.run(words, cwd=REPOSITORY, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     assert "chart/index.html#values" in (tmp_path / "search/search_index.json").read_text("utf-8")
-    values_page = (tmp_path / "chart/index.html").read_text("utf-8")
-    assert 'href="../site.css"' in values_page
+    values_page = (tmp_path / "docs/reference/values.html").read_text("utf-8")
+    assert 'href="../../site.css"' in values_page
     assert "<code>broker.<wbr>replicas</code>" in values_page
