@@ -28,6 +28,16 @@ spec:
                   name: management
             path: /
             pathType: Prefix
+    - host: api.example.com
+      http:
+        paths:
+          - backend:
+              service:
+                name: orders-broker
+                port:
+                  name: management
+            path: /api
+            pathType: ImplementationSpecific
   tls:
     - hosts:
         - rabbitmq.example.com

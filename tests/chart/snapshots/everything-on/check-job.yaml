@@ -44,11 +44,10 @@ spec:
           imagePullPolicy: Never
           resources:
             limits:
-              cpu: '1'
-              memory: 512Mi
+              memory: 256Mi
             requests:
-              cpu: 100m
-              memory: 128Mi
+              cpu: 10m
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

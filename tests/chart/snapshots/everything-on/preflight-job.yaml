@@ -65,6 +65,10 @@ spec:
           - name: ndots
             value: '2'
       enableServiceLinks: false
+      hostAliases:
+        - hostnames:
+            - ldap.example.com
+          ip: '10.1.2.3'
       imagePullSecrets:
         - name: shared-registry
         - name: registry

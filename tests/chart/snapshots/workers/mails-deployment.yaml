@@ -10,8 +10,12 @@ metadata:
     app.kubernetes.io/part-of: rabbitmq-workers
     app.kubernetes.io/version: '<appVersion>'
     helm.sh/chart: rabbitmq-workers-0.0.0
+    team: mail
   namespace: default
 spec:
+  minReadySeconds: 5
+  progressDeadlineSeconds: 900
+  revisionHistoryLimit: 3
   selector:
     matchLabels:
       app.kubernetes.io/component: mails
@@ -56,6 +60,12 @@ spec:
                 name: release-name-rabbitmq-workers-mails
           image: docker.io/library/python:3.13.16-slim
           imagePullPolicy: IfNotPresent
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sleep
+                  - '5'
           livenessProbe:
             httpGet:
               path: /livez
@@ -99,6 +109,7 @@ spec:
             - name: temporary
               mountPath: /tmp
           workingDir: /src
+      dnsPolicy: ClusterFirst
       enableServiceLinks: false
       initContainers:
         - name: install
@@ -201,6 +212,7 @@ spec:
             - name: temporary
               mountPath: /tmp
           workingDir: /src
+      runtimeClassName: gvisor
       securityContext:
         runAsGroup: 10001
         runAsNonRoot: true
@@ -208,6 +220,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: release-name-rabbitmq-workers-mails
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: 30
       volumes:
         - name: login

@@ -24,6 +24,12 @@ spec:
           averageValue: '100'
           type: AverageValue
       type: External
+    - resource:
+        name: memory
+        target:
+          averageUtilization: 75
+          type: Utilization
+      type: Resource
   minReplicas: 2
   scaleTargetRef:
     apiVersion: apps/v1
