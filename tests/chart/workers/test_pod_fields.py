@@ -47,9 +47,10 @@ def test_extra_pod_spec_and_runtime_class_reach_only_the_components_own_pods(
 def test_extra_pod_spec_refuses_every_field_that_the_chart_sets(
     render: Render, component: str
 ) -> None:
-    job = {"role": "producer", "kind": "Job", "runtimeClassName": "nvidia", **DNS}
+    job: dict[str, Any] = {"role": "producer", "kind": "Job", "source": "orders:read", "queue": "a"}
+    job |= {"runtimeClassName": "nvidia", **DNS}
     values = load_values([CHART / "ci/everything-on-values.yaml"])
-    release = render({**values, "workers": {"once": {**job, "source": "orders:read"}}})
+    release = render({**values, "workers": {"once": job}})
     fields = pod_spec(release, "broker") | pod_spec(release, "producer")
     fields |= next(pod for name, pod in pod_specs(release) if "-once-" in name)
 

@@ -1,0 +1,97 @@
+"""A key from another chart is refused with the name of our key, by Helm 3 and 4."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+from chartproof import Chart
+from devcluster import CHART
+from tests.chart.support.schema import keys_of_schema
+from tests.support.guide import read_page, section
+from tests.support.helm import Helm
+from tests.support.tools import HELM3, HELM4
+
+WORKERS = ("producer", "consumer", "workerDefaults", "workers.mails")
+CODE = re.compile(r"`(.+?)`")
+
+Errors = Callable[[list[str]], dict[str, str]]
+
+
+@pytest.fixture(
+    params=[
+        pytest.param(HELM3, marks=pytest.mark.needs("helm3"), id="helm3"),
+        pytest.param(HELM4, marks=pytest.mark.needs("helm4"), id="helm4"),
+    ]
+)
+def errors_of(request: pytest.FixtureRequest, tmp_path: Path) -> Errors:
+    """Provide a function from `--set` expressions to Helm's errors, by the path of the value."""
+
+    def run(sets: list[str]) -> dict[str, str]:
+        done = Helm(request.param, tmp_path).run("template", CHART, f"--set={','.join(sets)}")
+        found = re.findall(r"- at '/(.*?)': (.*)", done.stderr)
+        return {pointer.replace("/", "."): error for pointer, error in found}
+
+    return run
+
+
+def table() -> Iterator[tuple[str, str]]:
+    """Yield each key in the reference's table, with each path that the table recommends for it."""
+    text = section(read_page("reference/values.md"), "Coming from other charts")
+    for theirs, ours in re.findall(r"^\| (`.*) \| (.*) \|$", text, re.M):
+        yield from ((key, path) for key in CODE.findall(theirs) for path in CODE.findall(ours))
+
+
+def test_key_in_the_table_is_refused_with_our_key_at_each_level(errors_of: Errors) -> None:
+    expected = {}
+    for theirs, ours in table():
+        component, name = ours.split(".")[0], ours.split(".")[-1]
+        levels = {"consumer": WORKERS, "broker": ("broker",)}.get(component, ())
+        expected |= {f"{level}.{theirs}": name for level in levels}
+        if levels and "." in theirs:
+            # At the top level, the whole section must move.
+            expected[theirs.split(".")[0]] = component
+        else:
+            expected[theirs] = name
+
+    errors = errors_of([f"{path}=hunter2" for path in expected])
+
+    assert "workers.mails.replicaCount" in expected
+    for path, name in expected.items():
+        assert f"{name}`" in errors[path], path
+        assert "hunter2" not in errors[path]
+
+
+def test_key_with_another_shape_is_refused_with_what_to_write(errors_of: Errors) -> None:
+    levels = ("broker", *WORKERS)
+    switches = ("livenessProbe.enabled", "podSecurityContext.enabled", "securityContext.enabled")
+    sets = ("image=shop:1", "env[0].name=LANG", *(f"{switch}=false" for switch in switches))
+
+    errors = errors_of([f"{level}.{expression}" for level in levels for expression in sets])
+
+    for level in levels:
+        assert "repository: example/shop" in errors[f"{level}.image"]
+        assert "{LANG: de," in errors[f"{level}.env"]
+        assert all("removed" in errors[f"{level}.{switch}"] for switch in switches)
+
+
+def test_every_key_that_the_table_or_an_error_recommends_exists(chart: Chart) -> None:
+    assert chart.schema
+    nodes = dict(keys_of_schema(chart.schema))
+    recommended = {ours for _, ours in table()}
+
+    for path, node in {"": chart.schema, **nodes}.items():
+        for pattern, rule in node.get("patternProperties", {}).items():
+            advice = rule.get("const", "")
+            parent = "" if "top-level" in advice else path.removesuffix(".extraPodSpec")
+            targets = {f"{parent}.{key}".lstrip(".") for key in CODE.findall(advice)}
+            if advice.startswith("moved under") and "extraPodSpec" not in advice:
+                keys = re.findall(r"\w+", pattern)
+                targets = {f"{target}.{key}" for target in targets for key in keys}
+            recommended |= targets
+
+    assert "workerDefaults.tolerations" in recommended
+    assert recommended - nodes.keys() == set()
