@@ -186,6 +186,8 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 {{/*
 - workers: the enabled workers, see workers/_workers.tpl.
 - codeFiles: workerDefaults.code.files.
+- codeConfigMap: the name of their ConfigMap. It has a hash of the files, so that an upgrade never
+  changes the code of an old pod.
 - queueVhosts: the virtual host of each queue that a worker uses. If two workers disagree about a
   queue, checks.workerQueues reports it.
 */}}
@@ -197,6 +199,8 @@ pods need every port, so if broker.service.ports is set, the chosen ports get a 
 {{- $all = append $all (dict "root" $ "component" $name "path" (printf "workers.%s" $name) "role" $own.role "own" $own) -}}
 {{- end -}}
 {{- $_ := set .facts "codeFiles" (.Values.workerDefaults.code.files | default dict) -}}
+{{- $code := dict "root" . "suffix" "worker-code" "content" (toJson .facts.codeFiles) -}}
+{{- $_ := set .facts "codeConfigMap" (include "rabbitmq-workers.hashedName" $code) -}}
 {{- $_ := set .facts "workers" list -}}
 {{- range $all -}}
 {{- include "rabbitmq-workers.worker.mergeValues" . -}}

@@ -58,13 +58,11 @@ Usage: SCOPE
 {{- end -}}
 
 {{/*
-A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart. It
-also covers the text, so that old pods keep their files: the kubelet doesn't update a volume whose
-key is gone.
-Usage: list PATH TEXT
+A file's key in a ConfigMap, where slashes aren't allowed. The hash keeps a/b.py and a_b.py apart.
+Usage: PATH
 */}}
 {{- define "rabbitmq-workers.codeFiles.key" -}}
-{{ toJson . | sha256sum | trunc 8 }}-{{ regexReplaceAll "[^-.\\w]" (first .) "_" | trunc -200 }}
+{{ sha256sum . | trunc 8 }}-{{ regexReplaceAll "[^-.\\w]" . "_" | trunc -200 }}
 {{- end -}}
 
 {{/*
@@ -76,7 +74,7 @@ Usage: MAP of paths to texts
 {{- define "rabbitmq-workers.codeFiles.data" -}}
 data:
   {{- range $path, $text := . }}
-  {{ include "rabbitmq-workers.codeFiles.key" (list $path $text) }}: {{ quote $text | replace "<no value>" "\\x3cno value>" }}
+  {{ include "rabbitmq-workers.codeFiles.key" $path }}: {{ quote $text | replace "<no value>" "\\x3cno value>" }}
   {{- end }}
 {{- end -}}
 
@@ -86,8 +84,8 @@ Usage: MAP of paths to texts
 */}}
 {{- define "rabbitmq-workers.codeFiles.items" -}}
 items:
-  {{- range $path, $text := . }}
-  - key: {{ include "rabbitmq-workers.codeFiles.key" (list $path $text) }}
+  {{- range $path, $_ := . }}
+  - key: {{ include "rabbitmq-workers.codeFiles.key" $path }}
     path: {{ toJson $path }}
   {{- end }}
 {{- end -}}

@@ -203,7 +203,7 @@ volumeMounts:
 {{- with .codeFiles }}
 - name: code-files
   configMap:
-    name: {{ $.root.facts.fullname }}-worker-code
+    name: {{ $.root.facts.codeConfigMap }}
     {{- include "rabbitmq-workers.codeFiles.items" . | nindent 4 }}
 {{- end }}
 {{- if .installs }}

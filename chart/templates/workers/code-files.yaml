@@ -3,6 +3,6 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "worker-code") | nindent 2 }}
+  {{- include "rabbitmq-workers.metadata" (dict "root" . "component" "worker-code" "name" .facts.codeConfigMap) | nindent 2 }}
 {{ include "rabbitmq-workers.codeFiles.data" .facts.codeFiles }}
 {{- end }}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from chartproof import Release
+from chartproof import Manifest, Release
 from devcluster.engines.pods import read_variables
 from rabbitmq_workers.settings import as_text
 
@@ -14,6 +14,12 @@ def pod(release: Release, worker: str) -> dict[str, Any]:
     """Return the spec of a worker's pods."""
     spec: dict[str, Any] = release.get("Deployment", worker).body["spec"]["template"]["spec"]
     return spec
+
+
+def code_config_map(release: Release) -> Manifest:
+    """Return the ConfigMap with the workers' code. Its name ends with a hash."""
+    [found] = (each for each in release.of_kind("ConfigMap") if "code-files" in each.template)
+    return found
 
 
 def settings(release: Release, worker: str) -> dict[str, str]:

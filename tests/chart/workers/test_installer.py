@@ -16,7 +16,7 @@ from scripts.vendor import ARCHIVE
 from tests.chart.support.pods import container, pod_specs, violations
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
-from tests.chart.support.workers import pod
+from tests.chart.support.workers import code_config_map, pod
 
 IMAGE = {"image": {"registry": "registry.example.com"}}
 NOTE = "That is for trying things out"
@@ -104,7 +104,7 @@ def test_code_files_reach_the_pod_unchanged(render: Render, more: dict[str, Any]
         ".settings": "null",
     }
     release = render(with_files(files | {"removed.py": None}, **more))
-    code, spec = release.get("ConfigMap", "worker-code"), pod(release, "consumer")
+    code, spec = code_config_map(release), pod(release, "consumer")
     (volume,) = (each["configMap"] for each in spec["volumes"] if each["name"] == "code-files")
     assert volume["name"] == code.name
     assert {item["path"]: code.body["data"][item["key"]] for item in volume["items"]} == files

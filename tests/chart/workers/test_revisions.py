@@ -10,7 +10,7 @@ from chartproof import Release
 from devcluster.engines.pods import read_variables
 from tests.chart.support.pods import container, containers
 from tests.chart.support.rendering import Render
-from tests.chart.support.workers import pod
+from tests.chart.support.workers import code_config_map, pod
 
 
 def consumer_env(release: Release) -> list[dict[str, str]]:
@@ -38,12 +38,12 @@ def test_old_pod_keeps_its_variables_when_an_upgrade_changes_what_runs(
         assert read_variables(upgraded, each) == read_variables(release, each)
 
 
-def test_changed_code_file_gets_a_key_that_old_pods_do_not_mount(render: Render) -> None:
-    def keys(text: str) -> set[str]:
+def test_changed_code_file_leaves_the_config_map_of_old_pods_alone(render: Render) -> None:
+    def name(text: str) -> str:
         release = render({"workerDefaults": {"code": {"files": {"shop.py": text}}}})
-        return set(release.get("ConfigMap", "worker-code").body["data"])
+        return code_config_map(release).name
 
-    assert keys("price = 1").isdisjoint(keys("price = 2"))
+    assert name("price = 1") != name("price = 2")
 
 
 @pytest.mark.parametrize("own", [{}, {"MQ_QUEUE": "mine"}], ids=str)

@@ -19,7 +19,7 @@ metadata:
     team: orders
   namespace: default
 data:
-  d6da5bab-orders.py: |
+  fb38d0df-orders.py: |
     from rabbitmq_workers import Message
 
 

@@ -80,6 +80,6 @@ spec:
           configMap:
             name: '<masked>'
             items:
-              - key: d6da5bab-orders.py
+              - key: fb38d0df-orders.py
                 path: orders.py
   ttlSecondsAfterFinished: 3600

@@ -282,9 +282,9 @@ spec:
                   path: MQ_PASSWORD
     - name: code-files
       configMap:
-        name: orders-worker-code
+        name: orders-worker-code-0395f4f4
         items:
-          - key: d6da5bab-orders.py
+          - key: fb38d0df-orders.py
             path: orders.py
     - name: temporary
       emptyDir: {}

@@ -17,9 +17,9 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 data:
-  cbd9f3c1-models_orders.py: |
+  3e318cd8-models_orders.py: |
     TABLE = "orders"
-  d167ee7d-invoices.py: |
+  74a11579-invoices.py: |
     from rabbitmq_workers import Message, Reject
 
 
@@ -27,4 +27,4 @@ data:
         if not message.body:
             raise Reject("an empty invoice")
         print(message.id)
-  e3746d27-models___init__.py: ''
+  ebdc0efe-models___init__.py: ''

@@ -68,10 +68,10 @@ spec:
           configMap:
             name: '<masked>'
             items:
-              - key: d167ee7d-invoices.py
+              - key: 74a11579-invoices.py
                 path: invoices.py
-              - key: e3746d27-models___init__.py
+              - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
-              - key: cbd9f3c1-models_orders.py
+              - key: 3e318cd8-models_orders.py
                 path: models/orders.py
   ttlSecondsAfterFinished: 3600

@@ -223,15 +223,15 @@ spec:
                       path: MQ_PASSWORD
         - name: code-files
           configMap:
-            name: release-name-rabbitmq-workers-worker-code
+            name: release-name-rabbitmq-workers-worker-code-d5d9008b
             items:
-              - key: d167ee7d-invoices.py
+              - key: 74a11579-invoices.py
                 path: invoices.py
-              - key: e3746d27-models___init__.py
+              - key: ebdc0efe-models___init__.py
                 path: models/__init__.py
-              - key: cbd9f3c1-models_orders.py
+              - key: 3e318cd8-models_orders.py
                 path: models/orders.py
-              - key: 16822788-requirements.txt
+              - key: 4d7c51b1-requirements.txt
                 path: requirements.txt
         - name: installer
           configMap:

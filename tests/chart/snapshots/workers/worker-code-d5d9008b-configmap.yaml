@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: release-name-rabbitmq-workers-worker-code
+  name: release-name-rabbitmq-workers-worker-code-d5d9008b
   labels:
     app.kubernetes.io/component: worker-code
     app.kubernetes.io/instance: release-name
@@ -12,11 +12,11 @@ metadata:
     helm.sh/chart: rabbitmq-workers-0.0.0
   namespace: default
 data:
-  16822788-requirements.txt: |
-    sqlalchemy~=2.0
-  cbd9f3c1-models_orders.py: |
+  3e318cd8-models_orders.py: |
     TABLE = "orders"
-  d167ee7d-invoices.py: |
+  4d7c51b1-requirements.txt: |
+    sqlalchemy~=2.0
+  74a11579-invoices.py: |
     from rabbitmq_workers import Message, Reject
 
 
@@ -24,4 +24,4 @@ data:
         if not message.body:
             raise Reject("an empty invoice")
         print(message.id)
-  e3746d27-models___init__.py: ''
+  ebdc0efe-models___init__.py: ''

@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: orders-worker-code
+  name: orders-worker-code-0395f4f4
   annotations:
     example.com/owner: orders
   labels:
@@ -15,7 +15,7 @@ metadata:
     team: orders
   namespace: default
 data:
-  d6da5bab-orders.py: |
+  fb38d0df-orders.py: |
     from rabbitmq_workers import Message
 
 
