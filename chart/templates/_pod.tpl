@@ -78,7 +78,7 @@ runtimeClassName: {{ quote . }}
 A pod's labels and annotations. There is no version label, so a chart upgrade alone doesn't restart
 the broker. Each entry of `checksums` becomes an annotation checksum/NAME, so that the pod restarts
 when that content changes.
-Usage: SCOPE ["labels" MAP] ["checksums" (dict NAME CONTENT)]
+Usage: SCOPE ["labels" MAP] ["annotations" MAP] ["checksums" (dict NAME CONTENT)]
 */}}
 {{- define "rabbitmq-workers.podMetadata" -}}
 labels:
@@ -86,12 +86,12 @@ labels:
   {{- with merge (dict) (.labels | default dict) .componentValues.podLabels .root.Values.commonLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
-{{- if or .checksums .componentValues.podAnnotations .root.Values.commonAnnotations }}
+{{- if or .checksums .annotations .componentValues.podAnnotations .root.Values.commonAnnotations }}
 annotations:
   {{- range $name, $content := .checksums }}
   checksum/{{ $name }}: {{ include "rabbitmq-workers.text" $content | sha256sum }}
   {{- end }}
-  {{- with merge (dict) .componentValues.podAnnotations .root.Values.commonAnnotations }}
+  {{- with merge (dict) (.annotations | default dict) .componentValues.podAnnotations .root.Values.commonAnnotations }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}

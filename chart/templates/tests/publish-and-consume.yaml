@@ -4,6 +4,7 @@
 {{- $values := $worker.componentValues -}}
 {{- $spec := include "rabbitmq-workers.test.spec" $worker -}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" -}}
+{{- $vault := include "rabbitmq-workers.vault.withoutSidecar" $worker | fromYaml -}}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -16,7 +17,7 @@ metadata:
         "component" "test"
         "name" (include "rabbitmq-workers.hashedName" (dict "root" . "suffix" "test" "content" (print $spec $values.podLabels $values.podAnnotations)))
         "labels" $values.podLabels
-        "annotations" (merge $hook $values.podAnnotations)) | nindent 2 }}
+        "annotations" (merge $hook $vault $values.podAnnotations)) | nindent 2 }}
 spec:
   {{- $spec | nindent 2 }}
 {{- end }}

@@ -11,8 +11,9 @@
 {{- $checksums := dict "configmap" (include "rabbitmq-workers.worker.settings" .) "address" $address -}}
 {{- if not .hasImage }}{{ $_ := set $checksums "installer" .root.facts.installer.checksum }}{{ end -}}
 
+{{- $annotations := and .isJob (include "rabbitmq-workers.vault.withoutSidecar" . | fromYaml) -}}
 metadata:
-  {{- include "rabbitmq-workers.podMetadata" (merge (dict "checksums" $checksums) .) | nindent 2 }}
+  {{- include "rabbitmq-workers.podMetadata" (merge (dict "checksums" $checksums "annotations" $annotations) .) | nindent 2 }}
 spec:
   {{- include "rabbitmq-workers.podSpec" . | nindent 2 }}
   {{- if .isJob }}

@@ -25,7 +25,8 @@ spec:
       backoffLimit: 1000
       template:
         metadata:
-          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "componentValues" $values) | nindent 10 }}
+          {{- $annotations := include "rabbitmq-workers.vault.scheduleAnnotations" $worker | fromYaml }}
+          {{- include "rabbitmq-workers.podMetadata" (dict "root" $ "component" "schedule" "componentValues" $values "annotations" $annotations) | nindent 10 }}
         spec:
           {{- include "rabbitmq-workers.podSpec" $scope | nindent 10 }}
           restartPolicy: OnFailure
@@ -62,7 +63,8 @@ Usage: the consumer's SCOPE
 affinity: {{ pick (.componentValues.affinity | default dict) "nodeAffinity" | toJson }}
 resources: {{ toJson .root.facts.resources.reconciler }}
 serviceAccount:
-  automount: false
+  {{- $needsToken := eq (include "rabbitmq-workers.vault.isNeededToConnect" .) "true" }}
+  automount: {{ and $needsToken .componentValues.serviceAccount.automount }}
   {{- omit .componentValues.serviceAccount "automount" | toYaml | nindent 2 }}
 
 {{- /* Keep only the variables and volumes needed to install `workers` and to connect. */}}
