@@ -73,7 +73,8 @@ def _prepare_rollback(settings: Settings, arguments: argparse.Namespace) -> bool
 
     if not is_safe:
         show(
-            "Helm now blocks upgrades. Don't repeat this rollback with --no-hooks.",
+            "Don't repeat this rollback with --no-hooks.",
+            "If the release stays in pending-rollback, the helm command refuses upgrades.",
             f"Runbook: {PENDING_ROLLBACK}",
         )
     return is_safe
