@@ -38,6 +38,7 @@ SMALL = "broker.resources.requests.cpu=100m"
 TYPO = "consumer.handler=rabbitmq_workers.handlers:log_mesage"
 GIVE_UP_SOON = ("--wait", "--timeout=2m")
 CODE = "def handle(body: bytes) -> None:\n    pass\n"
+CONFLICT = 'conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas'
 # The kubelet updates a ConfigMap's volume within about 90 seconds.
 VOLUME_UPDATE_SECONDS = 180
 
@@ -100,6 +101,41 @@ def test_old_pod_keeps_its_files_and_restarts_after_an_upgrade_with_code_that_ra
     with loses_nothing(maintainer.target):
         maintainer.apply(sets, with_code(f"{CODE}# repaired\n"), *WAIT_OPTIONS)
     print(maintainer.kubectl("events", "--types=Warning"))
+
+
+def test_replaced_pods_handle_messages_after_a_conflict_with_scaling_by_hand(
+    cluster: NodeCluster, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    user = reader(cluster, "scaled-by-hand", tmp_path)
+    request.addfinalizer(lambda: delete_namespace(user.target))
+    maintainer = Maintainer(user.target)
+    sets = f"{SMALL},consumer.handler=shop:handle"
+    maintainer.apply(sets, with_code(CODE), *WAIT_OPTIONS)
+
+    new_code = f"{CODE}# changed\n"
+    values = load_values([worker_image_values(cluster)], sets=[TRAFFIC, sets])
+    values["workerDefaults"]["code"] = {"files": {"shop.py": new_code}}
+    (tmp_path / "my-values.yaml").write_text(json.dumps(values))
+    page = read_page("operations/upgrade.md")
+    upgrade, *_ = shell_lines(page)
+    [repair] = shell_lines(section(page, "After scaling by hand"))
+    consumer = maintainer.resource("deployment", "consumer")
+    read_code = ("exec", consumer, "--container=consumer", "--", "cat", "/src/shop.py")
+
+    with loses_nothing(user.target) as ledger:
+        with loses_nothing(user.target):
+            maintainer.kubectl("scale", consumer, "--replicas=2")
+            assert CONFLICT in user.run(upgrade, code=1)
+            maintainer.delete_pods(f"--selector={CONSUMERS}")
+        assert maintainer.kubectl(*read_code) == CODE
+
+        user.run(repair)
+        wait_for(lambda: len(user.watch.pods(CONSUMERS)) == 1)
+        assert maintainer.kubectl(*read_code) == new_code
+
+    assert CONFLICT in page
+    assert maintainer.kubectl("get", "configmaps").count("-worker-code-") == 1
+    print(f"{ledger.confirmed()} confirmed")
 
 
 @pytest.mark.parametrize("helm", [HELM3, HELM4], ids=["helm3", "helm4"])
