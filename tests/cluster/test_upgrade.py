@@ -251,7 +251,6 @@ def test_claim_grows_by_the_runbook_without_a_restart(
 ) -> None:
     # Volumes are plain folders here, so the test can only check the size that the claim requests.
     storage = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.storageClassName}")
-    run_kubectl(upgraded, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
     brokers = f"get pods --selector {BROKERS} -o jsonpath={{.items[*].metadata.uid}}"
     before = run_kubectl(upgraded, brokers)
     larger = "broker.persistence.size=40Gi"
@@ -259,7 +258,13 @@ def test_claim_grows_by_the_runbook_without_a_restart(
 
     runbook = section(read_page("operations/runbooks.md"), "Grow the volumes")
     statefulset = f"{upgraded.release}-rabbitmq-workers-broker"
-    reader(cluster, upgraded.namespace, tmp_path).run_page(runbook, B=statefulset, BROKERS=BROKERS)
+    user = reader(cluster, upgraded.namespace, tmp_path)
+    # The class can't expand yet, so the runbook must stop before it deletes the StatefulSet.
+    user.run_page(runbook, code=1, B=statefulset, BROKERS=BROKERS)
+    assert statefulset in run_kubectl(upgraded, "get statefulsets")
+
+    run_kubectl(upgraded, f"patch storageclass {storage} --patch 'allowVolumeExpansion: true'")
+    user.run_page(runbook, B=statefulset, BROKERS=BROKERS)
     upgrade(upgraded, "--set", larger)
     size = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.resources.requests.storage}")
     assert size == "40Gi"
