@@ -56,7 +56,10 @@ def test_a_tag_without_a_version_is_refused(text: str) -> None:
         ("4.3.6", "4.3.5"),
         ("4.1.8", "4.2.10"),
         ("4.0.9", "4.2.10"),
-        ("4.3.6", "4.4.0"),
+        ("4.3.7", "4.4.1"),
+        ("4.3.10", "4.4-management"),
+        ("4.3.6", "4.3.8"),
+        ("4.4.1", "4.5.0"),
     ],
 )
 def test_supported_upgrade_is_allowed(running: str, target: str) -> None:
@@ -70,7 +73,9 @@ def test_supported_upgrade_is_allowed(running: str, target: str) -> None:
         ("4.0.9", "4.3.6", "upgrade to 4.2, then to 4.3"),
         ("3.12.14", "4.3.6", "no known upgrade path"),
         ("4.3.6", "4.2.10", "RabbitMQ can't be downgraded"),
-        ("4.2.10", "4.4.0", "this chart doesn't know if"),
+        ("4.2.10", "4.4.1", "upgrade to 4.3, then to 4.4"),
+        ("4.3.6", "4.4.1", "upgrade to the latest 4.3 first"),
+        ("4.3.8", "4.5.0", "this chart doesn't know if"),
         ("4.3.6", "5.0.0", "this chart doesn't know if"),
     ],
 )
@@ -122,6 +127,15 @@ def test_stalled_minor_upgrade_allows_an_upgrade_that_repairs_it(
 ) -> None:
     stalled = Cluster([*cluster("4.2.10", newest).nodes, Node("down", running=False)], GOOD)
     assert list(upgrade_refusals(stalled, Version.parse("4.3.6"), Version.parse(previous))) == []
+
+
+def test_upgrade_to_4_4_is_refused_while_one_broker_has_too_old_a_patch() -> None:
+    (reason,) = upgrade_refusals(cluster("4.3.8", "4.3.6"), Version.parse("4.4.1"))
+    assert "needs 4.3.7 or newer" in reason
+
+
+def test_rollout_of_4_4_that_began_on_too_old_a_patch_can_finish() -> None:
+    assert list(upgrade_refusals(cluster("4.3.6", "4.4.1"), Version.parse("4.4.1"))) == []
 
 
 def test_mixed_version_cluster_is_checked_by_oldest_node() -> None:

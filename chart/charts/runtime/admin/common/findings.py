@@ -34,7 +34,7 @@ DEAD_LETTERS = "docs/getting-started/own-images.md#dead-letters"
 CREDENTIALS = "docs/guides/chart/gitops.md#credentials"
 OLD_REVISION = "docs/operations/runbooks.md#brokers-stuck-on-an-old-revision"
 RETIRE = "docs/guides/chart/shared-broker.md#retire-a-service"
-UPGRADE = "docs/operations/runbooks.md#upgrade-from-rabbitmq-42"
+UPGRADE = "docs/operations/runbooks.md#upgrade-rabbitmq"
 
 
 @dataclass(frozen=True)

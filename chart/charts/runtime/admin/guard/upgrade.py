@@ -22,8 +22,11 @@ UPGRADE_SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 1): ((4, 0), (3, 13)),
     (4, 2): ((4, 1), (4, 0), (3, 13)),
     (4, 3): ((4, 2),),
+    (4, 4): ((4, 3),),
 }
 """Maps each release series to those that can upgrade to it in place."""
+MIN_PATCH_BEFORE_4_4 = 7
+"""The 4.4 image has Erlang 29, and RabbitMQ advises running 4.3.7 or newer first."""
 NO_PATH = "there is no known upgrade path"
 ENABLE_FLAGS = "run `rabbitmqctl enable_feature_flag all` in a broker's pod"
 KHEPRI = "khepri_db"
@@ -150,6 +153,7 @@ def upgrade_refusals(
     running = others[-1] if is_downgrade else others[0]
     yield from _version_refusals(running, target)
     if not any(each and each.series == target.series for each in [previous, *cluster.versions]):
+        yield from _patch_refusals(running, target)
         yield from _health_refusals(cluster.nodes)
     yield from _flag_refusals(cluster.flags, running, target)
 
@@ -187,6 +191,15 @@ def _version_refusals(running: Version, target: Version) -> Iterator[str]:
         steps = [str(Version(step)) for step in upgrade_path(running.series, target.series)]
         way = f"upgrade to {', then to '.join(steps)}" if steps else NO_PATH
         yield f"{running} cannot be upgraded to {target} in one step: {way}"
+
+
+def _patch_refusals(running: Version, target: Version) -> Iterator[str]:
+    is_step_to_4_4 = (running.series, target.series) == ((4, 3), (4, 4))
+    if is_step_to_4_4 and (running.patch or 0) < MIN_PATCH_BEFORE_4_4:
+        yield (
+            f"{running} cannot be upgraded to {target}, which needs "
+            f"4.3.{MIN_PATCH_BEFORE_4_4} or newer: upgrade to the latest 4.3 first"
+        )
 
 
 def _health_refusals(nodes: list[Node]) -> Iterator[str]:
