@@ -54,6 +54,7 @@ BACKLOG = (
     "workers.streamer.role=producer,workers.streamer.queue=events,workers.streamer.rate=20"
 )
 SCALE_DOWN = (CHART, "--reuse-values", "--set=broker.replicas=1", *WAIT_OPTIONS)
+READ_PASSWORD = ("get", "secret", BROKER, "--template={{.data.password | base64decode}}")
 OLD_RABBITMQ = Program("rabbitmq-server", "rabbitmq-server", "4.2.5")
 THIEF = f"""
 import contextlib, time, pika
@@ -161,7 +162,7 @@ class OnCall:
         """Return the name of a claim's volume, which is also the name of its folder."""
         return self.kubectl("get", "pvc", claim, "--output=jsonpath={.spec.volumeName}")
 
-    def create_claim(self, name: str, **spec: object) -> Path:
+    def create_claim(self, name: str) -> Path:
         """Create a claim that no pod uses, and return its folder."""
         claim = {
             "apiVersion": "v1",
@@ -170,7 +171,6 @@ class OnCall:
             "spec": {
                 "accessModes": ["ReadWriteOnce"],
                 "resources": {"requests": {"storage": "8Gi"}},
-                **spec,
             },
         }
         self.kubectl("apply", "--filename=-", text=yaml.safe_dump(claim))
@@ -421,7 +421,7 @@ def test_rabbitmq_4_2_with_mnesia_is_upgraded_under_traffic(
     too_early = ("--reuse-values", "--set=broker.image.tag=4.3.8-management")
     refusal = on_call.client.helm("upgrade", tmp_path / "chart", *too_early, code=1)
     assert "khepri_db" in refusal
-    assert "runbooks.md#upgrade-from-rabbitmq-42" in refusal
+    assert "runbooks.md#upgrade-rabbitmq" in refusal
     on_call.client.helm("rollback", "1", *WAIT_OPTIONS)
     with loses_nothing(on_call.target):
         on_call.run_runbook("Upgrade from RabbitMQ 4.2")
@@ -455,25 +455,57 @@ def old_broker_image(folder: Path) -> Image:
     return image
 
 
+def follow_backup_page(on_call: OnCall, *headings: str) -> None:
+    """Run the commands under these headings of backup.md."""
+    for heading in headings:
+        list(on_call.run_section("backup.md", heading))
+
+
+def test_backup_of_definitions_restores_a_queue_and_a_user_made_by_hand(on_call: OnCall) -> None:
+    on_call.install(1, "consumer.enabled=false,producer.enabled=false")
+    on_call.rabbitmqctl("add_user", "alice", "her-password")
+    queue = {"name": "by-hand", "vhost": "/", "durable": True, "auto_delete": False}
+    declare = ("exec", "--stdin", f"{BROKER}-0", "--", "rabbitmqctl", "import_definitions")
+    on_call.kubectl(*declare, text=json.dumps({"queues": [queue]}))
+    wait_for(lambda: "by-hand" in on_call.rabbitmqctl("list_queues", "name"))
+    follow_backup_page(on_call, "Export the definitions", "Save the values and Secrets")
+
+    on_call.client.helm("uninstall", "--cascade=foreground", "--wait")
+    on_call.kubectl("delete", "pvc", "--all")
+    follow_backup_page(on_call, "Restore the definitions")
+
+    assert "by-hand" in on_call.rabbitmqctl("list_queues", "name")
+    on_call.rabbitmqctl("authenticate_user", "alice", "her-password")
+    on_call.client.doctor()
+
+
+def test_backup_of_volumes_is_restored_in_place(on_call: OnCall) -> None:
+    depths = on_call.build_backlog()
+    password = on_call.kubectl(*READ_PASSWORD)
+    follow_backup_page(on_call, "Save the values and Secrets", "Back up the brokers")
+    on_call.client.doctor()
+    on_call.rabbitmqctl("purge_queue", "test")
+
+    follow_backup_page(on_call, "Restore the brokers")
+
+    wait_for(lambda: on_call.depths() == depths)
+    on_call.rabbitmqctl("authenticate_user", "admin", password)
+
+
 def test_backup_is_restored_into_a_new_cluster(on_call: OnCall, tmp_path: Path) -> None:
     depths = on_call.build_backlog()
-    read_password = ("get", "secret", BROKER, "--template={{.data.password | base64decode}}")
-    password = on_call.kubectl(*read_password)
-    copies = {}
-    for command in on_call.run_section("backup.md", "Back up the brokers"):
-        if not command.endswith("--replicas=3"):
-            continue
-        for ordinal in range(3):
-            source = {"kind": "PersistentVolumeClaim", "name": f"data-{BROKER}-{ordinal}"}
-            copies[f"monday-{ordinal}"] = on_call.create_claim(
-                f"monday-{ordinal}", dataSource=source
-            )
+    password = on_call.kubectl(*READ_PASSWORD)
+    follow_backup_page(on_call, "Save the values and Secrets", "Back up the brokers")
     on_call.client.doctor()
 
     with private_cluster("restored") as cluster:
         elsewhere = OnCall(cluster, on_call.target.namespace, tmp_path)
-        for name, copy in copies.items():
-            run(["cp", "--archive", "--no-target-directory", copy, elsewhere.create_claim(name)])
-        list(elsewhere.run_section("backup.md", "Restore the brokers"))
+        # Move the clones to the other cluster, as a tool such as Velero would.
+        for claim in ("monday-0", "monday-1", "monday-2"):
+            clone = on_call.cluster.layout.volumes / on_call.volume(claim)
+            run(["cp", "--archive", "--no-target-directory", clone, elsewhere.create_claim(claim)])
+
+        follow_backup_page(elsewhere, "Install from the copies")
+
         wait_for(lambda: elsewhere.depths() == depths)
         elsewhere.rabbitmqctl("authenticate_user", "admin", password)
