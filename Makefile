@@ -154,7 +154,7 @@ test-python: .venv/ready ## run make test on Python 3.14, in a fresh copy; selec
 	$(BIN)/python -m tests.support.pythons $(ARGS)
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link
-	$(BIN)/mkdocs build --config-file docs/site/mkdocs.yml
+	$(BIN)/python -m scripts.docs_site
 
 # These tests can't run under coverage. The leak tests take coverage's growing data for a leak. A
 # file that shadows an import breaks coverage's own imports too. And in the restart tests, Python

@@ -1,18 +1,9 @@
+# Zensical's settings, in the format of MkDocs. tools/scripts/docs_site.py adds the pages and the menu.
 site_name: rabbitmq-workers
-docs_dir: assets # hooks.py adds the pages and the menu
-site_dir: ../../build/site
-hooks: [hooks.py]
 use_directory_urls: false
 exclude_docs: "!.github" # hidden folders are left out by default
-not_in_nav: apps/examples/**/README.md
-strict: true
-validation:
-  links:
-    absolute_links: warn
-    anchors: warn
-    unrecognized_links: warn
 theme:
-  name: material
+  variant: classic
   logo: icon.svg
   favicon: icon.svg
   font: false # no requests to Google
@@ -26,7 +17,6 @@ plugins:
   - mkdocstrings:
       handlers:
         python:
-          paths: [../../apps]
           options:
             docstring_section_style: list # tables are too wide for a phone
             filters: ["!^_"]

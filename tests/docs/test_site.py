@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
-import runpy
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
+from scripts.docs_site import build, let_code_wrap
 from tests.docs.conftest import REPOSITORY
 from tests.support.guide import DOCS, read_page
 
@@ -22,19 +20,35 @@ def test_index_lists_every_page() -> None:
 
 
 def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
-    hook = runpy.run_path(str(DOCS / "site/hooks.py"))["on_page_content"]
     cell = '<table><td><a id="values.a.b"></a><code>{}</code> in a.b <code>4.3</code></td></table>'
-    assert hook(cell.format("a.b")) == cell.format("a.<wbr>b")
-    assert hook("<pre><code>a.b</code></pre>") == "<pre><code>a.b</code></pre>"
+    assert let_code_wrap(cell.format("a.b")) == cell.format("a.<wbr>b")
+    assert let_code_wrap("<pre><code>a.b</code></pre>") == "<pre><code>a.b</code></pre>"
 
 
 @pytest.mark.slow
-def test_the_site_builds_without_dead_links(tmp_path: Path) -> None:
-    (command,) = re.findall(r"/(mkdocs build .*)", (REPOSITORY / "Makefile").read_text("utf-8"))
-    words = [sys.executable, "-m", *command.split(), "--site-dir", str(tmp_path)]
-    done = subprocess.run(words, cwd=REPOSITORY, capture_output=True, text=True)
-    assert done.returncode == 0, done.stderr
-    assert "chart/index.html#values" in (tmp_path / "search/search_index.json").read_text("utf-8")
+def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) -> None:
+    build(REPOSITORY, tmp_path)
+
+    assert len(list(tmp_path.glob("docs/**/*.html"))) == len(list(DOCS.rglob("*.md")))
+    assert "docs/reference/values.html#" in (tmp_path / "search.json").read_text("utf-8")
+    assert "doc-signature" in (tmp_path / "docs/reference/api.html").read_text("utf-8")
     values_page = (tmp_path / "docs/reference/values.html").read_text("utf-8")
     assert 'href="../../site.css"' in values_page
     assert "<code>broker.<wbr>replicas</code>" in values_page
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("target", ["gone.md", "gone.py", "gone.svg", "../README.md#gone"])
+def test_dead_link_fails_the_build_and_is_named(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], target: str
+) -> None:
+    (tmp_path / "docs").mkdir()
+    (tmp_path / "README.md").write_text("# Home\n")
+    (tmp_path / "docs/README.md").write_text(f"# Contents\n\nSee [this]({target}).\n")
+
+    with pytest.raises(SystemExit) as failure:
+        build(tmp_path, tmp_path / "site")
+
+    without_colors = re.sub(r"\x1b\[[\d;]*m", "", capfd.readouterr().err)
+    assert target in f"{failure.value} {without_colors}"
+    assert not (tmp_path / "site").exists()
