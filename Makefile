@@ -150,7 +150,7 @@ vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade
 
 test-slow: lint test-code ## lint and every test that needs no cluster (15 to 30 minutes); skips those that lack a privilege
 
-test-python: .venv/ready ## run make test on Python 3.14, in a fresh copy; select another with ARGS=3.12
+test-python: .venv/ready ## run make test on Python 3.15, in a fresh copy; select another with ARGS=3.12
 	$(BIN)/python -m tests.support.pythons $(ARGS)
 
 site: .venv/ready ## build the documentation site in build/site; fails on a dead link

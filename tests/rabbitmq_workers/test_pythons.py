@@ -1,4 +1,4 @@
-"""A project, installed as in a pod, runs on Python 3.12 to 3.14."""
+"""A project, installed as in a pod, runs on Python 3.12 to 3.15."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ async def work_async(job: Job) -> None:
 """
 
 
-@pytest.fixture(scope="module", params=["3.12", "3.13", "3.14"])
+@pytest.fixture(scope="module", params=list(RELEASES))
 def python(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 

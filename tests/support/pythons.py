@@ -14,7 +14,7 @@ from devcluster.host.programs import Program
 from tests.support.clones import clone_project
 from tests.support.make import INHERITED
 
-RELEASES = {"3.12": "3.12.15", "3.13": "3.13.16", "3.14": "3.14.8"}
+RELEASES = {"3.12": "3.12.15", "3.13": "3.13.16", "3.14": "3.14.8", "3.15": "3.15.1"}
 
 
 def run_tests(version: str) -> int:

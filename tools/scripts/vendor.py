@@ -34,9 +34,9 @@ MUST_MATCH_POD_PINS = (IMAGE_PINS, CONSTRAINTS)
 VALUES_COMMAND = APPS / "rabbitmq_workers/cli/values"
 """The code of `workers values`. The archive leaves it out, because no pod runs that command."""
 NOT_NEEDED_IN_PODS = {"packaging", "watchfiles"}
-# Pure Python, or CPython 3.11 to 3.14 on Linux for amd64 and arm64.
+# Pure Python, or CPython 3.11 to 3.15 on Linux for amd64 and arm64.
 WHEEL_TAG = re.compile(
-    r"py3-none-any|(py3-none|cp3\d+-(abi3|cp31[1-4]))-(many|musl)linux.*_(x86_64|aarch64)"
+    r"py3-none-any|(py3-none|cp3\d+-(abi3|cp31[1-5]))-(many|musl)linux.*_(x86_64|aarch64)"
 )
 
 

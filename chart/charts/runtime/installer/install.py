@@ -245,7 +245,7 @@ def explain(output: str, subject: str, index: Index) -> str:
     if subject != REQUIREMENTS and "DO NOT MATCH THE HASHES" in output:
         return (
             f"a package from {index.url} doesn't match the chart's hashes: check the index, "
-            "and use Python 3.11 to 3.14 on amd64 or arm64, or a worker image"
+            "and use Python 3.11 to 3.15 on amd64 or arm64, or a worker image"
         )
     errors = re.findall(r"^(?:ERROR|error): (.*)", output, re.M) or output.splitlines()[-1:]
     reason = "".join(errors[:1])[:400]
