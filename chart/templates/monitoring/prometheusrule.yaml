@@ -81,6 +81,9 @@ spec:
         - alert: {{ .alert }}
           expr: {{ quote .expr }}
           for: {{ quote .for }}
+          {{- with .keep_firing_for }}
+          keep_firing_for: {{ quote . }}
+          {{- end }}
           labels:
             {{- merge (dict "severity" .severity) $labels | toYaml | nindent 12 }}
           annotations:

@@ -466,6 +466,13 @@ def monitored(chart: Chart) -> Release:
 
 def firing(folder: Path, release: Release, given: Series, interval: str = "5m") -> set[str]:
     """Return the alerts that fire after two hours of these series, according to promtool."""
+    return query_alerts(folder, release, given, 'ALERTS{alertstate="firing"}', interval)
+
+
+def query_alerts(
+    folder: Path, release: Release, given: Series, query: str, interval: str
+) -> set[str]:
+    """Return the names of the alerts that a PromQL query finds after two hours of these series."""
     (rule,) = release.of_kind("PrometheusRule")
     groups = {"groups": rule.body["spec"]["groups"]}
     (folder / "rules.yaml").write_text(yaml.safe_dump(groups))
@@ -476,7 +483,7 @@ def firing(folder: Path, release: Release, given: Series, interval: str = "5m") 
         "input_series": [{"series": name, "values": value} for name, value in given.items()],
         "promql_expr_test": [
             {
-                "expr": 'group by (alertname) (ALERTS{alertstate="firing"})',
+                "expr": f"group by (alertname) ({query})",
                 "eval_time": f"{MINUTES}m",
                 "exp_samples": expected,
             }
@@ -522,6 +529,30 @@ def test_condition_that_comes_and_goes_silences_no_alert(
     monitored: Release, tmp_path: Path, fault: Series, alerts: set[str]
 ) -> None:
     assert firing(tmp_path, monitored, {**WELL, **fault}, interval="1m") == alerts
+
+
+@pytest.mark.needs("promtool")
+@pytest.mark.parametrize(
+    ("metric", "alert"),
+    [("memory_used", "RabbitMQMemoryAlarm"), ("free_disk_space", "RabbitMQDiskAlarm")],
+)
+@pytest.mark.parametrize(("minutes_on", "symptoms"), [(2, set()), (8, {"WorkerBlocked"})])
+def test_alarm_that_comes_and_goes_pages_once_and_clears_after_it_has_ended(
+    monitored: Release, tmp_path: Path, metric: str, alert: str, minutes_on: int, symptoms: set[str]
+) -> None:
+    cycle = "1 " * minutes_on + "0 0 "
+    for_100_minutes = cycle * (100 // (minutes_on + 2)) + "0x20"
+    given = {
+        **WELL,
+        **on_one(f"rabbitmq_alarms_{metric}_watermark", for_100_minutes),
+        **worker("blocked", for_100_minutes),
+    }
+    # WELL begins with a skipped periodic run, which has nothing to do with the alarm.
+    starts_firing = 'ALERTS{alertstate="firing",alertname!~"Periodic.*"} unless ALERTS offset 1m'
+    fired_once = f"count_over_time(({starts_firing})[{MINUTES}m:1m]) == 1"
+
+    assert query_alerts(tmp_path, monitored, given, fired_once, "1m") == {alert, *symptoms}
+    assert firing(tmp_path, monitored, given, "1m") == set()
 
 
 @pytest.mark.needs("promtool")

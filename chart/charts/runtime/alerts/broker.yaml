@@ -28,10 +28,12 @@
   severity: critical
   summary: A broker cannot reach its peers
   description: '{{ $labels.pod }} cannot reach {{ $value }} of the running brokers.'
+# An alarm often comes and goes. Without `keep_firing_for`, each return would page again.
 - alert: RabbitMQMemoryAlarm
   to: broker
   expr: max by (pod) (rabbitmq_alarms_memory_used_watermark{$broker}) > 0
   for: 1m
+  keep_firing_for: 10m
   severity: critical
   summary: A memory alarm is blocking publishers
   description: '{{ $labels.pod }} is above its memory watermark. All publishers in the cluster are blocked.'
@@ -39,6 +41,7 @@
   to: broker
   expr: max by (pod) (rabbitmq_alarms_free_disk_space_watermark{$broker}) > 0
   for: 1m
+  keep_firing_for: 10m
   severity: critical
   summary: A disk alarm is blocking publishers
   description: '{{ $labels.pod }} is below its free disk space limit. All publishers in the cluster are blocked.'

@@ -24,6 +24,7 @@
   to: workers
   expr: max by (worker) (workers_blocked{$workers}) > 0
   for: 5m
+  keep_firing_for: 10m
   severity: warning
   summary: The broker is blocking a publisher
   description: '{{ $labels.worker }} cannot publish until the memory or disk alarm clears.'

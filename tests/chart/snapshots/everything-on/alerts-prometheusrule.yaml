@@ -66,6 +66,7 @@ spec:
             summary: A memory alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{job="rabbitmq"}) > 0'
           for: 1m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name
@@ -78,6 +79,7 @@ spec:
             summary: A disk alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{job="rabbitmq"}) > 0'
           for: 1m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name
@@ -343,6 +345,7 @@ spec:
             summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="workers"}) > 0'
           for: 5m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name

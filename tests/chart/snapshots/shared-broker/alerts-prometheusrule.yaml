@@ -168,6 +168,7 @@ spec:
             summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name

@@ -59,6 +59,7 @@ spec:
             summary: A memory alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_memory_used_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name
@@ -70,6 +71,7 @@ spec:
             summary: A disk alarm is blocking publishers
           expr: 'max by (pod) (rabbitmq_alarms_free_disk_space_watermark{namespace="default",service="release-name-rabbitmq-workers-broker"}) > 0'
           for: 1m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name
@@ -342,6 +344,7 @@ spec:
             summary: The broker is blocking a publisher
           expr: 'max by (worker) (workers_blocked{job="default/release-name-rabbitmq-workers-workers"}) > 0'
           for: 5m
+          keep_firing_for: 10m
           labels:
             namespace: default
             release: release-name
