@@ -5,26 +5,29 @@ from __future__ import annotations
 import fcntl
 import os
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import IO
 
 import pytest
 
+from devcluster.engine import Cluster, Image
+from devcluster.engines.docker import KindEngine
 from devcluster.engines.node.cgroups import HIERARCHIES
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.engine import NodeEngine
 from devcluster.host.cache import cache_dir, locked
 from devcluster.host.debian import install_missing
 from tests.cluster.support import addons
-from tests.cluster.support.nodes import select_cluster, start_nodes
-from tests.support import schedule
+from tests.cluster.support.nodes import select_cluster, start_kind, start_nodes
+from tests.support import needs, schedule
 
 REPOSITORY = Path(__file__).parents[2]
 # To run two suites on one machine, give each its own TEST_CLUSTER. A run deletes any cluster with
-# this name.
-CLUSTER_NAME = os.environ.get("TEST_CLUSTER", "tests")
+# this name. Other projects have kind clusters too, so there the name gets a prefix.
+NAME_PREFIX = "rabbitmq-workers-" if needs.uses_kind() else ""
+CLUSTER_NAME = NAME_PREFIX + os.environ.get("TEST_CLUSTER", "tests")
 # Each process that uses the cluster holds USERS_LOCK in shared mode. A process holds SETUP_LOCK
 # while it checks for other users, and starts or removes the cluster.
 USERS_LOCK = cache_dir() / "clusters" / f"{CLUSTER_NAME}.users"
@@ -34,8 +37,10 @@ BUILD_TIMEOUT_SECONDS = 3600
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Raise the timeout of this folder's tests, which may have to build an add-on first."""
+    """Give each test time to build an add-on, and mark the tests that reach into our nodes."""
     item.add_marker(pytest.mark.timeout(BUILD_TIMEOUT_SECONDS))
+    if "node_cluster" in getattr(item, "fixturenames", ()):
+        item.add_marker(pytest.mark.needs("node-engine"))
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -55,16 +60,51 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     session.items.sort(key=positions.__getitem__)
 
 
+class PlainCluster(Cluster):
+    """Hides everything about a cluster but its kubeconfig and a way to load images."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__(cluster.kubeconfig, cluster.context)
+        self._load = cluster.load
+
+    def load(self, images: Sequence[Image]) -> None:
+        """Import images into every node."""
+        self._load(images)
+
+
 @pytest.fixture(scope="session")
-def cluster() -> Iterator[NodeCluster]:
-    """Provide three nodes with the chart's images, shared by the processes of a run."""
+def cluster(shared_cluster: Cluster) -> Cluster:
+    """Provide only what kind offers, so that a test that needs more fails on our own nodes too."""
+    return PlainCluster(shared_cluster)
+
+
+@pytest.fixture(scope="session")
+def node_cluster(shared_cluster: Cluster) -> NodeCluster:
+    """Provide the same cluster with access to its nodes. On kind, the test is skipped."""
+    assert isinstance(shared_cluster, NodeCluster)
+    return shared_cluster
+
+
+@pytest.fixture(scope="session")
+def shared_cluster() -> Iterator[Cluster]:
+    """Create three nodes for all processes of a run. Tests ask for `cluster` or `node_cluster`."""
     with _open_users_lock() as users_lock:
         with locked(SETUP_LOCK), select_cluster(CLUSTER_NAME) as layout:
             if _is_only_user(users_lock):
-                NodeEngine().stop()  # Remove any cluster that a killed run left behind.
-                addons.network_policies(start_nodes())
+                _create_cluster()
             fcntl.flock(users_lock, fcntl.LOCK_SH)
-        yield NodeCluster(layout)
+            running = KindEngine().connect() if needs.uses_kind() else NodeCluster(layout)
+        yield running
+
+
+def _create_cluster() -> None:
+    """Create the selected cluster, after removing any that a killed run left behind."""
+    if needs.uses_kind():
+        KindEngine().stop()
+        start_kind()
+    else:
+        NodeEngine().stop()
+        addons.network_policies(start_nodes())
 
 
 @pytest.hookimpl(trylast=True)
@@ -75,7 +115,11 @@ def pytest_sessionfinish() -> None:
         select_cluster(CLUSTER_NAME) as layout,
         _open_users_lock() as users_lock,
     ):
-        if layout.folder.exists() and _is_only_user(users_lock):
+        if not _is_only_user(users_lock):
+            return
+        if needs.uses_kind():
+            KindEngine().stop()
+        elif layout.folder.exists():
             NodeEngine().stop()
 
 

@@ -17,8 +17,8 @@ from chartproof.chart.rendering.render import render
 from chartproof.errors import ChartproofError
 from chartproof.lint.release_size import secret_size
 from devcluster import CHART
+from devcluster.engine import Cluster
 from devcluster.engines.node.api import Api
-from devcluster.engines.node.cluster import NodeCluster
 from tests.chartproof.lint.refusals.verdicts import ROWS, WIDGETS, write_table
 from tests.cluster.drills.runbooks import BROKER, OnCall
 from tests.cluster.support.release_client import ReleaseClient
@@ -51,7 +51,7 @@ spec:
 
 
 @pytest.fixture(scope="module")
-def kubectl(cluster: NodeCluster) -> Iterator[Kubectl]:
+def kubectl(cluster: Cluster) -> Iterator[Kubectl]:
     """Provide kubectl for the cluster, with a namespace and the Widget CRD that ROWS needs."""
 
     def run(*words: str | Path) -> str:
@@ -94,7 +94,7 @@ def refusal_of(api: Api, manifest: Manifest) -> str | None:
 
 
 @pytest.mark.usefixtures("kubectl")
-def test_server_verdicts_equal_the_table(cluster: NodeCluster, tmp_path: Path) -> None:
+def test_server_verdicts_equal_the_table(cluster: Cluster, tmp_path: Path) -> None:
     manifests = render(write_table(tmp_path)).manifests
     with Api(cluster.kubeconfig) as api:
         refusals = {Path(it.source).stem: refusal_of(api, it) for it in manifests}
@@ -117,7 +117,7 @@ def test_dry_run_of_the_lint_guide_finds_what_only_the_server_refuses(tmp_path: 
 
 
 def test_release_size_estimate_is_at_most_four_percent_below_helms(
-    kubectl: Kubectl, cluster: NodeCluster, tmp_path: Path
+    kubectl: Kubectl, cluster: Cluster, tmp_path: Path
 ) -> None:
     source = Path(shell.__file__).parent
     files = {
@@ -153,7 +153,7 @@ LEFT_TO_THE_SERVER = [
 
 
 @pytest.fixture(scope="module", params=["helm3", "helm4"])
-def client(cluster: NodeCluster, request: pytest.FixtureRequest) -> Iterator[ReleaseClient]:
+def client(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[ReleaseClient]:
     """Provide a release of our chart."""
     target = create_target(cluster, f"refused-{request.param}")
     client = ReleaseClient(target, HELM3 if request.param == "helm3" else HELM4)
@@ -180,7 +180,7 @@ def test_mistake_that_only_the_server_refuses_leaves_the_brokers_alone(
     client.helm("upgrade", CHART, *WITHOUT_PODS)
 
 
-def test_producer_job_with_a_long_name_is_accepted(cluster: NodeCluster) -> None:
+def test_producer_job_with_a_long_name_is_accepted(cluster: Cluster) -> None:
     client = ReleaseClient(create_target(cluster, "long-job"))
     name = "j" * 40
     sets = [f"--set=workers.{name}.{each}" for each in ("role=producer", "kind=Job", "source=a:b")]
@@ -193,7 +193,7 @@ def test_producer_job_with_a_long_name_is_accepted(cluster: NodeCluster) -> None
 
 
 @pytest.mark.parametrize("profile", ["", "external-broker"])
-def test_every_object_passes_a_client_side_apply(cluster: NodeCluster, profile: str) -> None:
+def test_every_object_passes_a_client_side_apply(cluster: Cluster, profile: str) -> None:
     client = ReleaseClient(create_target(cluster, f"apply-{profile or 'defaults'}"))
     values = [f"--values={CHART}/profiles/{profile}.yaml"] if profile else []
     no_pods = [option for option in WITHOUT_PODS if option.startswith("--set")]
@@ -205,7 +205,7 @@ def test_every_object_passes_a_client_side_apply(cluster: NodeCluster, profile: 
     assert output.count(" created\n") == manifests.count("\nkind: ")
 
 
-def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) -> None:
+def test_release_name_that_begins_with_a_digit_is_refused(cluster: Cluster) -> None:
     target = create_target(cluster, "1st")
     output = ReleaseClient(target).helm("install", CHART, *WITHOUT_PODS, code=1)
     delete_namespace(target)
@@ -213,7 +213,7 @@ def test_release_name_that_begins_with_a_digit_is_refused(cluster: NodeCluster) 
 
 
 def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
-    cluster: NodeCluster, tmp_path: Path
+    cluster: Cluster, tmp_path: Path
 ) -> None:
     on_call = OnCall(cluster, "refused-runbooks", tmp_path)
     start = "broker.replicas=3,broker.persistence.storageClass=typo,broker.service.type=NodePort"

@@ -103,14 +103,14 @@ VALUES = {
 
 
 @pytest.fixture(scope="module")
-def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
+def target(node_cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
     """Install KEDA, metrics-server, and a release whose consumers have nothing to do yet."""
-    target = create_target(cluster, "scaled")
+    target = create_target(node_cluster, "scaled")
     values = tmp_path_factory.mktemp("keda") / "values.yaml"
     values.write_text(yaml.safe_dump(VALUES))
-    addons.keda(cluster)
-    addons.metrics_server(cluster)
-    addons.load(cluster, "localhost/go-client:1", {"client": go_programs.go_client()})
+    addons.keda(node_cluster)
+    addons.metrics_server(node_cluster)
+    addons.load(node_cluster, "localhost/go-client:1", {"client": go_programs.go_client()})
     install(target, values)
     yield target
     delete_namespace(target)

@@ -10,7 +10,7 @@ import yaml
 from cryptography import x509
 from kr8s.objects import Pod, Secret, new_class
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, connect
 from tests.cluster.conftest import REPOSITORY
@@ -90,7 +90,7 @@ with socket.create_connection((host, 5671), 10) as plain:
 
 
 @pytest.fixture(scope="module")
-def target(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
+def target(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Target]:
     """Install a CA, and a release whose broker and worker certificates that CA signs."""
     target = create_target(cluster, NAMESPACE)
     values = tmp_path_factory.mktemp("certified") / "values.yaml"

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from kr8s.objects import Deployment
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.watch import connect
@@ -40,7 +40,7 @@ Done = subprocess.CompletedProcess[str]
 
 @contextmanager
 def upgraded(
-    tool: Program, cluster: NodeCluster, name: str, folder: Path
+    tool: Program, cluster: Cluster, name: str, folder: Path
 ) -> Iterator[tuple[Done, Target]]:
     """Install a sample's old chart, and upgrade to its new one. Uninstall it afterwards."""
     target = create_target(cluster, f"diff-{name}-{tool.version[0]}")
@@ -66,7 +66,7 @@ def upgraded(
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", REFUSED)
 def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
-    tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
+    tool: Program, cluster: Cluster, name: str, tmp_path: Path
 ) -> None:
     assert planted(name).compare(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
@@ -77,7 +77,7 @@ def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 @pytest.mark.parametrize("name", ACCEPTED)
 def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
-    tool: Program, cluster: NodeCluster, name: str, tmp_path: Path
+    tool: Program, cluster: Cluster, name: str, tmp_path: Path
 ) -> None:
     assert not planted(name).compare(tmp_path / "judged").is_refused
     with upgraded(tool, cluster, name, tmp_path) as (done, _):
@@ -86,7 +86,7 @@ def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
 
 @pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
 def test_upgrade_that_removes_replicas_leaves_one_pod(
-    tool: Program, cluster: NodeCluster, tmp_path: Path
+    tool: Program, cluster: Cluster, tmp_path: Path
 ) -> None:
     with upgraded(tool, cluster, "autoscaler-comes", tmp_path) as (done, target):
         assert done.returncode == 0, done.stderr

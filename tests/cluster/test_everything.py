@@ -43,9 +43,11 @@ KEEP_DEFAULT_QUEUE = {
 
 
 @pytest.fixture(scope="module")
-def wanted(cluster: NodeCluster) -> dict[str, Any]:
+def wanted(node_cluster: NodeCluster) -> dict[str, Any]:
     """Provide the case's values, except those that an upgrade can't change."""
-    values = merge(load_values(everything.set_up_case(cluster, EVERYTHING)), KEEP_DEFAULT_QUEUE)
+    values = merge(
+        load_values(everything.set_up_case(node_cluster, EVERYTHING)), KEEP_DEFAULT_QUEUE
+    )
     for fixed in ("labels", "annotations"):  # Volume claim templates are immutable.
         del values["broker"]["persistence"][fixed]
     return values
@@ -53,19 +55,37 @@ def wanted(cluster: NodeCluster) -> dict[str, Any]:
 
 @pytest.fixture(scope="module")
 def upgraded(
-    cluster: NodeCluster, wanted: dict[str, Any], tmp_path_factory: pytest.TempPathFactory
+    node_cluster: NodeCluster, wanted: dict[str, Any], tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[Target]:
     """Install the chart with Helm 3, and upgrade it while messages flow."""
     folder = tmp_path_factory.mktemp("everything")
     before, after = folder / "before.yaml", folder / "after.yaml"
-    before.write_text(yaml.safe_dump(first_values(wanted, package_index(cluster))))
+    before.write_text(yaml.safe_dump(first_values(wanted, package_index(node_cluster))))
     after.write_text(yaml.safe_dump(wanted))
-    target = Target(cluster, EVERYTHING, EVERYTHING)
+    target = Target(node_cluster, EVERYTHING, EVERYTHING)
     try:
-        helm(HELM3, cluster, EVERYTHING, "install", EVERYTHING, CHART, "-f", before, *WAIT_OPTIONS)
+        helm(
+            HELM3,
+            node_cluster,
+            EVERYTHING,
+            "install",
+            EVERYTHING,
+            CHART,
+            "-f",
+            before,
+            *WAIT_OPTIONS,
+        )
         with loses_nothing(target):
             helm(
-                HELM3, cluster, EVERYTHING, "upgrade", EVERYTHING, CHART, "-f", after, *WAIT_OPTIONS
+                HELM3,
+                node_cluster,
+                EVERYTHING,
+                "upgrade",
+                EVERYTHING,
+                CHART,
+                "-f",
+                after,
+                *WAIT_OPTIONS,
             )
             wait_for(lambda: count_ready_pods(Watch(target)) == SIZES)
         yield target

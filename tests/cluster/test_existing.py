@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from kr8s.objects import PersistentVolumeClaim
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.releases import create_target
@@ -20,7 +20,7 @@ CHART = REPOSITORY / "chart"
 
 
 def test_install_over_the_volumes_of_more_brokers_is_refused(
-    cluster: NodeCluster,
+    cluster: Cluster,
 ) -> None:
     target = create_target(cluster, "twice")
     claim = {

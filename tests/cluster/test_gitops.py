@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from devcluster import CHART
+from devcluster.engine import Cluster
 from devcluster.engines.node.cluster import NodeCluster
 from tests.cluster.support.application import PAGE, application
 from tests.cluster.support.reader import reader
@@ -20,10 +21,10 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4", "
 
 
 def test_sync_needs_the_guides_secrets_and_later_commits_leave_them_unchanged(
-    cluster: NodeCluster, tmp_path: Path
+    node_cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    with application(cluster, "gitops", tmp_path) as app:
-        app.commit(yaml.safe_load(worker_image_values(cluster).read_text()))
+    with application(node_cluster, "gitops", tmp_path) as app:
+        app.commit(yaml.safe_load(worker_image_values(node_cluster).read_text()))
         app.apply()
         app.wait_until_refused()
         assert app.client.kubectl("get", "secrets,statefulsets", "--output=name") == ""
@@ -39,7 +40,7 @@ def test_sync_needs_the_guides_secrets_and_later_commits_leave_them_unchanged(
 
 
 def test_pages_secrets_have_every_key_that_the_chart_needs_with_keda(
-    cluster: NodeCluster, tmp_path: Path
+    cluster: Cluster, tmp_path: Path
 ) -> None:
     user = reader(cluster, "gitops-secrets", tmp_path)
     user.run_page(section(PAGE, "Create the Secrets").replace(" --namespace shop", ""))

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from kr8s.objects import Pod
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.conftest import REPOSITORY
@@ -43,7 +43,7 @@ VALUES = {
 
 
 @pytest.fixture
-def target(cluster: NodeCluster, tmp_path: Path) -> Iterator[Target]:
+def target(cluster: Cluster, tmp_path: Path) -> Iterator[Target]:
     """Install the app."""
     target = create_target(cluster, "hung")
     (tmp_path / "values.yaml").write_text(yaml.safe_dump(VALUES))

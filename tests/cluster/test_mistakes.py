@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from tests.cluster.support.mistakes import MISTAKES, Maintainer, installed
 from tests.cluster.support.releases import create_target, delete_namespace, loses_nothing
 
@@ -17,7 +17,7 @@ ONE_BROKER = "broker.replicas=1"
 
 
 @pytest.fixture(scope="module")
-def maintainer(cluster: NodeCluster) -> Iterator[Maintainer]:
+def maintainer(cluster: Cluster) -> Iterator[Maintainer]:
     target = create_target(cluster, "mistakes")
     yield installed(target, ONE_BROKER)
     delete_namespace(target)

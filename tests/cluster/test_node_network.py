@@ -8,7 +8,7 @@ from devcluster.engines.node import network
 from devcluster.engines.node.layout import cluster_layout
 
 
-@pytest.mark.needs("cluster")
+@pytest.mark.needs("node-engine")
 def test_disconnected_node_can_be_connected_again_at_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

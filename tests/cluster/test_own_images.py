@@ -9,7 +9,7 @@ from contextlib import contextmanager
 import pika
 import pytest
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch
 from tests.cluster.support.own_images import FULLNAME, PAGE, load_images, queue_types
@@ -26,13 +26,13 @@ DOCTOR = f"kubectl exec deploy/{FULLNAME}-reconciler -- python3 -m admin doctor"
 
 
 @pytest.fixture(scope="module")
-def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+def user(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     """Provide a Reader after the guide's install step.
 
     A crashing image is loaded first, to prove that `make load` replaces an image with the same tag.
     """
-    load_images(cluster, consumer_command="crash")
-    load_images(cluster)
+    load_images(consumer_command="crash")
+    load_images()
 
     user = reader(cluster, "own-images", tmp_path_factory.mktemp("own-images"))
     try:

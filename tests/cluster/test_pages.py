@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from kr8s.objects import PersistentVolumeClaim, Pod
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.reader import FULLNAME, RELEASE, Reader, reader
 from tests.cluster.support.releases import delete_namespace, wait_for, worker_image_values
@@ -34,7 +34,7 @@ FIXED_HANDLER = "sample_workers.consumer:handle"
 
 
 @pytest.fixture(scope="module")
-def demo(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+def demo(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     """Provide a reader with the release that the guides start from.
 
     The tests below restart its pods often, which is quicker with the cluster's worker image.
@@ -162,7 +162,7 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
 
 
 def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
-    cluster: NodeCluster, tmp_path: Path
+    cluster: Cluster, tmp_path: Path
 ) -> None:
     user = reader(cluster, "first-steps", tmp_path)
     install = read_page("getting-started/install.md")
@@ -185,7 +185,7 @@ def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
 
 @pytest.mark.needs("registry")
 def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
-    cluster: NodeCluster, tmp_path: Path
+    cluster: Cluster, tmp_path: Path
 ) -> None:
     user = reader(cluster, "chart-page", tmp_path)
     authority = Authority(tmp_path / "authority")

@@ -14,7 +14,7 @@ import pytest
 
 from chartproof.publish.package import SigningKey, package
 from chartproof.shell import run
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
 from tests.cluster.conftest import REPOSITORY
@@ -65,7 +65,7 @@ def consumer_log(namespace: str) -> str:
 
 
 def test_publishing_guide_installs_and_upgrades_a_chart(
-    cluster: NodeCluster,
+    cluster: Cluster,
     archives: Sequence[Path],
     key: Key,
     tmp_path: Path,

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from tests.cluster.conftest import REPOSITORY
 from tests.cluster.support.release_client import ReleaseClient
 from tests.cluster.support.releases import (
@@ -72,7 +72,7 @@ class UpgradeClient(ReleaseClient):
 
 
 @pytest.fixture(scope="module")
-def client(cluster: NodeCluster) -> Iterator[UpgradeClient]:
+def client(cluster: Cluster) -> Iterator[UpgradeClient]:
     """Install a release with traffic."""
     client = UpgradeClient(create_target(cluster, "sequence"))
     flowing = f"audit=true,producer.rate={GENTLE_RATE}"
@@ -89,7 +89,7 @@ def without_workers(client: UpgradeClient) -> UpgradeClient:
 
 
 @pytest.fixture
-def newcomer(cluster: NodeCluster) -> Iterator[UpgradeClient]:
+def newcomer(cluster: Cluster) -> Iterator[UpgradeClient]:
     """Provide an empty namespace."""
     target = create_target(cluster, "applied")
     yield UpgradeClient(target)

@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 
 from devcluster import CHART
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.host.programs import Program
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.release_client import WAIT_OPTIONS, ReleaseClient
@@ -29,7 +29,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
 
 @pytest.fixture(scope="module")
-def user(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+def user(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
     """Install a broker whose first revision claims to have an older RabbitMQ."""
     user = reader(cluster, "rollback", tmp_path_factory.mktemp("rollback"))
     older = "--set=broker.upgradeGuard.version=4.2.0"

@@ -17,7 +17,7 @@ import yaml
 
 from chartproof.chart.values import merge
 from devcluster import CHART
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.engines.node.volumes import SELECTED_NODE
 from devcluster.release.watch import Watch, name, pod_status
 from tests.cluster.support.probe_pods import RESTRICTED
@@ -100,9 +100,7 @@ class ScalingClient(ReleaseClient):
 
 
 @pytest.fixture(scope="module")
-def client(
-    cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[ScalingClient]:
+def client(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[ScalingClient]:
     """Install one broker with a quorum queue, a stream and a classic queue."""
     sidecar = {
         "name": "numbers",
@@ -197,6 +195,7 @@ print(confirmed)
 """
 
 
+@pytest.mark.needs("node-engine")  # kind's volumes can't be cloned.
 def test_broker_with_a_large_backlog_is_restored_from_a_cloned_claim_under_its_memory_limit(
     client: ScalingClient, tmp_path: Path
 ) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace
 from tests.support.guide import read_page, section
@@ -37,7 +37,7 @@ spec:
 
 
 @pytest.fixture
-def shop(cluster: NodeCluster, tmp_path: Path) -> Iterator[Reader]:
+def shop(cluster: Cluster, tmp_path: Path) -> Iterator[Reader]:
     """Provide a reader whose release has only the old broker."""
     user = reader(cluster, "subchart", tmp_path)
     (tmp_path / "shop/templates").mkdir(parents=True)

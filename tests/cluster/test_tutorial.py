@@ -53,9 +53,9 @@ def wait_for_log(user: Shell, line: str) -> None:
 
 
 @pytest.fixture
-def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
+def user(node_cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
     """Provide a shell in an empty folder, next to a clone with `make up`'s helm and kubectl."""
-    target = create_target(cluster, "tutorial")
+    target = create_target(node_cluster, "tutorial")
     clone = clone_project(tmp_path / "rabbitmq-workers")
     write_clients(target, DEFAULT_KUBERNETES, clone / "build/devcluster")
     (tmp_path / "shop").mkdir()
@@ -65,7 +65,7 @@ def user(cluster: NodeCluster, tmp_path: Path) -> Iterator[Shell]:
 
 
 def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
-    cluster: NodeCluster, user: Shell, tmp_path: Path
+    node_cluster: NodeCluster, user: Shell, tmp_path: Path
 ) -> None:
     page = read_page("getting-started/first-worker.md") + read_page("getting-started/production.md")
     page += "## Web\n" + section(read_page("guides/workers/web-app.md"), "Deploy it")
@@ -95,9 +95,9 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
 
     production = section(page, "8. Build an image for production")
     image = extend_worker_image(build_worker_image(Progress()), context, Progress())
-    cluster.load([image])
+    node_cluster.load([image])
     (pushed,) = re.findall(r"^docker push (\S+)$", production, re.M)
-    tag(cluster, image.reference, pushed)
+    tag(node_cluster, image.reference, pushed)
     user.run_page(production)
     deployment = yaml.safe_load(user.run(f"kubectl get deploy/{FULLNAME}-consumer -o yaml"))
     pod = deployment["spec"]["template"]["spec"]
@@ -107,7 +107,7 @@ def test_tutorial_app_runs_from_its_files_and_then_from_its_image(
     user.run(f"kubectl create job --from=cronjob/{FULLNAME}-total by-hand")
     wait_for_log(user, "cents in all")
 
-    tag(cluster, image.reference, pushed.replace(":v1", ":v2"))
+    tag(node_cluster, image.reference, pushed.replace(":v1", ":v2"))
     deploying, forwarding, ordering = PORT_FORWARD.split(section(page, "Web"))
     user.run_page(deploying)
     with port_forward(user, forwarding):

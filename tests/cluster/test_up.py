@@ -40,7 +40,7 @@ from tests.support.clones import clone_project
 from tests.support.make import make
 from tests.support.shell import Shell
 
-pytestmark = pytest.mark.needs("cluster")
+pytestmark = pytest.mark.needs("node-engine")
 
 EXTENDED = """
 FROM rabbitmq-workers

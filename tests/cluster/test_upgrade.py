@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 import yaml
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from devcluster.release.watch import Watch, name
 from tests.cluster.conftest import REPOSITORY
@@ -142,7 +142,7 @@ def earlier_chart(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="module")
-def production(cluster: NodeCluster, earlier_chart: Path) -> Iterator[Target]:
+def production(cluster: Cluster, earlier_chart: Path) -> Iterator[Target]:
     """Install the earlier chart with three brokers."""
     target = create_target(cluster, "production")
     install(target, earlier_chart, "--set-json", json.dumps(VALUES))
@@ -162,7 +162,7 @@ def upgraded(production: Target) -> Target:
 
 
 @pytest.fixture
-def single(cluster: NodeCluster) -> Iterator[Target]:
+def single(cluster: Cluster) -> Iterator[Target]:
     """Provide a namespace for a release with one broker."""
     target = create_target(cluster, "rolled-back")
     yield target
@@ -170,7 +170,7 @@ def single(cluster: NodeCluster) -> Iterator[Target]:
 
 
 @pytest.fixture
-def external(cluster: NodeCluster) -> Iterator[Target]:
+def external(cluster: Cluster) -> Iterator[Target]:
     """Provide a namespace for workers without a broker."""
     target = create_target(cluster, "external")
     yield target
@@ -247,7 +247,7 @@ def test_older_rabbitmq_is_refused_before_a_broker_is_touched(upgraded: Target) 
 
 
 def test_claim_grows_by_the_runbook_without_a_restart(
-    cluster: NodeCluster, upgraded: Target, tmp_path: Path
+    cluster: Cluster, upgraded: Target, tmp_path: Path
 ) -> None:
     # Volumes are plain folders here, so the test can only check the size that the claim requests.
     storage = run_kubectl(upgraded, "get pvc -o jsonpath={.items[0].spec.storageClassName}")

@@ -42,7 +42,7 @@ from tests.support.tutorial import FIRST_SHOP, PAGE
 from tests.support.waiting import wait_until
 from tests.support.worker_process import WORKERS
 
-pytestmark = pytest.mark.needs("cluster")
+pytestmark = pytest.mark.needs("node-engine")
 
 PACKAGES = ("base-files", "dash", "docker-buildx", "docker-cli", "docker.io", "iptables")
 # The package's install script would select iptables-nft, but we only unpack the package.

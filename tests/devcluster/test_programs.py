@@ -32,7 +32,7 @@ def test_unknown_version_is_an_input_error() -> None:
         kubectl("1.99.0").path()
 
 
-@pytest.mark.needs("cluster")
+@pytest.mark.needs("node-engine")
 def test_ctrl_c_in_a_stalled_download_exits_at_once_with_one_line(cache: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         proxy = f"http://127.0.0.1:{silent.getsockname()[1]}"

@@ -67,9 +67,9 @@ def cert_manager() -> Path:
 
 
 def build() -> None:
-    """Build the cluster's add-ons, unless no cluster can run here. Raises ChartproofError."""
-    if needs.missing_reason("cluster"):
-        return  # The cluster tests report the reason.
+    """Build the cluster's add-ons, if the `node` engine is in use. Raises ChartproofError."""
+    if needs.missing_reason("node-engine"):
+        return  # The tests that still run build what they need.
     for program in (network_policies, keda, metrics_server, cert_manager):
         program()
 

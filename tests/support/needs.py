@@ -16,6 +16,7 @@ from importlib.util import find_spec
 
 import pytest
 
+from devcluster.engines import docker
 from devcluster.engines.node.check import machine_problem, namespaces_problem
 from devcluster.host.broker import NEWEST_ON_CONDA_FORGE, install_newest
 from devcluster.host.debian import packages_problem
@@ -84,9 +85,25 @@ def missing_namespaces() -> str | None:
     return f"it {problem.reason}" if problem else None
 
 
+def uses_kind() -> bool:
+    """Return whether TEST_ENGINE selects kind. Raises UsageError for an unknown engine."""
+    engine = os.environ.get("TEST_ENGINE") or "node"
+    if engine not in ("node", "kind"):
+        raise pytest.UsageError(f"TEST_ENGINE: found {engine!r}, expected node or kind")
+    return engine == "kind"
+
+
 @cache
 def missing_cluster() -> str | None:
-    """Return why the `node` engine cannot run here, or None."""
+    """Return why the selected engine cannot run here, or None."""
+    return docker.unavailable_reason() if uses_kind() else missing_node_engine()
+
+
+@cache
+def missing_node_engine() -> str | None:
+    """Return why a test cannot have our own nodes, or None."""
+    if uses_kind():
+        return "it needs more than kind offers, such as access to the nodes; use TEST_ENGINE=node"
     problem = machine_problem()
     return problem.reason if problem else None
 
@@ -104,6 +121,7 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
     "namespaces": missing_namespaces,
     "debian": missing_debian,
     "cluster": missing_cluster,
+    "node-engine": missing_node_engine,
     "rabbitmq-4.3": missing_rabbitmq_4_3,
     "broker": lambda: None,  # Never missing: every Linux can download these programs.
     "helm3": lambda: None,
@@ -127,6 +145,7 @@ NEEDS: Mapping[str, Callable[[], str | None]] = {
 SLOW = frozenset(
     (
         "cluster",
+        "node-engine",
         "namespaces",
         "helm3",
         "helm4",

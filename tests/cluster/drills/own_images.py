@@ -25,7 +25,7 @@ pytestmark = pytest.mark.needs("cluster", "helm4", "go")
 def test_loss_of_the_leaders_volume_loses_no_confirmed_message(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    load_images(cluster)
+    load_images()
     values = tmp_path / "own.yaml"
     values.write_text(read_files("getting-started/own-images.md")["own.yaml"])
     target = Target(cluster, create_target(cluster, "own-volume").namespace, "own")
@@ -65,7 +65,7 @@ def test_loss_of_the_leaders_volume_loses_no_confirmed_message(
 def test_pod_waits_for_a_new_queue_and_for_nothing_else(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    load_images(cluster)
+    load_images()
     user = reader(cluster, "own-queues", tmp_path)
     producer, reconciler = f"deploy/{FULLNAME}-producer", f"deploy/{FULLNAME}-reconciler"
     pods = "--selector app.kubernetes.io/component=producer"
@@ -112,7 +112,7 @@ def test_pod_waits_for_a_new_queue_and_for_nothing_else(
 def test_broker_only_profile_serves_a_program_in_another_namespace(
     cluster: NodeCluster, tmp_path: Path
 ) -> None:
-    load_images(cluster)
+    load_images()
     user = reader(cluster, "shop", tmp_path)
     common = {"env": [{"name": "MQ_QUEUE", "value": "hello"}], "securityContext": RESTRICTED}
     containers = [

@@ -18,7 +18,7 @@ import yaml
 
 from chartproof.shell import run
 from devcluster import CHART
-from devcluster.engine import Image
+from devcluster.engine import Cluster, Image
 from devcluster.engines import oci
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.files import VOLUMES
@@ -71,7 +71,7 @@ while True:
 class OnCall:
     """Acts as an on-call engineer: runs the pages of docs/operations/ on the release `demo`."""
 
-    def __init__(self, cluster: NodeCluster, namespace: str, folder: Path) -> None:
+    def __init__(self, cluster: Cluster, namespace: str, folder: Path) -> None:
         self.cluster = cluster
         self.reader: Reader = reader(cluster, namespace, folder)
         self.target = self.reader.target
@@ -175,6 +175,7 @@ class OnCall:
         }
         self.kubectl("apply", "--filename=-", text=yaml.safe_dump(claim))
         self.kubectl("wait", "--for=jsonpath={.status.phase}=Bound", f"pvc/{name}", "--timeout=5m")
+        assert isinstance(self.cluster, NodeCluster)
         return self.cluster.layout.volumes / self.volume(name)
 
 
@@ -212,6 +213,7 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
     storage = on_call.kubectl("get", "storageclass", "--output=name").strip()
     on_call.kubectl("patch", storage, "--patch=allowVolumeExpansion: true")
     node = on_call.kubectl("get", "pod", f"{BROKER}-0", "--output=jsonpath={.spec.nodeName}")
+    assert isinstance(on_call.cluster, NodeCluster)
     in_node = inside(on_call.cluster.layout.node(int(node.removeprefix("node"))))
     # The test cluster's volumes are plain folders. Mount a tmpfs on this one to limit its size.
     disk = f"{VOLUMES}/{on_call.volume(f'data-{BROKER}-0')}"

@@ -72,10 +72,10 @@ class PreservedState:
 
 
 @pytest.fixture(scope="package")
-def guide_reader(cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
+def guide_reader(node_cluster: NodeCluster, tmp_path_factory: pytest.TempPathFactory) -> Reader:
     """Provide a Reader for docs/getting-started/install.md, with values that produce traffic."""
-    guide_reader = reader(cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
-    values = merge(yaml.safe_load(worker_image_values(cluster).read_text()), FLOWING)
+    guide_reader = reader(node_cluster, NAMESPACE, tmp_path_factory.mktemp("profile"))
+    values = merge(yaml.safe_load(worker_image_values(node_cluster).read_text()), FLOWING)
     (guide_reader.folder / "my-values.yaml").write_text(yaml.safe_dump(values))
     return guide_reader
 
@@ -90,9 +90,9 @@ def target(guide_reader: Reader) -> Iterator[Target]:
 
 
 @pytest.fixture(scope="package")
-def neighbour(cluster: NodeCluster, target: Target) -> Pod:
+def neighbour(node_cluster: NodeCluster, target: Target) -> Pod:
     """Provide a pod in the release's namespace without the release's labels."""
-    return start_probe_pod(cluster, target.namespace, "neighbour")
+    return start_probe_pod(node_cluster, target.namespace, "neighbour")
 
 
 @pytest.fixture(scope="package")

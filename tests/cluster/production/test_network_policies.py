@@ -27,9 +27,9 @@ LIST_QUEUES = ("rabbitmqctl", "--quiet", "list_queues", "name", "state")
 
 
 @pytest.fixture(scope="module")
-def scraper(cluster: NodeCluster) -> Pod:
+def scraper(node_cluster: NodeCluster) -> Pod:
     """Provide a pod in the namespace that may scrape metrics."""
-    return start_probe_pod(cluster, SCRAPERS, "scraper")
+    return start_probe_pod(node_cluster, SCRAPERS, "scraper")
 
 
 def test_every_broker_lists_all_queues_behind_network_policies(firewalled: Target) -> None:

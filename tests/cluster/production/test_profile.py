@@ -114,10 +114,10 @@ def test_upgrade_that_would_partition_the_brokers_is_refused_with_advice(
 
 
 def test_short_chaos_sequence_behind_policies_loses_no_message(
-    cluster: NodeCluster, firewalled: Target
+    node_cluster: NodeCluster, firewalled: Target
 ) -> None:
     """Leave out node faults, which would disturb other tests. Only `make chaos` injects them."""
-    release = Release(cluster, ReleaseClient(firewalled))
+    release = Release(node_cluster, ReleaseClient(firewalled))
     release.install(rate=10)
     experiment = Experiment(release, Random(1))  # noqa: S311 - no secret
     with experiment.observing():

@@ -16,7 +16,7 @@ from typing import Any
 
 import yaml
 
-from devcluster.engine import Image
+from devcluster.engine import Cluster, Image
 from devcluster.engines import oci
 from devcluster.engines.node.cluster import NodeCluster
 from devcluster.engines.node.files import CONFIG
@@ -63,7 +63,7 @@ def network_policies(cluster: NodeCluster) -> None:
             )
 
 
-def keda(cluster: NodeCluster) -> None:
+def keda(cluster: Cluster) -> None:
     """Install KEDA's operator, metrics API, CRDs and RBAC, but not its admission webhooks."""
     built = go_programs.keda()
     load(cluster, KEDA_IMAGE, {"keda": built / "operator", "keda-adapter": built / "adapter"})
@@ -89,7 +89,7 @@ def metrics_server(cluster: NodeCluster) -> None:
 
 
 @contextmanager
-def cert_manager(cluster: NodeCluster) -> Iterator[None]:
+def cert_manager(cluster: Cluster) -> Iterator[None]:
     """Install cert-manager's CRDs, and run its issuing controllers as a process on this machine."""
     objects = manifests(CERT_MANAGER, "deploy", ["crds"])
     install(cluster, "cert-manager", objects)
@@ -102,7 +102,7 @@ def cert_manager(cluster: NodeCluster) -> Iterator[None]:
             controllers.terminate()
 
 
-def load(cluster: NodeCluster, reference: str, binaries: Mapping[str, Path]) -> None:
+def load(cluster: Cluster, reference: str, binaries: Mapping[str, Path]) -> None:
     """Build an image from static binaries, and load it into the cluster.
 
     `binaries` maps each file name in the image to a local file. The first is the entrypoint.
@@ -133,7 +133,7 @@ def manifests(module: GoModule, folder: str, parts: Sequence[str]) -> list[Objec
     ]
 
 
-def install(cluster: NodeCluster, name: str, objects: Sequence[Object]) -> None:
+def install(cluster: Cluster, name: str, objects: Sequence[Object]) -> None:
     """Install objects as a Helm release in the namespace `name`, and wait until they are ready."""
     ensure_namespace(connect(cluster.kubeconfig, None), name)
     with tempfile.TemporaryDirectory() as folder:

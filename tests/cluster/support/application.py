@@ -50,7 +50,6 @@ class Application:
     """
 
     def __init__(self, argo: ReleaseClient, namespace: str, folder: Path) -> None:
-        assert isinstance(argo.target.cluster, NodeCluster)
         self.reader = reader(argo.target.cluster, namespace, folder)
         self.client = ReleaseClient(self.reader.target)
         self.values: Mapping[str, Any] = {}

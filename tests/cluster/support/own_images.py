@@ -9,8 +9,8 @@ from pathlib import Path
 
 from chartproof.shell import run
 from devcluster.engines import docker
-from devcluster.engines.node.cluster import NodeCluster
 from devcluster.host.debian import install_missing
+from tests.cluster.conftest import CLUSTER_NAME
 from tests.cluster.support.reader import Reader
 from tests.support import go_programs
 from tests.support.guide import Command, read_page, section, steps
@@ -34,15 +34,15 @@ def build_image(name: str, command: str) -> None:
         run([builder, "build", "--tag", name, folder])
 
 
-def load_images(cluster: NodeCluster, consumer_command: str = "consume") -> None:
-    """Build both images, and run the page's `make load` commands."""
+def load_images(consumer_command: str = "consume") -> None:
+    """Build both images, and run the page's `make load` commands on the shared cluster."""
     build_image("my-producer:1", "produce")
     build_image("my-consumer:1", consumer_command)
 
     for step in steps(section(PAGE, "Give the cluster your images")):
         assert isinstance(step, Command)
         words = step.words.removeprefix("make ").split()
-        result = make(*words, DEVCLUSTER_NAME=cluster.layout.name)
+        result = make(*words, DEVCLUSTER_NAME=CLUSTER_NAME)
         assert result.returncode == 0, result.stdout + result.stderr
 
 

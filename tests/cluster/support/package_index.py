@@ -8,7 +8,7 @@ import tempfile
 from kr8s.objects import Pod, Service
 
 from chartproof.shell import run
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.engines.node.images import PYTHON_VERSION
 from devcluster.host.cache import locked
 from devcluster.release.install import ensure_namespace
@@ -24,7 +24,7 @@ URL = f"http://{NAME}.{NAME}.svc:{PORT}/simple"
 UNPACK = "import sys, tarfile; tarfile.open(fileobj=sys.stdin.buffer, mode='r|').extractall()"
 
 
-def package_index(cluster: NodeCluster, *requirements: str) -> str:
+def package_index(cluster: Cluster, *requirements: str) -> str:
     """Start the index unless it is running, and return its URL for workerDefaults.packageIndex.
 
     The index always has the dependencies of `workers`. Each call adds `requirements` and their
@@ -41,7 +41,7 @@ def package_index(cluster: NodeCluster, *requirements: str) -> str:
     return URL
 
 
-def _start(cluster: NodeCluster) -> None:
+def _start(cluster: Cluster) -> None:
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, NAME)
     metadata = {"name": NAME, "namespace": NAME, "labels": {"app": NAME}}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from kr8s.objects import Pod
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.install import ensure_namespace
 from devcluster.release.watch import connect
 from tests.cluster.support.releases import TIMEOUT_SECONDS, worker_image_name
@@ -31,7 +31,7 @@ RESTRICTED = {
 NON_ROOT_USER = {"securityContext": {"runAsUser": 10001}}
 
 
-def start_probe_pod(cluster: NodeCluster, namespace: str, name: str) -> Pod:
+def start_probe_pod(cluster: Cluster, namespace: str, name: str) -> Pod:
     """Start a Python pod that serves HTTP on port 8000. Create the namespace if needed."""
     api = connect(cluster.kubeconfig, None)
     ensure_namespace(api, namespace)

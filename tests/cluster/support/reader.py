@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.install import ensure_namespace
@@ -60,7 +60,7 @@ class Reader:
         return outcome.printed
 
 
-def reader(cluster: NodeCluster, namespace: str, folder: Path) -> Reader:
+def reader(cluster: Cluster, namespace: str, folder: Path) -> Reader:
     """Create a namespace that enforces `restricted`, and return a Reader for it.
 
     `folder` gets a kubeconfig, and a link to this repository's chart unless it has a chart/.

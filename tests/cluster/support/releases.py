@@ -21,7 +21,7 @@ from devcluster.engines.node.machine import ctr
 from devcluster.host.programs import Program
 from devcluster.release.helm import Target
 from devcluster.release.install import ensure_namespace
-from devcluster.release.ledger import Ledger
+from devcluster.release.ledger import Ledger, auditing
 from devcluster.release.watch import Watch, connect, container_statuses
 from tests.cluster.support.node_logs import following
 from tests.support.waiting import COMMAND_TIMEOUT_SECONDS
@@ -97,8 +97,15 @@ def auditing_on_nodes(target: Target) -> Iterator[Ledger]:
         yield ledger
 
 
+def _auditing(target: Target) -> AbstractContextManager[Ledger]:
+    """Audit from the nodes' log files if the test may read them, and otherwise through the API."""
+    if isinstance(target.cluster, NodeCluster):
+        return auditing_on_nodes(target)
+    return auditing(target)
+
+
 @contextmanager
-def loses_nothing(target: Target, audit: Audit = auditing_on_nodes) -> Iterator[Ledger]:
+def loses_nothing(target: Target, audit: Audit = _auditing) -> Iterator[Ledger]:
     """Check that messages flow before and after the block, and that none is lost in it."""
     with audit(target) as ledger:
         _wait_for_traffic(ledger)

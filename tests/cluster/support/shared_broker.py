@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from devcluster.engines.node.cluster import NodeCluster
+from devcluster.engine import Cluster
 from devcluster.release.helm import Target
 from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace, worker_image_values
@@ -14,7 +14,7 @@ from tests.support.guide import read_page
 
 
 @contextmanager
-def platform_reader(cluster: NodeCluster, folder: Path) -> Iterator[Reader]:
+def platform_reader(cluster: Cluster, folder: Path) -> Iterator[Reader]:
     """Provide a reader of the page, and remove its three namespaces afterwards."""
     try:
         yield reader(cluster, "platform", folder)
@@ -23,7 +23,7 @@ def platform_reader(cluster: NodeCluster, folder: Path) -> Iterator[Reader]:
             delete_namespace(Target(cluster, namespace, namespace))
 
 
-def read_guide(cluster: NodeCluster) -> str:
+def read_guide(cluster: Cluster) -> str:
     """Return the page, with the cluster's worker image and a broker that asks for little CPU."""
     page = read_page("guides/chart/shared-broker.md")
     page = page.replace("-f service.yaml", f"-f service.yaml -f {worker_image_values(cluster)}")
