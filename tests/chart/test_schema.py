@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+import jsonschema_rs
 import pytest
 import yaml
 
 from chartproof import Chart, ValuesError, load_values
+from chartproof.paths import dig
 from tests.chart.support.rendering import Render
 from tests.chart.support.schema import keys_of_schema
 
@@ -20,6 +23,19 @@ ROOT = Path(__file__).parents[2]
 ONLY_IN_SCHEMA = {"enabled", "runtime", "workerDefaults.role"}
 # values.yaml lists the keys that these sections inherit only under workerDefaults.
 INHERITING = ("producer.", "consumer.")
+# The values with a default that a user may remove, by setting them to null.
+REMOVABLE = {
+    "global",
+    "broker.livenessProbe",
+    "broker.readinessProbe",
+    "broker.startupProbe",
+    "workerDefaults.code.files",
+    "workerDefaults.packageIndex.existingSecret",
+    "workerDefaults.packageIndex.url",
+    "workerDefaults.livenessProbe",
+    "workerDefaults.readinessProbe",
+    "workerDefaults.startupProbe",
+}
 MARKER_AND_TYPE = re.compile(r"^-- (\(\w+\) )?")
 
 
@@ -73,6 +89,32 @@ def test_every_key_of_the_schema_is_a_value(
     optional = (*INHERITING, "queueDefaults.")  # values.yaml shows only what has a default.
     missing = {key for key in schema.keys() - comments.keys() if not key.startswith(optional)}
     assert missing == ONLY_IN_SCHEMA
+
+
+def without(values: dict[str, Any], path: str) -> dict[str, Any]:
+    """Return a copy of the values that lacks one key."""
+    *parents, last = path.split(".")
+    copied = section = deepcopy(values)
+    for key in parents:
+        section = section[key]
+    del section[last]
+    return copied
+
+
+def test_every_value_with_a_default_is_required_by_the_schema(
+    chart: Chart, schema: dict[str, dict[str, Any]]
+) -> None:
+    """Helm deletes a key that is set to null, so only `required` keeps it from the templates."""
+    assert chart.schema is not None
+    validator = jsonschema_rs.validator_for(chart.schema)
+    values = yaml.safe_load((chart.path / "values.yaml").read_text())
+    assert validator.is_valid(values)
+
+    own = [key for key in schema if not key.startswith(INHERITING)]
+    with_default = [key for key in own if dig(values, *key.split(".")) is not None]
+    removable = {key for key in with_default if validator.is_valid(without(values, key))}
+
+    assert removable == REMOVABLE, "add the name to its parent's `required` in values.schema.json"
 
 
 def test_every_value_is_described_and_the_schema_says_the_same(
