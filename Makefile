@@ -93,10 +93,10 @@ ifdef ONLY
 test: .venv/ready ## snapshots and the main tests (2 to 4 minutes); select any tests with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
-# Each folder in tests/ holds the main tests of its subject, and its subfolders hold the details.
+# tests/main.txt lists the main tests. If a path in it doesn't exist, pytest fails.
 test: MINUTES := 5
 test: .venv/ready
-	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" --ignore=tests/cluster --ignore-glob="tests/*/*/*"
+	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" @tests/main.txt
 	@echo "These were the main tests. Lint, and the detailed and slow tests, were left out:"
 	@echo "  make test-slow  adds them (15 to 30 minutes)"
 	@echo "  make test-all   also adds the tests on Kubernetes (40 to 70 minutes)"
