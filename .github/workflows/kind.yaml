@@ -1,0 +1,26 @@
+# Runs the cluster tests on kind, with the official images.
+# This job has never run, so no release waits for it. Once it has passed, call it from release.yaml, like ci.yaml.
+name: kind
+on:
+  push:
+    branches: [main]
+  schedule:
+    - cron: "23 4 * * 2"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  cluster-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # https://kind.sigs.k8s.io/docs/user/known-issues/#pod-errors-due-to-too-many-open-files
+      - run: sudo sysctl fs.inotify.max_user_instances=1024 fs.inotify.max_user_watches=524288
+      - name: Check Docker, without which every test would be skipped
+        run: docker version
+      - name: Update the package lists, from which the tests unpack a registry and a web server
+        run: sudo apt-get update
+      - run: make test-cluster TEST_ENGINE=kind
