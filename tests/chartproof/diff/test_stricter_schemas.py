@@ -56,6 +56,13 @@ def test_removed_key_of_a_closed_object_is_refused() -> None:
     ]
 
 
+def test_removed_key_is_refused_unless_a_pattern_matches_it() -> None:
+    closed = {"additionalProperties": False}
+    wide = {"properties": {"a": {}, "x-b": {}}, **closed}
+    narrow = {"patternProperties": {"^x-": {}}, **closed}
+    assert describe(wide, narrow) == ["a value accepted -> refused"]
+
+
 def test_new_key_narrows_only_if_it_was_set_before() -> None:
     narrow = {"properties": {"a": {"type": "string"}}}
     assert describe({}, narrow) == []

@@ -6,6 +6,7 @@ Supports drafts 7 and 2020-12. Patterns and combinations such as anyOf are teste
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from math import inf
@@ -279,7 +280,7 @@ def _children(node: _Node) -> Iterator[_Node]:
             yield child
 
     for key in before:
-        if key not in after and not patterns:
+        if key not in after and not any(_may_match(pattern, key) for pattern in patterns):
             yield node.child(key, before[key], others)
 
     if isinstance(others, Mapping) and others_before is not False:
@@ -288,6 +289,13 @@ def _children(node: _Node) -> Iterator[_Node]:
         schema_before = patterns_before.get(pattern, others_before)
         if schema_before is not False:
             yield node.child(f"/{pattern}/", schema_before, schema)
+
+
+def _may_match(pattern: str, key: str) -> bool:
+    try:
+        return bool(re.search(pattern, key))
+    except re.error:  # Helm knows syntax that Python doesn't, such as \p{L}.
+        return True
 
 
 def _types(schema: Schema) -> set[str]:
