@@ -31,7 +31,7 @@ def test_pip_installs_both_commands_from_a_clone(venv: Path, tmp_path: Path) -> 
     ]
     page = "".join(f"```console\n$ {command}\n```\n" for command in installs + uses)
 
-    assert check_page(page, clone, venv=venv) == [0] * 5
+    assert check_page(page, clone, venv=venv) == [0] * 4
 
 
 @pytest.mark.parametrize(
