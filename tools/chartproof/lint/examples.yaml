@@ -708,6 +708,19 @@ item-is-listed-once:
           - {name: http, port: 9090}
   was: "{name: http, port: 9090}"
   is: "{name: metrics, port: 9090}"
+default-can-be-overridden:
+  files:
+    templates/all.yaml: |
+      apiVersion: v1
+      kind: ConfigMap
+      metadata:
+        name: {{ .Release.Name }}-settings
+      data:
+        cache: "{{ default true .Values.cache }}"
+    values.yaml: |
+      cache: true
+  was: default true .Values.cache
+  is: .Values.cache
 dependency-fits-its-version:
   files:
     Chart.yaml: |
