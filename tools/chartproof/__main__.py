@@ -30,6 +30,8 @@ def main() -> None:
         # A traceback can quote the untrusted chart, so print it with `echo`, which escapes it.
         echo(traceback.format_exc(), nl=False, err=True)
         sys.exit(1)
+    finally:
+        gc.freeze()  # Otherwise Python searches all objects for cycles as it exits.
 
 
 if __name__ == "__main__":
