@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -17,6 +18,7 @@ from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.archive import Files, is_schema, pack_files, unpack_files
 from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
+from chartproof.chart.source.downloads import describe_outdated
 from chartproof.chart.templates.includes import Includes
 from chartproof.chart.templates.lexer import with_actions
 from chartproof.chart.values import parse
@@ -54,14 +56,19 @@ class Chart:
     """YAML documents with CRDs that the cluster has, but the chart doesn't install."""
 
     @classmethod
-    def load(cls, path: Path) -> Chart:
+    def load(cls, path: Path, *, allow_outdated: bool = False) -> Chart:
         """Load a chart folder or .tgz. Raises InputError if it is missing or invalid.
+
+        Unless `allow_outdated` is set, a folder is also invalid if a downloaded subchart has
+        another version than Chart.lock or Chart.yaml asks for.
 
         External schema references are never fetched: see `values_schema.strip_external_refs`.
         """
         check_chart_path(path)
         try:
             source = loader.load(path) if path.is_dir() else None
+            if source and not allow_outdated:
+                _check_downloads(source)
             archive = source.archive if source else helm_sdk.pack(path)
             return _remove_external_refs(cls(path, archive, helm_sdk.metadata(archive), source))
         except helm_sdk.SdkError as error:
@@ -238,6 +245,12 @@ class Chart:
     def case(self, name: str) -> Case:
         """Return a case by name. Raises InputError if it doesn't exist."""
         return load_case(self.path, name)
+
+
+def _check_downloads(source: loader.Source) -> None:
+    advice = f"run `chartproof dependencies {shlex.quote(str(source.folder))}`"
+    if problems := [f"{problem}: {advice}" for problem in describe_outdated(source)]:
+        raise InputError("\n".join(problems))
 
 
 def _local_folders(name: str, source: loader.Source | None) -> Iterator[str]:

@@ -6,15 +6,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from chartproof import yamlio
 from chartproof.chart.chart import Chart
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.download import INDEX_MIB, download
-from chartproof.chart.helm.kube_version import fits
 from chartproof.chart.source import loader
+from chartproof.chart.source.downloads import locked_dependencies, outdated_archives
 from chartproof.errors import InputError
 from chartproof.files import write
-from chartproof.paths import each
 
 
 def download_missing(folder: Path) -> Iterator[Path]:
@@ -23,12 +21,13 @@ def download_missing(folder: Path) -> Iterator[Path]:
     Outdated archives are replaced. Versions come from Chart.lock, if Chart.yaml allows them.
     Raises InputError.
     """
-    chart = Chart.load(folder)
-    if chart.source:
-        for dependency in chart.source.dependencies.values():
-            yield from download_missing(dependency.folder)
+    chart = Chart.load(folder, allow_outdated=True)
+    if not chart.source:
+        return
+    for dependency in chart.source.dependencies.values():
+        yield from download_missing(dependency.folder)
 
-    entries = [*_entries_to_download(chart)]
+    entries = [*_entries_to_download(chart, chart.source)]
     if not entries:
         return
     if (folder / "charts").is_symlink():
@@ -55,14 +54,13 @@ def download_missing(folder: Path) -> Iterator[Path]:
             yield folder / "charts" / archive.name
 
 
-def _entries_to_download(chart: Chart) -> Iterator[dict[str, Any]]:
+def _entries_to_download(chart: Chart, source: loader.Source) -> Iterator[dict[str, Any]]:
     """Yield the missing and outdated dependencies as entries for Chart.yaml. Raises InputError."""
-    lock = yamlio.load(chart.files.get(f"{chart.name}/Chart.lock", ""))
-    locked = [entry for _, entry in each(lock, "dependencies")]
+    names = {*chart.missing_dependencies, *chart.outdated_dependencies, *outdated_archives(source)}
 
-    for _, dependency in each(chart.metadata, "dependencies"):
+    for dependency in locked_dependencies(source):
         name, repository = dependency["name"], dependency.get("repository", "")
-        if name not in (*chart.missing_dependencies, *chart.outdated_dependencies):
+        if name not in names:
             continue
         if not repository or repository.startswith(loader.LOCAL):
             raise InputError(
@@ -70,10 +68,4 @@ def _entries_to_download(chart: Chart) -> Iterator[dict[str, Any]]:
                 f" at {repository or f'charts/{name}'}, version {dependency.get('version')};"
                 " correct the path or the version"
             )
-
-        versions = {str(entry.get("version")) for entry in locked if entry.get("name") == name}
-        versions = {version for version in versions if fits(dependency.get("version"), version)}
-        if len(versions) == 1:
-            yield {**dependency, "version": versions.pop()}
-        else:
-            yield dependency
+        yield dependency

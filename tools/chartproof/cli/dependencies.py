@@ -9,7 +9,7 @@ from chartproof.terminal import echo
 
 
 def dependencies(charts: Charts = None, changed_since: ChangedSince = None) -> None:
-    """Download missing subcharts into charts/. Those at file:// paths need no copy."""
+    """Download missing or outdated subcharts into charts/. Those at file:// paths need no copy."""
     from chartproof.chart.dependencies import download_missing
     from chartproof.cli.selection import select
 

@@ -109,6 +109,7 @@ class Suite:
         return Result(name, skip_reason=f"{reason}: {message.splitlines()[0]}")
 
     def _compare(self, name: str, *, update: bool) -> Result:
+        _ = self._chart  # If the chart is refused, don't even remove a deleted case's snapshots.
         approved = self._read_approved(name)
         rendered = self._render(name)
         new = {file: it for file, it in rendered.items() if approved.get(file) != it.text.encode()}

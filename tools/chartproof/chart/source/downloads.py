@@ -1,0 +1,75 @@
+"""Compares the downloaded archives in charts/ with the versions that a chart asks for."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from chartproof import yamlio
+from chartproof.chart.helm import helm_sdk
+from chartproof.chart.helm.kube_version import fits
+from chartproof.chart.source.loader import LOCAL, Source, is_copy_of
+from chartproof.paths import each
+
+
+def locked_dependencies(source: Source) -> Iterator[dict[str, Any]]:
+    """Yield the dependencies in Chart.yaml, with their locked versions where it allows them."""
+    text = source.files.get("Chart.lock") or source.files.get("requirements.lock", b"")
+    lock = yamlio.load(text.decode("utf-8-sig", "replace"))
+
+    for position, dependency in each(helm_sdk.metadata(source.archive), "dependencies"):
+        allowed = {
+            at: str(entry.get("version"))
+            for at, entry in each(lock, "dependencies")
+            if entry.get("name") == dependency["name"]
+            and fits(dependency.get("version"), str(entry.get("version")))
+        }
+        if not allowed:
+            yield dependency
+            continue
+
+        # A lock has no aliases, so only the position tells two uses of one subchart apart.
+        first = next(iter(allowed.values()))
+        yield {**dependency, "version": allowed.get(position, first)}
+
+
+def outdated_archives(source: Source) -> dict[str, str]:
+    """Describe each subchart whose archives a fresh download wouldn't give, by subchart name.
+
+    Unpacked subcharts and `file://` dependencies are not downloads, so they are never listed.
+    """
+    archives = [file for file in source.files if file.endswith(".tgz") and file.count("/") == 1]
+    if not archives:
+        return {}
+
+    wanted: dict[str, set[str]] = {}
+    local = set()
+    for dependency in locked_dependencies(source):
+        wanted.setdefault(dependency["name"], set()).add(dependency.get("version", ""))
+        if (dependency.get("repository") or LOCAL).startswith(LOCAL):
+            local.add(dependency["name"])
+
+    problems = {}
+    for name in sorted(wanted.keys() - local):
+        copies = (source.files[file] for file in archives if is_copy_of(name, file))
+        found = {helm_sdk.metadata(copy)["version"] for copy in copies}
+        if found and not _match(wanted[name], found):
+            problems[name] = f"has {name} {_join(found)}, expected {_join(wanted[name])}"
+    return problems
+
+
+def describe_outdated(source: Source) -> Iterator[str]:
+    """Yield a line for each outdated subchart of a chart and of its `file://` dependencies."""
+    for problem in outdated_archives(source).values():
+        yield f"{source.folder / 'charts'}: {problem}"
+    for dependency in source.dependencies.values():
+        yield from describe_outdated(dependency)
+
+
+def _match(constraints: set[str], versions: set[str]) -> bool:
+    """Return whether each constraint is met, and no version is left over for Helm to pick."""
+    are_met = all(any(fits(wanted, it) for it in versions) for wanted in constraints)
+    are_used = all(any(fits(wanted, it) for wanted in constraints) for it in versions)
+    return are_met and are_used
+
+
+def _join(versions: set[str]) -> str:
+    return " and ".join(sorted(versions))
