@@ -1,299 +1,338 @@
 # yaml-language-server: $schema=values.schema.json
 
-# Replicas, resources, image and Secret come first: for the producer, the consumer and the broker.
-# The name of an existing Secret or claim can be a template, such as "{{ .Release.Name }}-rabbitmq".
+# A release runs RabbitMQ (`broker`) and two workers (`producer` and `consumer`). Each of those
+# sections begins with the values that most people change: replicas, resources, image and Secret.
+#
+# Wherever you name an existing Secret or PersistentVolumeClaim, you can use a Helm template, such
+# as "{{ .Release.Name }}-rabbitmq".
 
-# A worker takes any key of `workerDefaults`, and overrides it: maps merge, null removes a key from
-# a map, and lists other than envFrom replace. For example:
+# Besides the keys shown here, a worker can set any key of `workerDefaults`, further down. A map is
+# merged with the default map, in which null removes a key. A list replaces the default list, except
+# that `envFrom` is added to the default. For example:
 #   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
 producer:
-  # -- (bool) Run this worker; null for workerDefaults.enabled
+  # -- (bool) Whether to run this worker. If null, `workerDefaults.enabled` decides.
   enabled: null
-  # -- (int) Number of pods; null for workerDefaults.replicas, which is 1
+  # -- (int) The number of pods. If null, the worker uses `workerDefaults.replicas`, which is 1.
   replicas: null
-  # -- Requests and limits, merged over workerDefaults.resources
+  # -- Resource requests and limits. They are merged over `workerDefaults.resources`.
   resources: {}
-  # -- Image, such as {repository: shop, tag: "1.0"}; empty for workerDefaults.image. If it isn't
-  # built on rabbitmq-workers, also set `framework: none`
+  # -- The image to run, such as {repository: shop, tag: "1.0"}. If empty, the worker uses
+  # `workerDefaults.image`. If your image doesn't use our Python library, also set `framework:
+  # none`.
   image: {}
-  # -- (string) Secret with environment variables, including MQ_URL; null for
-  # workerDefaults.existingSecret, or else a login that the chart makes
+  # -- (string) The name of a Secret with environment variables, which must include the broker's URL
+  # as MQ_URL. If null, the worker uses `workerDefaults.existingSecret`, or else credentials that
+  # the chart creates.
   existingSecret: null
 
 consumer:
-  # -- (bool) Run this worker; null for workerDefaults.enabled
+  # -- (bool) Whether to run this worker. If null, `workerDefaults.enabled` decides.
   enabled: null
-  # -- (int) Number of pods; null for workerDefaults.replicas, which is 1
+  # -- (int) The number of pods. If null, the worker uses `workerDefaults.replicas`, which is 1.
   replicas: null
-  # -- Requests and limits, merged over workerDefaults.resources
+  # -- Resource requests and limits. They are merged over `workerDefaults.resources`.
   resources: {}
-  # -- Image, such as {repository: shop, tag: "1.0"}; empty for workerDefaults.image. If it isn't
-  # built on rabbitmq-workers, also set `framework: none`
+  # -- The image to run, such as {repository: shop, tag: "1.0"}. If empty, the worker uses
+  # `workerDefaults.image`. If your image doesn't use our Python library, also set `framework:
+  # none`.
   image: {}
-  # -- (string) Secret with environment variables, including MQ_URL; null for
-  # workerDefaults.existingSecret, or else a login that the chart makes
+  # -- (string) The name of a Secret with environment variables, which must include the broker's URL
+  # as MQ_URL. If null, the worker uses `workerDefaults.existingSecret`, or else credentials that
+  # the chart creates.
   existingSecret: null
 
 broker:
-  # -- Run RabbitMQ in this release; set to false to use externalBroker
+  # -- Run RabbitMQ in this release. To use a broker that you already have, set this to false and
+  # fill in `externalBroker`.
   enabled: true
-  # -- (int) Number of brokers, which must be odd: 3 tolerate one failure, 5 tolerate two. An upgrade or
-  # rollback that changes it moves the replicas of quorum queues and streams. With null, an install
-  # has one broker, and an upgrade removes none
+  # -- (int) The number of brokers, which must be odd. Three brokers survive one failure, and five
+  # survive two. When an upgrade or rollback changes the number, the chart moves the replicas of
+  # quorum queues and streams. If null, a new install has one broker, and an upgrade removes no
+  # brokers.
   replicas: null
-  # -- Requests and limits. Unless you set it, the memory request is the limit (1Gi without one),
-  # so that brokers aren't evicted first under memory pressure
+  # -- Resource requests and limits. If you set no memory request, the broker requests its memory
+  # limit, or 1Gi if it has no limit. That keeps Kubernetes from evicting the brokers first when a
+  # node runs short of memory.
   resources:
     requests:
       cpu: 250m
     limits:
       memory: 1Gi
 
-  # The official image with the management plugin, which the probes need.
+  # The default is RabbitMQ's official image with the management plugin. The probes need that plugin.
   image:
-    # -- Registry
+    # -- The registry that hosts the image.
     registry: docker.io
-    # -- Repository
+    # -- The image's repository, without the registry.
     repository: library/rabbitmq
-    # -- Tag; empty for this chart version's default
+    # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
-    # -- Digest (sha256:...) to pin the image to
+    # -- A digest (sha256:...) that pins the image.
     digest: ""
-    # -- When to pull: Always, IfNotPresent or Never
+    # -- When to pull the image: Always, IfNotPresent or Never.
     pullPolicy: IfNotPresent
 
   auth:
-    # -- Existing Secret with the keys password, worker-password and erlang-cookie. Argo CD needs one:
-    # see docs/guides/chart/gitops.md. Password changes apply within two minutes
+    # -- The name of your own Secret with the keys password, worker-password and erlang-cookie. If
+    # you change a password in the Secret, the broker follows within two minutes. With Argo CD you
+    # need this Secret, as docs/guides/chart/gitops.md explains.
     existingSecret: ""
-    # -- Administrator username
+    # -- The administrator's username.
     username: admin
-    # -- Administrator password; generated once if empty
+    # -- The administrator's password. If empty, the chart generates one and keeps it across
+    # upgrades.
     password: ""
-    # -- Worker username. This user can publish, and read only its workers' queues
+    # -- The username that the workers share. This user can publish, and can read only the workers'
+    # queues.
     workerUsername: worker
-    # -- Worker password; generated once if empty
+    # -- The workers' password. If empty, the chart generates one and keeps it across upgrades.
     workerPassword: ""
-    # -- Username of KEDA's monitoring-only user, created if a worker's autoscaling.type is keda
+    # -- The username with which KEDA reads the queues' lengths. The chart creates this
+    # monitoring-only user if a worker's `autoscaling.type` is keda.
     scalerUsername: scaler
-    # -- KEDA's password; generated once if empty
+    # -- KEDA's password. If empty, the chart generates one and keeps it across upgrades.
     scalerPassword: ""
-    # -- Shared secret that authenticates brokers to each other; generated once if empty. It also
-    # gives an administrator's login, so guard it like that password
+    # -- The secret with which the brokers authenticate each other. If empty, the chart generates
+    # one and keeps it across upgrades. The cookie also gives administrator access, so protect it
+    # like the administrator's password.
     erlangCookie: ""
-    # Keys in the existing Secret. If worker and administrator share keys, they are one user.
+    # Change these if your `existingSecret` uses other names for its keys. If you give the workers
+    # the administrator's keys, the workers connect as the administrator.
     secretKeys:
-      # -- Key of the administrator's name
+      # -- The Secret's key that holds the administrator's name.
       username: username
-      # -- Key of the administrator's password
+      # -- The Secret's key that holds the administrator's password.
       password: password
-      # -- Key of the worker username
+      # -- The Secret's key that holds the worker username.
       workerUsername: worker-username
-      # -- Key of the worker password
+      # -- The Secret's key that holds the worker password.
       workerPassword: worker-password
-      # -- Key of KEDA's username
+      # -- The Secret's key that holds KEDA's username.
       scalerUsername: scaler-username
-      # -- Key of KEDA's password
+      # -- The Secret's key that holds KEDA's password.
       scalerPassword: scaler-password
-      # -- Key of the Erlang cookie
+      # -- The Secret's key that holds the Erlang cookie.
       erlangCookie: erlang-cookie
 
   persistence:
-    # -- Store messages on a volume. Without one, deleting the pod deletes its messages
+    # -- Store messages on a persistent volume. Without a volume, deleting a broker's pod deletes
+    # its messages.
     enabled: true
-    # -- Size of each broker's volume: at least 3Gi, or 1.5 times the memory watermark if that is less
+    # -- The size of each broker's volume. The minimum is 3Gi, or 1.5 times `memoryWatermark` if
+    # that is less.
     size: 8Gi
     # -- The StorageClass of the volumes. If empty, the chart uses global.storageClass, then
-    # global.defaultStorageClass, and then the cluster's default
+    # global.defaultStorageClass, and then the cluster's default.
     storageClass: ""
-    # -- Access modes
+    # -- The access modes of the PersistentVolumeClaims.
     accessModes:
       - ReadWriteOnce
-    # -- Labels of the volume claims. They cannot be changed after the install
+    # -- Labels of the PersistentVolumeClaims. You can't change them after the install.
     labels: {}
-    # -- Annotations of the volume claims. They cannot be changed after the install
+    # -- Annotations of the PersistentVolumeClaims. You can't change them after the install.
     annotations: {}
-    # -- Existing volume claim to use; single broker only
+    # -- The name of an existing PersistentVolumeClaim to use. This works only with a single broker.
     existingClaim: ""
-    # -- Restore the brokers when installing: for each, in order, a claim's `dataSource`, such as
-    # {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: monday-0}
+    # -- Backups to restore during an install. List one `dataSource` of a PersistentVolumeClaim for
+    # each broker, in the brokers' order, such as {apiGroup: snapshot.storage.k8s.io, kind:
+    # VolumeSnapshot, name: monday-0}.
     restoreFrom: []
-    # What happens to the volume claims.
     retentionPolicy:
-      # -- When the release is uninstalled: Retain or Delete
+      # -- What happens to the PersistentVolumeClaims when you uninstall the release: Retain or
+      # Delete.
       whenDeleted: Retain
-      # -- When the cluster is scaled down: Retain or Delete
+      # -- What happens to the PersistentVolumeClaim of a broker that you scale away: Retain or
+      # Delete.
       whenScaled: Retain
 
   tls:
-    # -- Encrypt AMQP (port 5671), the management API (15671) and metrics (15691). The workers verify
-    # the broker
+    # -- Encrypt AMQP (port 5671), the management API (15671) and metrics (15691). The workers then
+    # verify the broker's certificate.
     enabled: false
-    # -- Certificate source: generated (once, by the chart), certManager or existingSecret
+    # -- Where the certificate comes from: generated (the chart creates it once), certManager or
+    # existingSecret.
     source: generated
-    # -- Secret with the broker certificate, if source is existingSecret
+    # -- The name of the Secret with the broker's certificate, if `source` is existingSecret.
     existingSecret: ""
-    # -- Secret with the workers' client certificate, if source is existingSecret and verifyClients
-    # is on
+    # -- The name of the Secret with the workers' client certificate, if `source` is existingSecret
+    # and `verifyClients` is true.
     existingClientSecret: ""
-    # The existing Secrets' keys.
+    # Change these if your Secrets use other names for their keys.
     secretKeys:
-      # -- Key of the certificate
+      # -- The Secret's key that holds the certificate.
       certificate: tls.crt
-      # -- Key of its private key
+      # -- The Secret's key that holds the certificate's private key.
       key: tls.key
-      # -- Key of the CA certificate; empty for a publicly trusted CA
+      # -- The Secret's key that holds the CA certificate. Set this to "" if the CA is publicly
+      # trusted.
       ca: ca.crt
-    # -- DNS names and IP addresses to add to the certificate, besides the Service names
+    # -- DNS names and IP addresses to add to the certificate, besides the Service names.
     extraNames: []
-    # -- Name to verify if the certificate doesn't cover the Service names, such as one from a
-    # public CA
+    # -- The name that clients expect in the certificate. Set this if your certificate doesn't cover
+    # the Service names, for example because it comes from a public CA.
     serverName: ""
-    # -- Lifetime of generated certificates in days
+    # -- Lifetime of generated certificates in days.
     validityDays: 3650
     certManager:
       issuerRef:
-        # -- Issuer name. Use a private CA, because public CAs don't sign Service names
+        # -- The name of the cert-manager issuer. Use a private CA, because public CAs don't sign
+        # Service names.
         name: ""
-        # -- Issuer kind: Issuer, ClusterIssuer or an external issuer's kind
+        # -- Issuer kind: Issuer, ClusterIssuer or an external issuer's kind.
         kind: Issuer
-        # -- Issuer API group
+        # -- Issuer API group.
         group: cert-manager.io
-      # -- Certificate lifetime
+      # -- How long each certificate is valid.
       duration: 2160h
-      # -- How long before expiry to renew; brokers and workers reload certificates automatically
+      # -- How long before its expiry a certificate is renewed. Brokers and workers load the new
+      # certificate automatically.
       renewBefore: 720h
-    # -- Keep the plaintext ports open too
+    # -- Keep the unencrypted ports open beside the TLS ports.
     plainListeners: false
-    # -- Require AMQP clients to present a certificate from the same CA. The workers get one
+    # -- Require AMQP clients to present a certificate from the broker's CA. The chart gives the
+    # workers such a certificate.
     verifyClients: false
-    # -- Encrypt traffic between brokers too. Changing this requires stopping all brokers
+    # -- Also encrypt the traffic between brokers. To change this later, you must stop all brokers.
     interNode: true
-    # -- Allowed TLS versions: tlsv1.3, tlsv1.2
+    # -- Allowed TLS versions: tlsv1.3, tlsv1.2.
     versions:
       - tlsv1.3
       - tlsv1.2
 
-  # -- Memory use at which the broker blocks publishers: a percentage of the memory limit, such as
-  # 60%, or a whole-number quantity. Up to 2Gi, it is also the minimum free disk space
+  # -- The memory use at which the broker blocks publishers. Give a percentage of the memory limit,
+  # such as 60%, or a quantity without decimals, such as 600Mi. The broker also blocks publishers if
+  # its free disk space falls below this amount, or below 2Gi if that is less.
   memoryWatermark: 60%
-  # -- Plugins to enable in addition to management, Prometheus and peer discovery
+  # -- Plugins to enable in addition to management, Prometheus and peer discovery.
   plugins: []
-  # -- Ports for plugin protocols: a list of `name` and `port`, such as mqtt and 1883
+  # -- Ports for the protocols of plugins, such as [{name: mqtt, port: 1883}].
   extraPorts: []
-  # -- Path prefix for the management UI and API, such as /rabbitmq behind a proxy
+  # -- Path prefix for the management UI and API, such as /rabbitmq behind a proxy.
   managementPath: ""
   # Additional definitions, such as an export from another broker.
   definitions:
-    # -- Secret with additional definitions to import
+    # -- The name of a Secret with additional definitions to import, in RabbitMQ's JSON format.
     existingSecret: ""
-    # -- Key of the definitions in that Secret
+    # -- The Secret's key that holds the definitions.
     secretKey: definitions.json
-  # -- Extra lines for rabbitmq.conf, which override the chart's
+  # -- Extra lines for rabbitmq.conf. Your lines override the chart's own settings.
   extraConfig: ""
-  # -- Contents of advanced.config, as Erlang terms, for settings that rabbitmq.conf lacks. It goes
-  # into ConfigMaps, so keep passwords out of it
+  # -- The contents of advanced.config, as Erlang terms, for settings that rabbitmq.conf doesn't
+  # offer. This text is stored in ConfigMaps, so keep passwords out of it.
   advancedConfig: ""
-  # -- Environment variables: a value, or a map that becomes `valueFrom`
+  # -- Environment variables, as a map such as {TZ: UTC}. To read a variable from a Secret, give
+  # what you would write under `valueFrom`, such as {TOKEN: {secretKeyRef: {name: shop, key:
+  # token}}}.
   env: {}
-  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom
+  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom.
   envFrom: []
   # -- Sidecar containers. Helm evaluates templates in them, so escape each expression that is meant
-  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``
+  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``.
   extraContainers: []
-  # -- Extra init containers; supports templates
+  # -- Extra init containers. You can use Helm templates in this value.
   extraInitContainers: []
-  # -- Extra pod volumes; supports templates
+  # -- Extra volumes of the pods. You can use Helm templates in this value.
   extraVolumes: []
-  # -- Extra mounts for the broker container; supports templates
+  # -- Extra volume mounts of the broker's container. You can use Helm templates in this value.
   extraVolumeMounts: []
 
   service:
-    # -- Type of the Service that clients use: ClusterIP, NodePort or LoadBalancer
+    # -- Type of the Service that clients use: ClusterIP, NodePort or LoadBalancer.
     type: ClusterIP
-    # -- Ports to expose, by the names in nodePorts; all if empty. If set, the Service
-    # `<fullname>-broker-external` gets them and these settings, and `<fullname>-broker` stays
-    # inside the cluster
+    # -- The ports to expose, such as [amqp], with the names that `nodePorts` lists. If empty, all
+    # ports are exposed. If you list ports, the chart creates a second Service,
+    # `<fullname>-broker-external`, with those ports and the settings of this section. The Service
+    # `<fullname>-broker` then stays inside the cluster.
     ports: []
-    # -- Annotations of that Service
+    # -- Annotations of the Service that exposes the ports.
     annotations: {}
-    # -- Second Service name for the broker, such as that of an uninstalled broker; supports
-    # templates
+    # -- A second Service name for the broker. For example, your clients can keep using the name of
+    # a broker that you have uninstalled. You can use Helm templates in this value.
     alias: ""
-    # -- Node ports by port name: amqp, management, metrics, amqps, management-tls, metrics-tls or a
-    # name in extraPorts. Kubernetes assigns the rest. Use 30000 to 30085, which it assigns last
+    # -- Fixed node ports, such as {amqp: 30072}. The names are amqp, management, metrics, amqps,
+    # management-tls, metrics-tls and the names in `extraPorts`. Kubernetes chooses the ports that
+    # you leave out. Pick numbers from 30000 to 30085, because Kubernetes assigns those last.
     nodePorts: {}
-    # -- Class of the load balancer; empty for the cluster's default
+    # -- The class of the load balancer. If empty, the cluster's default applies.
     loadBalancerClass: ""
-    # -- Address ranges that the load balancer allows, such as 10.0.0.0/8; all if empty
+    # -- The address ranges that the load balancer lets in, such as 10.0.0.0/8. If empty, all
+    # addresses are allowed.
     loadBalancerSourceRanges: []
-    # -- Cluster, or Local to preserve client addresses and serve only on nodes with a broker; empty
-    # for the Kubernetes default
+    # -- Cluster or Local. Local preserves the clients' addresses, and serves only on the nodes that
+    # run a broker. If empty, Kubernetes' default applies.
     externalTrafficPolicy: ""
-    # -- SingleStack, PreferDualStack or RequireDualStack, also for the headless Service; empty for
-    # the Kubernetes default
+    # -- SingleStack, PreferDualStack or RequireDualStack. The headless Service gets this setting
+    # too. If empty, Kubernetes' default applies.
     ipFamilyPolicy: ""
-    # -- IP families in order: IPv4, IPv6; empty for the cluster's default
+    # -- The IP families in order of preference, such as [IPv4, IPv6]. If empty, the cluster's
+    # default applies.
     ipFamilies: []
 
   preflight:
-    # -- Before an upgrade restarts the brokers, run a Job in which RabbitMQ reads its new
-    # configuration on its new image
+    # -- Before an upgrade restarts the brokers, run a Job that checks whether the new RabbitMQ
+    # image accepts the new configuration.
     enabled: true
-    # -- Seconds for that Job, including the image's download. Keep it below Helm's `--timeout`
+    # -- How many seconds the preflight Job may take, including the download of the image. Keep this
+    # below Helm's `--timeout`.
     timeoutSeconds: 120
   upgradeGuard:
-    # -- Before a RabbitMQ upgrade, run a Job that rejects unsupported version jumps and disabled
-    # feature flags
+    # -- Before RabbitMQ's version changes, run a Job that refuses the upgrade if RabbitMQ doesn't
+    # support that step, or if feature flags are still disabled.
     enabled: true
-    # -- RabbitMQ version in the image, such as 4.3.6; needed only if the tag doesn't start with it
+    # -- The version of RabbitMQ in your image, such as 4.3.8. You need this only if the image's tag
+    # doesn't start with the version.
     version: ""
-  # -- Allow an upgrade to add this broker to a release that has another chart's RabbitMQ. Its
-  # queues, users and messages don't carry over
+  # -- Allow an upgrade to add this chart's broker to a release that already runs RabbitMQ from
+  # another chart. The other broker's queues, users and messages are not carried over.
   allowOtherBroker: false
   podDisruptionBudget:
-    # -- Limit how many brokers a node drain can evict at a time, if there are several
+    # -- Limit how many brokers a node drain can evict at a time. This applies only if you run
+    # several brokers.
     enabled: true
-    # -- Maximum unavailable brokers; a majority must stay up
+    # -- How many brokers may be unavailable at once. A majority must stay up.
     maxUnavailable: 1
-    # -- When a broker that is not ready may be evicted: IfHealthyBudget or AlwaysAllow
+    # -- When a broker that is not ready may be evicted: IfHealthyBudget or AlwaysAllow.
     unhealthyPodEvictionPolicy: IfHealthyBudget
-  # -- Startup probe; null to disable. Calls the broker's HTTP health check unless you set httpGet,
-  # exec, tcpSocket or grpc
+  # -- The startup probe. It calls the broker's HTTP health check, unless you set httpGet, exec,
+  # tcpSocket or grpc. Set this to null to disable the probe.
   startupProbe:
     periodSeconds: 5
     timeoutSeconds: 5
     failureThreshold: 120
-  # -- Readiness probe, with the same default check; null to disable
+  # -- The readiness probe. By default it calls the broker's HTTP health check. Set this to null to
+  # disable the probe.
   readinessProbe:
     periodSeconds: 5
     timeoutSeconds: 5
-  # -- Liveness probe of the AMQP port; disabled if empty. RabbitMQ advises against one,
-  # because killing a busy broker only adds to its load
+  # -- A liveness probe of the AMQP port. If empty, there is no probe. RabbitMQ advises against a
+  # liveness probe, because killing a busy broker only adds to its load.
   livenessProbe: {}
-  # -- Seconds a broker has to stop: half to wait for a quorum without it, a quarter to hand over
-  # its queues
+  # -- How many seconds a broker has to stop. The broker waits up to half of this time until the
+  # other brokers have a quorum without it. It then takes up to a quarter to hand over its queues.
   terminationGracePeriodSeconds: 120
 
   serviceAccount:
-    # -- Create a ServiceAccount
+    # -- Create a ServiceAccount.
     create: true
-    # -- ServiceAccount name; if empty, derived from the component, or `default` if none is created
+    # -- The name of the ServiceAccount. If empty, the chart derives a name from the component, or
+    # uses `default` if `create` is false.
     name: ""
-    # -- Annotations of the ServiceAccount
+    # -- Annotations of the ServiceAccount.
     annotations: {}
-    # -- Mount the token so that your code can call the Kubernetes API; the chart doesn't need it
+    # -- Mount the ServiceAccount's token, so that your code can call the Kubernetes API. The chart
+    # itself doesn't need the token.
     automount: false
-  # -- Annotations of the StatefulSet
+  # -- Annotations of the StatefulSet.
   annotations: {}
-  # -- Labels of the pods
+  # -- Labels of the pods.
   podLabels: {}
-  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar, which runs
-  # before init containers and lets Jobs end. We don't test with a mesh
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar, which
+  # starts before the init containers and lets Jobs end. We don't test with a service mesh.
   podAnnotations: &nativeSidecar
     sidecar.istio.io/nativeSidecar: "true"
     config.alpha.linkerd.io/proxy-enable-native-sidecar: "true"
-  # -- Security context of the pods; 999 is the image's own user
+  # -- The security context of the pods. 999 is the id of the RabbitMQ image's own user.
   podSecurityContext:
     runAsNonRoot: true
     runAsUser: 999
@@ -302,614 +341,685 @@ broker:
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile:
       type: RuntimeDefault
-  # -- Security context of the container
+  # -- Security context of the container.
   securityContext: &restricted
     allowPrivilegeEscalation: false
     readOnlyRootFilesystem: true
     capabilities:
       drop:
         - ALL
-  # -- Labels that a node must have
+  # -- Labels that a node must have to run the pods.
   nodeSelector: {}
-  # -- Taints that the pods tolerate
+  # -- Taints that the pods tolerate.
   tolerations: []
-  # -- Affinity; overrides podAntiAffinity
+  # -- The affinity of the pods. If you set this, it overrides `podAntiAffinity`.
   affinity: {}
   podAntiAffinity:
-    # -- Keep brokers apart: soft (preferred), hard (required) or none
+    # -- How strictly to keep the brokers on different nodes: soft (preferred), hard (required) or
+    # none.
     preset: soft
-    # -- Node label to spread brokers across
+    # -- Node label to spread brokers across.
     topologyKey: kubernetes.io/hostname
-  # -- Topology spread constraints; labelSelector defaults to the brokers
+  # -- Topology spread constraints. A constraint without a `labelSelector` selects the brokers.
   topologySpreadConstraints: []
-  # -- Priority class of the pods
+  # -- Priority class of the pods.
   priorityClassName: ""
-  # -- Lines for the pods' /etc/hosts: a list of `ip` and `hostnames`
+  # -- Lines for the pods' /etc/hosts: a list of `ip` and `hostnames`.
   hostAliases: []
-  # -- The pods' DNS settings, as in a pod's dnsConfig
+  # -- The pods' DNS settings, as in a pod's dnsConfig.
   dnsConfig: {}
   # -- The pods' DNS policy, such as None to use only dnsConfig. If empty, Kubernetes uses
-  # ClusterFirst
+  # ClusterFirst.
   dnsPolicy: ""
-  # -- The RuntimeClass of the brokers' pods, such as gvisor
+  # -- The RuntimeClass of the brokers' pods, such as gvisor.
   runtimeClassName: ""
   # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the brokers' pods
   # get them. The chart refuses a field that it sets itself or has a value for. If you mistype a
-  # field, Helm 4 refuses it, but Helm 3 drops it with a warning
+  # field, Helm 4 refuses it, but Helm 3 drops it with a warning.
   extraPodSpec: {}
 
-# Defaults for every queue. Besides the keys below, it takes `arguments` and the limits of an entry
-# of `queues`, which apply to each queue whose type has them. Unused with an external broker.
+# Defaults for every queue. You can also set `arguments` here, and the same limits as in `queues`,
+# such as `maxLength`. A limit applies to each queue whose type supports that limit. These defaults
+# are not used with an external broker.
 queueDefaults:
-  # -- quorum (replicated), classic (on one broker) or stream (an append-only log)
+  # -- The queue type: quorum (replicated), classic (stored on one broker) or stream (an append-only
+  # log).
   type: quorum
   deadLetter:
-    # -- Move rejected messages and those over the limit to `<name>.dead` instead of dropping them
+    # -- Move messages that are rejected or exceed the delivery limit to the queue `<name>.dead`. If
+    # false, such messages are dropped.
     enabled: true
 
-# The reconciler keeps the broker as these say. `vhost` defaults to `/`. An entry that you remove
-# leaves the broker too, except for queues, exchanges and virtual hosts, which others may need.
-# -- Virtual hosts in addition to `/`
+# The next five values describe what should exist on the broker. A pod called the reconciler creates
+# those objects and keeps them up to date. An entry without a `vhost` is in the virtual host `/`.
+#
+# If you remove an entry, the reconciler deletes the object from the broker. But it never deletes
+# queues, exchanges or virtual hosts, because other applications may need them.
+
+# -- Virtual hosts in addition to `/`.
 vhosts: []
-# -- Queues by name. One that a worker names needs no entry. See docs/guides/chart/queues.md
+# -- Queues, by name. The chart creates every queue that your workers use, so you need to list such
+# a queue only to configure it. See docs/guides/chart/queues.md for the options.
 queues: {}
 #  orders:
 #    bindings: {shop: [order.*]}
 #    maxLength: 100000
 
-# -- Exchanges by name: `type` (direct, fanout, topic, headers, or a plugin's), `bindings` (routing
-# keys by source exchange), `arguments`, `vhost`
+# -- Exchanges, by name. Each can have a `type` (direct, fanout, topic, headers, or a type from a
+# plugin), `arguments`, a `vhost` and `bindings`. The bindings map each source exchange to a list of
+# routing keys.
 exchanges: {}
 #  shop: {type: topic}
 
-# -- Policies by name: `pattern`, `applyTo`, `priority`, `definition`, `vhost`. The chart sets queue
-# limits with policies of priority 0
+# -- RabbitMQ policies, by name. Each takes `pattern`, `applyTo`, `priority`, `definition` and
+# `vhost`. The chart's own policies, which set the queues' limits, have priority 0.
 policies: {}
-# -- Application users by name: `tags`, `permissions` by virtual host, `username`, `password`
-# (generated once if empty) or `existingSecret` and `secretKeys`
+# -- RabbitMQ users for your applications, by name. Each can have `tags`, a `username`, and
+# `permissions` for each virtual host. The chart generates a password once, unless you set
+# `password`, or `existingSecret` and its `secretKeys`.
 users: {}
 #  web:
 #    permissions:
 #      /: {write: ^shop$}
 
-# -- More workers by name. Each sets its `role`, producer or consumer, and any key of workerDefaults
+# -- More workers besides `producer` and `consumer`, by name. Each needs a `role`, which is producer
+# or consumer, and can set any key of `workerDefaults`.
 workers: {}
 #  billing:
 #    role: consumer
 #    queues: [orders]
 #    replicas: 2
 
-# -- The app's periodic handlers by name, as `workers values` prints them: `schedule`, `timeZone`
-# (UTC by default) and `queue`. Each is a CronJob that publishes one message
+# -- Your app's periodic handlers, by name. `workers values` prints this map for you. Each entry has
+# a `schedule`, a `queue` and a `timeZone` (UTC by default), and becomes a CronJob that publishes
+# one message per run.
 schedules: {}
 
-# What every worker gets unless it sets its own.
+# Defaults for all workers. To change a value for one worker, set the same key under `producer`,
+# `consumer` or `workers.<name>`.
 workerDefaults:
-  # -- Run the worker
+  # -- Whether to run the worker.
   enabled: true
-  # -- Number of pods, unless autoscaling sets it
+  # -- The number of pods, unless autoscaling is on.
   replicas: 1
   # -- Requests and limits. Unless you set a memory request, a worker requests as much memory as its
-  # limit. With the default limit of 256Mi, or with no limit, it requests 64Mi
+  # limit. With the default limit of 256Mi, or with no limit, it requests 64Mi.
   resources:
     requests:
       cpu: 50m
     limits:
       memory: 256Mi
-  # With no registry, tag or digest, the workers start from reconciler.image and install `workers`
-  # from the chart. That is for trying things out; in production, use an image. A worker that
-  # sets its own repository inherits nothing from this image, and needs a tag or a digest.
+  # If you set no registry, tag or digest, the workers start from the plain Python image in
+  # `reconciler.image`, and install our library from the chart. That is meant for trying things out.
+  # For production, build an image.
+  #
+  # A worker that sets its own `image.repository` inherits nothing from this section, so that worker
+  # must also set a tag or a digest.
   image:
-    # -- Registry
+    # -- The registry that hosts the image.
     registry: ""
-    # -- Repository
+    # -- The image's repository, without the registry.
     repository: rabbitmq-workers
-    # -- Tag; empty for this chart version's default
+    # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
-    # -- Digest (sha256:...) to pin the image to
+    # -- A digest (sha256:...) that pins the image.
     digest: ""
-    # -- When to pull: Always, IfNotPresent or Never
+    # -- When to pull the image: Always, IfNotPresent or Never.
     pullPolicy: IfNotPresent
-  # -- rabbitmq-workers, or none to run the image's own program with the variables MQ_URL, MQ_QUEUE
-  # and MQ_CH. See docs/getting-started/own-images.md
+  # -- Keep rabbitmq-workers if your code uses our Python library. Set this to none to run your
+  # image's own program, which gets the environment variables MQ_URL, MQ_QUEUE and MQ_CH. See
+  # docs/getting-started/own-images.md for an example.
   framework: rabbitmq-workers
-  # -- With framework none, the container's command; empty for the image's entrypoint
+  # -- The container's command, with `framework: none`. If empty, the image's entrypoint runs.
   command: []
-  # -- With framework none, the container's arguments; empty for the image's
+  # -- The container's arguments, with `framework: none`. If empty, the image's own arguments apply.
   args: []
-  # -- With framework none, the container's ports, such as [{name: metrics, containerPort: 9090}].
-  # monitoring.podMonitor scrapes the one named metrics
+  # -- The container's ports, with `framework: none`, such as [{name: metrics, containerPort:
+  # 9090}]. `monitoring.podMonitor` scrapes the port named metrics.
   ports: []
-  # -- Environment variables: a value, or a map that becomes `valueFrom`
+  # -- Environment variables, as a map such as {TZ: UTC}. To read a variable from a Secret, give
+  # what you would write under `valueFrom`, such as {TOKEN: {secretKeyRef: {name: shop, key:
+  # token}}}.
   env: {}
-  # -- ConfigMaps and Secrets with environment variables, as in a container's envFrom. A worker's own
-  # are added to the shared ones. They can't override a Python worker's handler, source, queues or
-  # their options; `env` can
+  # -- ConfigMaps and Secrets with environment variables, as in a container's `envFrom`. A worker's
+  # own list is added to the list in `workerDefaults`. These variables can't override a Python
+  # worker's handler, source, queues or queue options. Use `env` for that.
   envFrom: []
-  # -- The queue's virtual host; defaults to the one in `queues` or the external URL, then `/`
+  # -- The virtual host of the worker's queues. If empty, the chart takes it from `queues` or from
+  # the external broker's URL, and otherwise uses `/`.
   vhost: ""
-  # -- Key in `users` of this worker's own login, which gains the permissions that the worker needs;
-  # empty for the workers' shared user. `framework: none` can't use that one, so on the chart's broker
-  # it needs this value or existingSecret
+  # -- The entry of `users` that this worker connects as. The chart adds the permissions that the
+  # worker needs to that user. If empty, the worker uses the workers' shared user. A worker with
+  # `framework: none` can't use the shared user, so on the chart's own broker it needs either `user`
+  # or `existingSecret`.
   user: ""
-  # -- Secret with environment variables, including MQ_URL, to use instead of the chart's. Like
-  # envFrom, it can't override a Python worker's handler, source, queues or their options
+  # -- The name of your own Secret with environment variables, which must include the broker's URL
+  # as MQ_URL. The worker uses your Secret instead of the chart's credentials. The variables can't
+  # override a Python worker's handler, source, queues or queue options.
   existingSecret: ""
 
   ## Code. All workers share these three values, so a single worker cannot set them.
 
   code:
-    # -- Your code: a map of relative paths, such as shop/models.py, to texts. All workers can
-    # import it, and install its requirements.txt at start-up. `workers values` prints this map.
-    # About 230 KiB of Python fit
+    # -- Your code, as a map from relative paths, such as shop/models.py, to the files' contents.
+    # `workers values` prints this map for you. Every worker can import the code, and installs its
+    # requirements.txt at start-up. There is room for about 230 KiB of Python.
     files: {}
   # Where pods get the packages that they install at start-up.
   packageIndex:
-    # -- URL of a Python package index, such as https://packages.example.com/simple; empty for PyPI
+    # -- The URL of a Python package index, such as https://packages.example.com/simple. If empty,
+    # the pods use PyPI.
     url: ""
-    # -- Secret with the index's `username` and `password`
+    # -- The name of a Secret with the package index's `username` and `password`.
     existingSecret: ""
-  # -- Before an install or upgrade, run a Job that checks the syntax of code.files. It uses the
-  # namespace's default ServiceAccount
+  # -- Before an install or upgrade, run a Job that checks the syntax of `code.files`. The Job uses
+  # the namespace's default ServiceAccount.
   checkCode: true
 
   ## Consumers only.
 
-  # -- A rabbitmq_workers.App as module:app, or a function to call for each message as module:function
+  # -- The code that handles the messages. Name an App as module:app, or a single function as
+  # module:function.
   handler: sample_workers.consumer:handle
-  # -- Queues to consume from. The chart declares them, except on an external broker
+  # -- The queues to consume from. The chart creates these queues, except on an external broker.
   queues: [test]
-  # -- Concurrent handlers per pod; 0 for 1, or 100 with an async handler
+  # -- How many messages each pod handles at once. The default, 0, means automatic: 1 for a regular
+  # handler and 100 for an async one.
   concurrency: 0
-  # -- Maximum unacknowledged messages per pod; 0 for 4 x concurrency, or 2 x concurrency x batch.
-  # Raise it if your handler takes less than a millisecond
+  # -- How many unacknowledged messages each pod may hold. The default, 0, means 4 x `concurrency`,
+  # or 2 x `concurrency` x `batch` for a batch handler. Raise the prefetch if your handler takes
+  # less than a millisecond.
   prefetch: 0
-  # -- Where handlers run: threads, or processes for CPU-bound work
+  # -- Where the handlers run: threads or processes. Use processes for CPU-bound work.
   pool: threads
-  # -- Seconds that a handler may run before its message counts as failed; 0 for no limit
+  # -- How many seconds a handler may run before its message counts as failed. 0 means no limit.
   timeoutSeconds: 0
-  # -- Maximum batch size for a batch handler; 0 for 50, or half of prefetch if that is less
+  # -- The most messages that a batch handler gets in one call. The default, 0, means 50, or half of
+  # `prefetch` if that is less.
   batch: 0
-  # -- Seconds to wait for a batch to fill
+  # -- Seconds to wait for a batch to fill.
   batchWaitSeconds: 0.1
-  # -- (int) Retries before a message is dead-lettered; -1 for no limit, null for 10
+  # -- (int) How many times a failed message is retried before it moves to the dead-letter queue.
+  # The default, null, means 10. Use -1 for no limit.
   retries: null
-  # -- Seconds before each retry, of which the last repeats; empty for [5, 5, 60, 60, 60, 600]
+  # -- How many seconds to wait before each retry. The last number applies to all further retries.
+  # If empty, the delays are [5, 5, 60, 60, 60, 600].
   backoffSeconds: []
-  # -- Messages after which a process of the pool is replaced; 0 for never
+  # -- With `pool: processes`, replace each process after it has handled this many messages. 0 means
+  # never.
   maxMessagesPerProcess: 0
 
   ## Producers only.
 
-  # -- Queue to publish to. The chart declares it, except on an external broker
+  # -- The queue to publish to. The chart creates this queue, except on an external broker.
   queue: test
   # -- A generator that yields the messages to publish, as module:function. The default yields Hello
-  # World messages. A finite source starts over unless kind is Job
+  # World messages. A finite source starts over unless kind is Job.
   source: sample_workers.producer:greetings
-  # -- Messages per second per pod; 0 for as fast as the broker confirms
+  # -- How many messages each pod publishes per second. 0 means as fast as the broker confirms them.
   rate: 1
-  # -- Deployment, or Job for a finite source. A Job runs once, and again after an upgrade that
-  # changes its pods
+  # -- Deployment or Job. Use Job for a source that ends, such as an import. The Job runs once, and
+  # runs again after each upgrade that changes its pods.
   kind: Deployment
-  # -- Maximum unconfirmed messages
+  # -- How many published messages may be waiting for the broker's confirmation at once.
   maxUnconfirmed: 500
-  # -- Maximum body size, in bytes or as a quantity; must not exceed RabbitMQ's max_message_size
+  # -- The largest message body, in bytes or as a quantity such as 16Mi. This must not exceed
+  # RabbitMQ's max_message_size.
   maxBody: 16Mi
 
   ## Logs and connections.
 
-  # -- Log level: debug, info, warning or error
+  # -- Log level: debug, info, warning or error.
   logLevel: info
-  # -- Log format: json or human
+  # -- Log format: json or human.
   logFormat: json
-  # -- Add a W3C trace context to each message and include it in logs
+  # -- Add a W3C trace context to each message and include it in logs.
   trace: false
-  # -- Heartbeat timeout in seconds; heartbeats are sent at half this interval
+  # -- The AMQP heartbeat timeout, in seconds. The worker sends two heartbeats in each such period.
   heartbeatSeconds: 10
-  # -- Seconds to wait for a broker host before trying the next
+  # -- Seconds to wait for a broker host before trying the next.
   connectTimeoutSeconds: 10
 
   ## Scaling and pods.
 
   autoscaling:
-    # -- Autoscaler: none (use `replicas`), hpa (CPU or custom metrics) or keda (queue length;
-    # consumers only)
+    # -- The autoscaler: none keeps `replicas` pods, hpa scales on resource use or custom metrics,
+    # and keda scales on the queue's length. Only consumers can use keda.
     type: none
-    # -- Minimum number of pods; 0 requires keda
+    # -- The minimum number of pods. Only keda can scale to 0.
     minReplicas: 1
-    # -- Maximum number of pods
+    # -- Maximum number of pods.
     maxReplicas: 10
-    # -- How fast to scale up and down, as in a HorizontalPodAutoscaler
+    # -- How fast to scale up and down, as in a HorizontalPodAutoscaler.
     behavior: {}
     hpa:
-      # -- Target CPU use, as a percentage of resources.requests.cpu
+      # -- Target CPU use, as a percentage of resources.requests.cpu.
       targetCPUUtilizationPercentage: 80
-      # -- (int) Also scale on memory, with this target as a percentage of the memory request
+      # -- (int) Also scale on memory, with this target as a percentage of the memory request.
       targetMemoryUtilizationPercentage: null
-      # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler
+      # -- Metrics to use instead of CPU, as in a HorizontalPodAutoscaler.
       metrics: []
-    # KEDA polls the management API, where queue length includes unacknowledged messages, so the
-    # last busy consumer isn't scaled down. Messages in delay queues don't count.
-    # With several queues, the one that needs the most pods decides.
+    # KEDA reads a queue's length from the management API. That length includes the messages that
+    # are being handled, so KEDA doesn't remove the last consumer while it is busy. Messages that
+    # wait for a retry in a delay queue don't count. If a worker has several queues, KEDA follows
+    # the queue that needs the most pods.
     keda:
       # -- Metric to scale on: QueueLength (messages), MessageRate or DeliverGetRate (messages per
-      # second)
+      # second).
       mode: QueueLength
-      # -- Target value per pod
+      # -- The target of the metric for each pod. For example, a target of 100 and a queue of 500
+      # messages give 5 pods.
       value: 100
-      # -- Start the first pod when the metric exceeds this value, if minReplicas is 0
+      # -- Start the first pod when the metric exceeds this value, if minReplicas is 0.
       activationValue: 0
-      # -- Polling interval in seconds
+      # -- Polling interval in seconds.
       pollingInterval: 15
-      # -- Idle seconds before scaling to zero, if minReplicas is 0
+      # -- How many seconds the queues must be idle before KEDA scales to zero, if `minReplicas` is
+      # 0.
       cooldownPeriod: 300
-      # -- Run `replicas` pods after `failureThreshold` failed polls of the broker
+      # -- What KEDA does if it can't poll the broker. For example, {failureThreshold: 3, replicas:
+      # 2} runs 2 pods after 3 failed polls.
       fallback: {}
-      # -- More triggers, as in a ScaledObject
+      # -- More triggers, as in a ScaledObject.
       triggers: []
-      # -- TriggerAuthentication to use instead of the chart's; required for an external broker
+      # -- The name of your own TriggerAuthentication, to use instead of the chart's. An external
+      # broker requires this value.
       authentication: ""
-      # -- Management API URL with the virtual host, such as https://host:15671/orders. Defaults to
-      # this release's broker; required for an external broker
+      # -- The URL of the management API, with the virtual host, such as https://host:15671/orders.
+      # If empty, KEDA polls this release's broker. An external broker requires this value.
       managementUrl: ""
   podDisruptionBudget:
-    # -- Limit how many pods a node drain can evict at a time
+    # -- Limit how many pods a node drain can evict at a time.
     enabled: false
-    # -- Minimum available pods, as a number or a percentage such as 50%; empty to use
-    # maxUnavailable
+    # -- How many pods must stay available, as a number or a percentage such as 50%. If empty,
+    # `maxUnavailable` applies.
     minAvailable: ""
-    # -- Maximum unavailable pods, as a number or a percentage
+    # -- Maximum unavailable pods, as a number or a percentage.
     maxUnavailable: 1
-  # -- Startup probe; null to disable. Calls /livez unless you set httpGet, exec, tcpSocket or grpc
+  # -- The startup probe. It calls the worker's /livez, unless you set httpGet, exec, tcpSocket or
+  # grpc. Set this to null to disable the probe.
   startupProbe:
     periodSeconds: 1
     failureThreshold: 300
-  # -- Readiness probe; null to disable. Defaults to /readyz, which checks that messages can flow
+  # -- The readiness probe. By default it calls /readyz, which checks that messages can flow. Set
+  # this to null to disable the probe.
   readinessProbe:
     periodSeconds: 5
     timeoutSeconds: 2
-  # -- Liveness probe; null to disable. Defaults to /livez, which checks that the I/O loop is
-  # running, with or without a broker
+  # -- The liveness probe. By default it calls /livez, which checks that the worker's I/O loop is
+  # running, and passes even while the broker is down. Set this to null to disable the probe.
   livenessProbe:
     periodSeconds: 10
     timeoutSeconds: 5
-  # -- Seconds a pod has to drain before it is killed; allow more than your slowest message takes
+  # -- How many seconds a stopping pod has to finish its messages before it is killed. Allow more
+  # time than your slowest message takes.
   terminationGracePeriodSeconds: 30
   # -- Sidecar containers. Helm evaluates templates in them, so escape each expression that is meant
-  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``
+  # for another program, such as Vault Agent: ``{{`{{ with secret "db" }}`}}``.
   extraContainers: []
-  # -- Init containers, started before the worker waits for the broker. Set restartPolicy Always for
-  # a sidecar; supports templates
+  # -- Extra init containers, which start before the worker waits for the broker. For a native
+  # sidecar, set `restartPolicy: Always`. You can use Helm templates in this value.
   extraInitContainers: []
-  # -- Extra pod volumes; supports templates
+  # -- Extra volumes of the pods. You can use Helm templates in this value.
   extraVolumes: []
-  # -- Extra mounts for the worker container; supports templates
+  # -- Extra volume mounts of the worker's container. You can use Helm templates in this value.
   extraVolumeMounts: []
-  # -- Rollout strategy, as in a Deployment
+  # -- Rollout strategy, as in a Deployment.
   strategy: {}
   # -- (int) How many seconds a new pod must stay ready before a rollout continues. The default is
-  # 0, or 15 for a worker without a readiness probe
+  # 0, or 15 for a worker without a readiness probe.
   minReadySeconds: null
   # -- (int) How many seconds a rollout may stall before Kubernetes reports it as failed. The
-  # default is 600
+  # default is 600.
   progressDeadlineSeconds: null
-  # -- (int) How many old ReplicaSets the Deployment keeps. The default is 10
+  # -- (int) How many old ReplicaSets the Deployment keeps. The default is 10.
   revisionHistoryLimit: null
-  # -- Labels of the worker's Deployment or Job. To label its pods, use podLabels
+  # -- Labels of the worker's Deployment or Job. To label its pods, use podLabels.
   labels: {}
-  # -- Annotations of the Deployment
+  # -- Annotations of the Deployment.
   annotations: {}
   serviceAccount:
-    # -- Create a ServiceAccount
+    # -- Create a ServiceAccount.
     create: true
-    # -- ServiceAccount name; if empty, derived from the component, or `default` if none is created
+    # -- The name of the ServiceAccount. If empty, the chart derives a name from the component, or
+    # uses `default` if `create` is false.
     name: ""
-    # -- Annotations of the ServiceAccount
+    # -- Annotations of the ServiceAccount.
     annotations: {}
-    # -- Mount the token so that your code can call the Kubernetes API; the chart doesn't need it
+    # -- Mount the ServiceAccount's token, so that your code can call the Kubernetes API. The chart
+    # itself doesn't need the token.
     automount: false
-  # -- Labels of the pods
+  # -- Labels of the pods.
   podLabels: {}
-  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar.
   podAnnotations: *nativeSidecar
-  # -- Security context of the pods
+  # -- Security context of the pods.
   podSecurityContext:
     runAsNonRoot: true
     runAsUser: 10001
     runAsGroup: 10001
     seccompProfile:
       type: RuntimeDefault
-  # -- Security context of the container
+  # -- Security context of the container.
   securityContext: *restricted
-  # -- Labels that a node must have
+  # -- Labels that a node must have to run the pods.
   nodeSelector: {}
-  # -- Taints that the pods tolerate
+  # -- Taints that the pods tolerate.
   tolerations: []
-  # -- Affinity
+  # -- The affinity of the pods.
   affinity: {}
-  # -- Topology spread constraints; labelSelector defaults to this worker's pods
+  # -- Topology spread constraints. A constraint without a `labelSelector` selects this worker's
+  # pods.
   topologySpreadConstraints: []
-  # -- Priority class of the pods
+  # -- Priority class of the pods.
   priorityClassName: ""
   # -- Entries for the pods' /etc/hosts, such as [{ip: 10.0.0.5, hostnames: [mq.internal]}].
   # Schedules and `helm test` also use a worker's hostAliases, dnsConfig and dnsPolicy. With an
-  # external broker, so do the reconciler and its hooks
+  # external broker, so do the reconciler and its hooks.
   hostAliases: []
-  # -- The pods' DNS settings, such as {searches: [corp.example.com]}
+  # -- The pods' DNS settings, such as {searches: [corp.example.com]}.
   dnsConfig: {}
   # -- The pods' DNS policy, such as None to use only dnsConfig. If empty, Kubernetes uses
-  # ClusterFirst
+  # ClusterFirst.
   dnsPolicy: ""
   # -- The RuntimeClass of the worker's pods, such as nvidia. Schedules, hooks and `helm test` don't
-  # use it
+  # use it.
   runtimeClassName: ""
   # -- Lifecycle hooks of the worker's container, such as {preStop: {exec: {command: [sleep,
-  # "5"]}}}. The time that preStop takes counts towards terminationGracePeriodSeconds
+  # "5"]}}}. The time that preStop takes counts towards terminationGracePeriodSeconds.
   lifecycle: {}
   # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the worker's own
   # pods get them. The chart refuses a field that it sets itself or has a value for. If you mistype
-  # a field, Helm 4 refuses it, but Helm 3 drops it with a warning
+  # a field, Helm 4 refuses it, but Helm 3 drops it with a warning.
   extraPodSpec: {}
 
 # The broker to use when broker.enabled is false.
 externalBroker:
-  # -- Percent-encoded broker URL: amqp://user:password@host:5672/vhost. List several hosts as
-  # host,other:5672. Credentials missing from the URL come from existingSecret
+  # -- The broker's URL, such as amqp://user:password@host:5672/vhost, with special characters
+  # percent-encoded. You can list several hosts, as in host,other:5672. If the URL has no
+  # credentials, they come from `existingSecret`.
   url: ""
-  # -- Secret with the username and password, or with the full URL if `url` is empty
+  # -- The name of a Secret with the username and password. If `url` is empty, the Secret must hold
+  # the full URL instead.
   existingSecret: ""
   secretKeys:
-    # -- Key of the full URL
+    # -- The Secret's key that holds the full URL.
     url: MQ_URL
-    # -- Key of the username
+    # -- The Secret's key that holds the username.
     username: username
-    # -- Key of the password
+    # -- The Secret's key that holds the password.
     password: password
-  # With a login for the management API, the release declares its queues there, in the virtual host
-  # of the URL above. See docs/guides/chart/shared-broker.md.
+  # If you give the chart credentials for the management API, it creates your queues on the external
+  # broker, in the virtual host of the broker's URL. See docs/guides/chart/shared-broker.md.
   management:
-    # -- Secret with the login of a user that has the tag policymaker; empty to declare nothing
+    # -- The name of a Secret with the credentials of a user who has the policymaker tag. If empty,
+    # the chart creates nothing on the broker.
     existingSecret: ""
-    # -- URL of the management API, such as https://broker:15671; empty for the one in the Secret
+    # -- The URL of the management API, such as https://broker:15671. If empty, the URL comes from
+    # the Secret.
     url: ""
     secretKeys:
-      # -- Key of the URL
+      # -- The Secret's key that holds the URL.
       url: management_url
-      # -- Key of the username
+      # -- The Secret's key that holds the username.
       username: username
-      # -- Key of the password
+      # -- The Secret's key that holds the password.
       password: password
-    # -- Priority of the queues' policies. A queue obeys only the highest policy that matches it
+    # -- The priority of the policies that the chart creates for its queues. If several policies
+    # match a queue, only the one with the highest priority applies.
     policyPriority: 100
-  # For amqps:// and https:// URLs.
+  # These settings apply if a URL above starts with amqps:// or https://.
   tls:
-    # -- Secret with the broker's CA certificate, unless the CA is publicly trusted
+    # -- The name of a Secret with the broker's CA certificate. You don't need the certificate if
+    # the CA is publicly trusted.
     existingSecret: ""
     secretKeys:
-      # -- Key of the CA certificate
+      # -- The Secret's key that holds the CA certificate.
       ca: ca.crt
-      # -- Key of the workers' client certificate; empty for none
+      # -- The Secret's key that holds the workers' client certificate. If empty, the workers
+      # present no certificate.
       certificate: ""
-      # -- Key of that certificate's private key
+      # -- The Secret's key that holds the client certificate's private key.
       key: ""
-    # -- Name to verify in the broker's certificate, if it differs from the URL's host
+    # -- Name to verify in the broker's certificate, if it differs from the URL's host.
     serverName: ""
 
-# Makes the broker match the values, and runs Helm's hooks and `doctor`. Its pods take their security
-# contexts, node affinity, priority class and DNS settings from `broker`. With an external broker,
-# any DNS setting that `broker` leaves empty comes from the first enabled worker.
+# The reconciler is the pod that creates the queues and users in your values. These settings also
+# apply to the pods of Helm's hooks and of the `doctor` health check. All of those pods take their
+# security contexts, node affinity, priority class and DNS settings from `broker`. With an external
+# broker, any DNS setting that `broker` leaves empty comes from the first enabled worker.
 reconciler:
-  # Any image with Python 3.11 or newer as `python3`. Workers without an image also start from it,
-  # and need its pip.
+  # You can use any image whose `python3` is Python 3.11 or newer. Workers that have no image of
+  # their own start from this image too, and for them it must include pip.
   image:
-    # -- Registry
+    # -- The registry that hosts the image.
     registry: docker.io
-    # -- Repository
+    # -- The image's repository, without the registry.
     repository: library/python
-    # -- Tag; empty for this chart version's default
+    # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
-    # -- Digest (sha256:...) to pin the image to
+    # -- A digest (sha256:...) that pins the image.
     digest: ""
-    # -- When to pull: Always, IfNotPresent or Never
+    # -- When to pull the image: Always, IfNotPresent or Never.
     pullPolicy: IfNotPresent
-  # -- Seconds that an install, upgrade or rollback waits for the brokers to be ready and to match
-  # the values. Keep it 30 seconds or more below Helm's `--timeout`, so that Helm can print the reason
+  # -- How many seconds an install, upgrade or rollback waits for the brokers to be ready and to
+  # match your values. Keep this at least 30 seconds below Helm's `--timeout`, so that Helm can
+  # print why the wait failed.
   timeoutSeconds: 240
-  # -- Requests and limits, also of the hooks, including the syntax check, and of `schedules`
+  # -- Resource requests and limits. They also apply to Helm's hooks, including the check of your
+  # code's syntax, and to the pods of `schedules`.
   resources:
     requests:
       cpu: 10m
       memory: 64Mi
     limits:
       memory: 256Mi
-  # -- Labels of the pods
+  # -- Labels of the pods.
   podLabels: {}
-  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar
+  # -- Annotations of the pods. The defaults ask Istio and Linkerd for a native sidecar.
   podAnnotations: *nativeSidecar
-  # -- Labels that a node must have; empty for broker.nodeSelector
+  # -- Labels that a node must have to run the pods. If empty, `broker.nodeSelector` applies.
   nodeSelector: {}
-  # -- Taints that the pods tolerate; empty for broker.tolerations
+  # -- Taints that the pods tolerate. If empty, `broker.tolerations` applies.
   tolerations: []
 
-# Monitors and rules need the Prometheus operator.
+# To use the ServiceMonitor, the PodMonitor or the PrometheusRule, install the Prometheus Operator.
 monitoring:
   serviceMonitor:
-    # -- Scrape the brokers and the reconciler
+    # -- Have Prometheus scrape the brokers and the reconciler.
     enabled: false
-    # -- Labels that Prometheus uses to select the ServiceMonitor
+    # -- Labels that Prometheus uses to select the ServiceMonitor.
     labels: {}
-    # -- Annotations of the ServiceMonitor
+    # -- Annotations of the ServiceMonitor.
     annotations: {}
-    # -- How often to scrape
+    # -- How often to scrape.
     interval: 30s
-    # -- Scrape timeout; must not exceed the interval
+    # -- How long one scrape may take. This must not exceed `interval`.
     scrapeTimeout: 10s
     detailed:
-      # -- Also scrape per-queue metrics from /metrics/detailed
+      # -- Also scrape per-queue metrics from /metrics/detailed.
       enabled: true
-      # -- RabbitMQ metric families to scrape per queue
+      # -- RabbitMQ metric families to scrape per queue.
       families:
         - queue_coarse_metrics
         - queue_consumer_count
         - queue_delivery_metrics
-      # -- Virtual hosts to scrape; all if empty
+      # -- The virtual hosts to scrape. If empty, all of them are scraped.
       vhosts: []
-    # -- Target relabeling rules, as in a ServiceMonitor
+    # -- Target relabeling rules, as in a ServiceMonitor.
     relabelings: []
-    # -- Metric relabeling rules, as in a ServiceMonitor
+    # -- Metric relabeling rules, as in a ServiceMonitor.
     metricRelabelings: []
   podMonitor:
-    # -- Scrape the workers
+    # -- Have Prometheus scrape the workers.
     enabled: false
-    # -- Labels that Prometheus uses to select the PodMonitor
+    # -- Labels that Prometheus uses to select the PodMonitor.
     labels: {}
-    # -- Annotations of the PodMonitor
+    # -- Annotations of the PodMonitor.
     annotations: {}
-    # -- How often to scrape
+    # -- How often to scrape.
     interval: 30s
-    # -- Scrape timeout; must not exceed the interval
+    # -- How long one scrape may take. This must not exceed `interval`.
     scrapeTimeout: 10s
-    # -- Target relabeling rules, as in a PodMonitor
+    # -- Target relabeling rules, as in a PodMonitor.
     relabelings: []
-    # -- Metric relabeling rules, as in a PodMonitor
+    # -- Metric relabeling rules, as in a PodMonitor.
     metricRelabelings: []
   prometheusRule:
-    # -- Install alerts on the broker and the workers; docs/operations/alerts.md describes each
+    # -- Install alerts for the brokers and the workers. See docs/operations/alerts.md for what each
+    # alert means.
     enabled: false
-    # -- Labels that Prometheus uses to select the PrometheusRule
+    # -- Labels that Prometheus uses to select the PrometheusRule.
     labels: {}
-    # -- Annotations of the PrometheusRule
+    # -- Annotations of the PrometheusRule.
     annotations: {}
-    # -- Labels added to every alert, for routing. They override its `namespace` and `release`
+    # -- Labels to add to every alert, for routing in Alertmanager. They override the alert's own
+    # `namespace` and `release` labels.
     alertLabels: {}
-    # -- Runbook URL; each alert appends its name as the anchor
+    # -- The URL of the page that explains the alerts. Each alert links to this page, with the
+    # alert's name as the anchor.
     runbookUrl: docs/operations/alerts.md
-    # -- Overrides by alert name: `enabled`, `severity`, `for`, `threshold`
+    # -- Changes to single alerts, by name, such as {RabbitMQDeadLetters: {severity: critical}}. You
+    # can set `enabled`, `severity`, `for` and `threshold`.
     alerts: {}
-    # -- Extra rule groups, as in a PrometheusRule
+    # -- Extra rule groups, as in a PrometheusRule.
     extraGroups: []
     selectors:
-      # -- Label matchers for broker metrics, such as job="rabbitmq"; empty to match the
-      # ServiceMonitor
+      # -- Label matchers that select the brokers' metrics, such as job="rabbitmq". If empty, the
+      # alerts select what the chart's ServiceMonitor scrapes.
       broker: ""
-      # -- Label matchers for the reconciler's metrics; empty to match its ServiceMonitor
+      # -- Label matchers that select the reconciler's metrics. If empty, the alerts select what the
+      # chart's ServiceMonitor scrapes.
       reconciler: ""
-      # -- Label matchers for worker metrics; empty to match the PodMonitor. The `worker` label must
-      # identify the worker
+      # -- Label matchers that select the workers' metrics. If empty, the alerts select what the
+      # chart's PodMonitor scrapes. The metrics need a `worker` label that identifies the worker.
       workers: ""
   dashboards:
-    # -- Install dashboards for Grafana's sidecar. They cover all releases, so enable them in only
-    # one
+    # -- Install dashboards as ConfigMaps, which Grafana's sidecar loads. The dashboards show all
+    # releases, so enable them in only one release.
     enabled: false
-    # -- Labels that the sidecar uses to select the dashboard ConfigMaps
+    # -- Labels that the sidecar uses to select the dashboard ConfigMaps.
     labels:
       grafana_dashboard: "1"
-    # -- Annotations of their ConfigMaps, such as the sidecar's grafana_folder
+    # -- Annotations of the dashboard ConfigMaps, such as grafana_folder.
     annotations: {}
 
 networkPolicy:
-  # -- Deny all traffic to and from the release's pods except workers to brokers, between brokers,
-  # DNS and the rules below. Needs a network plugin that enforces policies
+  # -- Deny traffic to and from the release's pods. DNS, traffic from workers to brokers, traffic
+  # between brokers, and whatever the rules below list are still allowed. Your cluster's network
+  # plugin must enforce NetworkPolicies.
   enabled: false
   # Allowed incoming traffic: lists of peers, like `from` in a NetworkPolicy.
   from:
-    # -- Peers allowed to use AMQP, in addition to the release's workers
+    # -- Peers allowed to use AMQP, in addition to the release's workers.
     amqp: []
     # -- Peers allowed to use the management UI and API, such as an Ingress controller, a gateway or
-    # KEDA
+    # KEDA.
     management: []
-    # -- Peers allowed to scrape metrics, such as Prometheus
+    # -- Peers allowed to scrape metrics, such as Prometheus.
     metrics: []
-    # -- Peers allowed to use broker.extraPorts
+    # -- Peers allowed to use broker.extraPorts.
     extraPorts: []
-  # -- Peers that serve DNS, on port 53 or 5353. If empty, any destination: no selector matches
-  # NodeLocal DNS, whose address differs between clusters
+  # -- The peers that serve DNS, on port 53 or 5353. If empty, DNS traffic may go to any
+  # destination. That is the default because no selector matches NodeLocal DNS, whose address
+  # differs between clusters.
   dns: []
   externalBroker:
-    # -- Peers that host the external broker; any destination if empty
+    # -- The peers that host the external broker. If empty, any destination is allowed.
     to: []
-    # -- Ports of the external broker
+    # -- Ports of the external broker.
     ports:
       - 5671
       - 5672
-    # -- Ports of its management API, which only the reconciler and its hooks may reach
+    # -- The ports of the external broker's management API. Only the reconciler and its hooks may
+    # reach these ports.
     managementPorts:
       - 443
       - 15671
       - 15672
   # Additional outgoing traffic: lists of rules, like `egress` in a NetworkPolicy.
   egress:
-    # -- Egress rules for the brokers, the reconciler and its hooks, such as for federation, LDAP
-    # or a mesh's control plane
+    # -- Egress rules for the brokers, the reconciler and its hooks, such as for federation, LDAP or
+    # a mesh's control plane.
     broker: []
-    # -- Egress rules for workers, such as for the package index or services that your handlers call
+    # -- Egress rules for workers, such as for the package index or services that your handlers
+    # call.
     workers: []
 
 ingress:
-  # -- Expose the management UI through an Ingress
+  # -- Expose the management UI through an Ingress.
   enabled: false
-  # -- Class of the Ingress; empty for the cluster's default
+  # -- The class of the Ingress. If empty, the cluster's default applies.
   className: ""
-  # -- Annotations of the Ingress. With broker.tls.enabled and no plainListeners, the backend speaks only
-  # HTTPS. Tell your controller so, as with `nginx.ingress.kubernetes.io/backend-protocol: HTTPS`
+  # -- Annotations of the Ingress. If `broker.tls.enabled` is true and `plainListeners` is false,
+  # the management UI speaks only HTTPS. Your Ingress controller then needs an annotation such as
+  # `nginx.ingress.kubernetes.io/backend-protocol: HTTPS`.
   annotations: {}
   # -- Hosts of the management UI. Each is a hostname, or a map such as {host: mq.example.com,
   # paths: [{path: /, pathType: Prefix}]}. The default path is broker.managementPath, where the
-  # broker serves the UI
+  # broker serves the UI.
   hosts: []
-  # -- Certificates: a list of `secretName` and `hosts`
+  # -- The certificates of the Ingress, such as [{secretName: mq-tls, hosts: [mq.example.com]}].
   tls: []
 
 httpRoute:
-  # -- Expose the management UI through a Gateway API HTTPRoute. With broker.tls.enabled and no
-  # plainListeners, the backend speaks only HTTPS, so add a BackendTLSPolicy
+  # -- Expose the management UI through a Gateway API HTTPRoute. If `broker.tls.enabled` is true and
+  # `plainListeners` is false, the management UI speaks only HTTPS, so you must add a
+  # BackendTLSPolicy.
   enabled: false
-  # -- Annotations of the HTTPRoute
+  # -- Annotations of the HTTPRoute.
   annotations: {}
-  # -- Gateways to attach to, as in an HTTPRoute
+  # -- Gateways to attach to, as in an HTTPRoute.
   parentRefs: []
-  # -- Hostnames for the UI; defaults to the gateway's
+  # -- The host names of the management UI. If empty, the gateway's host names apply.
   hostnames: []
 
 tests:
-  # -- Have `helm test` run `doctor` and send one message
+  # -- Install the pods of `helm test`, which run the `doctor` health check and send one test
+  # message.
   enabled: true
-  # -- Queue for that message, which no worker may use. Empty for test.helm-test, or with
-  # externalBroker.management for a name of the release's own
+  # -- The queue for the test message. No worker may use this queue. If empty, the queue is
+  # test.helm-test, or has a name that is unique to the release if you use
+  # `externalBroker.management`.
   queue: ""
 
-# -- Settings that a parent chart shares with its subcharts
+# -- Settings that a parent chart shares with its subcharts.
 global:
-  # -- A mirror that replaces the host of every image, and keeps its path. An image on the mirror's
-  # own host stays as it is, and so do those of your extra containers
+  # -- A registry mirror. The mirror replaces the host of every image, and the image's path stays
+  # the same. Images that are already on the mirror's host don't change, and neither do the images
+  # of your extra containers.
   imageRegistry: ""
-  # -- Image pull Secrets added to imagePullSecrets: names, or a list of `name: SECRET`
+  # -- Image pull Secrets to use in addition to `imagePullSecrets`. Write either [my-secret] or
+  # [{name: my-secret}].
   imagePullSecrets: []
   # -- The StorageClass of the brokers' volumes, unless broker.persistence.storageClass names one.
-  # As in Bitnami's charts, "-" asks for volumes without a class
+  # As in Bitnami's charts, "-" asks for volumes without a class.
   storageClass: ""
-  # -- Like global.storageClass, but used only if that value is empty too
+  # -- Like global.storageClass, but used only if that value is empty too.
   defaultStorageClass: ""
   compatibility:
     openshift:
-      # -- Remove the pods' user and group ids, which OpenShift assigns itself: auto (on OpenShift),
-      # force or disabled
+      # -- Whether to remove the pods' user and group ids, which OpenShift assigns itself: auto
+      # (only on OpenShift), force (always) or disabled (never).
       adaptSecurityContext: auto
 
-# -- Override the chart name in object names and the app.kubernetes.io/name label
+# -- Override the chart name in object names and the app.kubernetes.io/name label.
 nameOverride: ""
-# -- Prefix of every object's name; derived from the release and chart names if empty
+# -- The prefix of every object's name. If empty, the prefix is made from the names of the release
+# and the chart.
 fullnameOverride: ""
-# -- Labels for every object and pod
+# -- Labels for every object and pod.
 commonLabels: {}
-# -- Annotations for every object and pod
+# -- Annotations for every object and pod.
 commonAnnotations: {}
-# -- Image pull Secrets: names, or a list of `name: SECRET`
+# -- Image pull Secrets. Write either [my-secret] or [{name: my-secret}].
 imagePullSecrets: []
-# -- The cluster's DNS domain; brokers find each other by their full names
+# -- The cluster's DNS domain. The brokers need it, because they find each other by their full DNS
+# names.
 clusterDomain: cluster.local
-# -- Log the ids of confirmed and handled messages, to verify that none were lost
+# -- Log the ids of confirmed and handled messages, to verify that none were lost.
 audit: false
-# -- Extra objects to install, as maps or YAML strings; supports templates, so escape those for other
-# programs as in docs/guides/chart/secrets.md. The default namespace is the release's
+# -- Extra Kubernetes objects to install, as maps or as YAML strings. An object without a namespace
+# goes into the release's namespace. Helm evaluates templates in this value, so escape any template
+# that is meant for another program, as docs/guides/chart/secrets.md shows.
 extraObjects: []
