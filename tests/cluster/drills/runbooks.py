@@ -500,6 +500,7 @@ def test_backup_is_restored_into_a_new_cluster(on_call: OnCall, tmp_path: Path) 
     follow_backup_page(on_call, "Save the values and Secrets", "Back up the brokers")
     on_call.client.doctor()
 
+    assert isinstance(on_call.cluster, NodeCluster)
     with private_cluster("restored") as cluster:
         elsewhere = OnCall(cluster, on_call.target.namespace, tmp_path)
         # Move the clones to the other cluster, as a tool such as Velero would.
