@@ -318,9 +318,9 @@ class App:
     ) -> Callable[[Function], Function]:
         """Return a decorator that registers a function, unchanged, to run on a schedule.
 
-        `workers values` turns it into a CronJob, which publishes a message for each run. A run
-        that still waits to start or be retried when the next is due is skipped. The function takes
-        no argument, or only the Message.
+        `workers values` turns it into a CronJob, which publishes a message for each run. Without
+        the chart, `workers schedule` publishes them. A run that still waits to start or be retried
+        when the next is due is skipped. The function takes no argument, or only the Message.
 
         Args:
             schedule: Five cron fields, or a macro such as `@daily`.

@@ -82,6 +82,9 @@ def _create_parser() -> argparse.ArgumentParser:
         add(dev.dev, lambda: "The app runs with the settings of `workers run --help`.")
     )
     run.add_arguments(add(run.run, partial(_worker_epilog, ConsumerSettings)))
+    periodic.add_schedule_arguments(
+        add(periodic.schedule, partial(_worker_epilog, ProcessSettings))
+    )
     publish.add_arguments(add(publish.publish, _client_epilog))
     periodic.add_trigger_arguments(add(periodic.trigger, _client_epilog))
     # The chart's copy of this package omits `values`, to save space in Helm's release Secret.

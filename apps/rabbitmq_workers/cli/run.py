@@ -42,6 +42,7 @@ def run(arguments: argparse.Namespace) -> Exit:
     queues = arguments.queues or _configured_queues(settings)
     app = load_app(origin, settings.handler, queues)
     specs = resolve_consumers(settings, select_consumers(app, queues))
+    _mention_schedules(settings.handler, app, specs)
     return serve(connection, settings, app, specs)
 
 
@@ -89,6 +90,17 @@ def _log_overridden(settings: ConsumerSettings, decorator: QueueOptions, **field
             unused = f"{variable(name)}={as_text(worker_wide)}"
             detail = f"{unused} doesn't apply, since the decorator sets {as_text(option)}"
             logs.event("setting_overridden", **fields, detail=detail)
+
+
+def _mention_schedules(name: str, app: App, specs: list[ConsumerSpec]) -> None:
+    """Say who starts periodic runs. A worker can't see whether anything does."""
+    queues = {spec.queue for spec in specs}
+    if any(periodic.queue in queues for periodic in app.schedules.values()):
+        detail = (
+            "a worker doesn't start periodic runs; unless the chart's CronJobs do,"
+            f" also run `workers schedule {name}`"
+        )
+        logs.event("periodic", detail=detail)
 
 
 def _configured_queues(settings: ConsumerSettings) -> list[str]:

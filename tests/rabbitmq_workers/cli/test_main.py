@@ -12,7 +12,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import variables
 from tests.support import program
 
-COMMANDS = "dev run publish trigger values definitions produce wait tick dead"
+COMMANDS = "dev run schedule publish trigger values definitions produce wait tick dead"
 
 
 def settings_in_help(command: str) -> set[str]:

@@ -47,8 +47,10 @@ class AppHarness:
         # Python misses an edit that keeps the size and falls in the same second.
         shutil.rmtree(self.folder / "__pycache__", ignore_errors=True)
 
-    def run(self, source: str, arguments: str = "", **variables: Any) -> WorkerProcess:
-        """Write shop.py and start `workers run shop:app`. Name variables without the MQ_ prefix."""
+    def run(
+        self, source: str, arguments: str = "", command: str = "run", **variables: Any
+    ) -> WorkerProcess:
+        """Write shop.py and start `workers COMMAND shop:app`. Name variables without MQ_."""
         self.write(source)
         settings = {
             "url": self.first.broker.url(),
@@ -57,7 +59,9 @@ class AppHarness:
             "backoff": 0,
             **variables,
         }
-        worker = WorkerProcess(f"run shop:app {arguments}", settings, PYTHONPATH=str(self.folder))
+        worker = WorkerProcess(
+            f"{command} shop:app {arguments}", settings, PYTHONPATH=str(self.folder)
+        )
         self._started.append(worker)
         return worker
 
