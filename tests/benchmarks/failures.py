@@ -31,7 +31,8 @@ class Case(NamedTuple):
 
     files: int
     size: int
-    url: str = outage.URL
+    url: str | None = outage.URL
+    """None makes the handler raise by itself, without an HTTP client."""
 
 
 class Cost(NamedTuple):
@@ -47,6 +48,7 @@ def main() -> None:
         cases = {
             "100 uploads of 10 MB succeed": Case(100, outage.FILE_BYTES, url),
             "100 uploads of 10 MB fail": Case(100, outage.FILE_BYTES),
+            "100 handlers with 10 MB raise": Case(100, outage.FILE_BYTES, url=None),
             "300 uploads of 1 kB fail": Case(300, 1000),
         }
 
@@ -71,7 +73,7 @@ def measure(broker: Broker, library: str, case: Case) -> Cost:
     job = {"kind": "upload", "size": case.size, "url": case.url}
 
     # Our retries log no traceback, so they would flatter us.
-    with running_worker(broker, library, MQ_BACKOFF="600") as worker:
+    with running_worker(broker, library, concurrency=1, MQ_BACKOFF="600") as worker:
         worker.send(job)
         worker.wait_for_attempts("upload", 1)
         processes = [worker.pid, *descendants(worker.pid)]

@@ -1,12 +1,15 @@
 """`make bench NAME=bad-deploy`: measures how long failing messages delay good ones.
 
-It writes the last section of docs/reference/worker-benchmarks.md, and prints JSON as its last line.
+ONLY=TEXT selects the cases with that text in their name, and ROUNDS=1 runs each case only once.
+It writes their rows in docs/reference/worker-benchmarks.md, and prints JSON as its last line.
 A slow result doesn't fail the run.
 """
 
 from __future__ import annotations
 
 import json
+import os
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from time import monotonic, sleep
 from typing import NamedTuple
@@ -21,6 +24,7 @@ GOOD = 150
 PER_SECOND = 5
 """Sending the good messages takes 30 seconds, so our and Dramatiq's first retries compete."""
 FILE_BYTES = 1000
+TABLE_HEAD = f"| the bad messages | {' | '.join(COMMANDS)} |\n|---|---|---|---|\n"
 
 Waits = dict[str, dict[str, list[float]]]
 """The longest wait of each round in seconds, by case and library."""
@@ -34,6 +38,8 @@ class Case(NamedTuple):
     fails_after: float = 0
     bad_per_good: int = 0
     """The number of further failing messages that are sent before each good one."""
+    concurrency: int | None = 1
+    """How many handlers run at once, or None for each library's default."""
 
 
 CASES = {
@@ -41,12 +47,20 @@ CASES = {
     "3,000 that fail at once": Case(3000),
     "19 of every 20 fail at once": Case(0, bad_per_good=19),
     "15 that fail after 10 s": Case(15, fails_after=10),
+    "15 that fail after 10 s, default concurrency": Case(15, fails_after=10, concurrency=None),
+    "15 that fail after 10 s, concurrency of 8": Case(15, fails_after=10, concurrency=8),
 }
 
 
 def main() -> None:
-    """Run every case in every library, and write the page."""
-    results: Waits = {name: {library: [] for library in COMMANDS} for name in CASES}
+    """Run the selected cases in every library, and write their rows."""
+    rounds = int(os.environ.get("ROUNDS", ROUNDS))
+    only = os.environ.get("ONLY", "")
+    names = [name for name in CASES if only in name]
+    if not names:
+        sys.exit(f"ONLY={only}: it selects no case; expected a part of one of {list(CASES)}")
+
+    results: Waits = {name: {library: [] for library in COMMANDS} for name in names}
 
     with Broker() as broker:
 
@@ -54,18 +68,18 @@ def main() -> None:
             results[name][library].append(longest_wait(broker, library, CASES[name]))
             print(f"{name}: {library}: {results[name][library]}", flush=True)
 
-        runs = [(name, library) for _ in range(ROUNDS) for name in CASES for library in COMMANDS]
+        runs = [(name, library) for _ in range(rounds) for name in names for library in COMMANDS]
         sleeping = [run for run in runs if CASES[run[0]].fails_after]
 
         # Workers that mostly sleep can share the cores. The others take turns.
-        with ThreadPoolExecutor(len(sleeping)) as pool:
+        with ThreadPoolExecutor(len(runs)) as pool:
             for future in [pool.submit(record, *run) for run in sleeping]:
                 future.result()
         for run in runs:
             if run not in sleeping:
                 record(*run)
 
-    page.write_last_section(describe(results))
+    write_rows(results)
     print(json.dumps(results))
 
 
@@ -73,13 +87,15 @@ def longest_wait(broker: Broker, library: str, case: Case) -> float:
     """Return the longest time from a good message's send to its handler, in seconds."""
     bad = {"kind": "upload", "size": FILE_BYTES, "delay": case.fails_after}
 
-    with running_worker(broker, library) as worker:
-        # The gate holds the started worker, so that it can't handle the backlog while that is sent.
-        worker.send({"kind": "gate"})
-        worker.wait_for_attempts("gate", 1)
+    with running_worker(broker, library, case.concurrency) as worker:
+        worker.send({"kind": "probe"})
+        worker.wait_for_attempts("probe", 1)
+
+        # Pause the started worker, so that it can't handle the backlog while that is sent.
+        (worker.folder / "paused").touch()
         worker.send(bad, case.backlog)
         check_backlog(broker, worker, case.backlog)
-        (worker.folder / "open").touch()
+        (worker.folder / "paused").unlink()
 
         start = monotonic()
         for number in range(GOOD):
@@ -92,42 +108,28 @@ def longest_wait(broker: Broker, library: str, case: Case) -> float:
 
 
 def check_backlog(broker: Broker, worker: Worker, backlog: int) -> None:
-    """Raise AssertionError unless the broker holds the gate and the whole, untried backlog."""
+    """Raise AssertionError unless the broker holds the whole, untried backlog."""
 
     def count_messages() -> int:
         _, queues = broker.ask(f"/api/queues/{worker.vhost}")
         return sum(queue.get("messages", 0) for queue in json.loads(queues))
 
-    wait_until(lambda: count_messages() == backlog + 1, every_s=0.5)
+    wait_until(lambda: count_messages() == backlog, every_s=0.5)
     assert not worker.waits("upload"), "the worker has started before the clock"
 
 
-def describe(results: Waits) -> str:
-    """Return the page's section."""
+def write_rows(results: Waits) -> None:
+    """Put these results into the page's table, and keep the rows of the other cases."""
+    before, rest = page.PAGE.read_text().split(TABLE_HEAD)
+    table, after = rest.split("\n\n", maxsplit=1)
+    rows = {row.split("|")[1].strip(): row for row in table.splitlines()}
 
-    def cell(waits: list[float]) -> str:
-        return ", ".join(f"{seconds:.1f}" for seconds in waits)
+    for name, by_library in results.items():
+        cells = [", ".join(map(str, waits)) for waits in by_library.values()]
+        rows[name] = f"| {name} | {' | '.join(cells)} |"
 
-    rows = "\n".join(
-        f"| {name} | {' | '.join(map(cell, row.values()))} |" for name, row in results.items()
-    )
-    return f"""\
-In `make bench NAME=bad-deploy`, a queue gets {PER_SECOND} good messages a second, {GOOD} in all,
-after or among uploads to a service that is down. The table has a good one's longest wait in
-seconds, in each of {ROUNDS} runs.
-
-| the bad messages | {" | ".join(COMMANDS)} |
-|---|---|---|---|
-{rows}
-
-Each worker has started, and has the whole backlog ahead of it, when the clock starts. It runs one
-handler at a time, with its default retry delays. Celery has its prefork pool and
-[our guide's settings](../guides/chart/clients.md#celery), and Dramatiq its classic queues.
-
-Mostly, the wait is the time that the failures take. But after ten seconds without a success,
-[we slow down](../guides/workers/retries.md#outages) to 20 attempts a second, so a long backlog
-takes us longer.
-"""
+    table = "\n".join(rows[name] for name in CASES if name in rows)
+    page.PAGE.write_text(f"{before}{TABLE_HEAD}{table}\n\n{after}")
 
 
 if __name__ == "__main__":

@@ -24,10 +24,12 @@ from tests.support.waiting import wait_until
 TIMEOUT_SECONDS = 900
 COMMANDS = {
     "workers": "rabbitmq_workers run contestants.with_workers:app",
-    "Celery": "celery --app contestants.with_celery worker --concurrency 1",
-    "Dramatiq": "dramatiq contestants.with_dramatiq --processes 1 --threads 1",
+    "Celery": "celery --app contestants.with_celery worker",
+    "Dramatiq": "dramatiq contestants.with_dramatiq",
 }
 """The arguments of `python -m` that start each library's worker."""
+CONCURRENCY_FLAGS = {"Celery": " --concurrency {}", "Dramatiq": " --processes 1 --threads {}"}
+"""Our workers have no such flag, and read MQ_CONCURRENCY instead."""
 
 
 @dataclass(frozen=True)
@@ -57,8 +59,13 @@ class Worker:
 
 
 @contextmanager
-def running_worker(broker: Broker, library: str, **settings: str) -> Iterator[Worker]:
-    """Start a worker with these extra environment variables, and remove all of it at the end."""
+def running_worker(
+    broker: Broker, library: str, concurrency: int | None, **settings: str
+) -> Iterator[Worker]:
+    """Start a worker with these extra environment variables, and remove all of it at the end.
+
+    It runs `concurrency` handlers at once. None leaves the library's default.
+    """
     peers = python_with("celery", "dramatiq", "pika", "requests")
     python = sys.executable if library == "workers" else str(peers)
     vhost = uuid4().hex
@@ -80,7 +87,12 @@ def running_worker(broker: Broker, library: str, **settings: str) -> Iterator[Wo
         if library == "Celery":
             _write_celeryconfig(folder)
 
-        words = [python, "-m", *COMMANDS[library].split()]
+        command = COMMANDS[library]
+        if concurrency:
+            command += CONCURRENCY_FLAGS.get(library, "").format(concurrency)
+            variables["MQ_CONCURRENCY"] = str(concurrency)
+
+        words = [python, "-m", *command.split()]
         worker = Popen(words, env=variables, stdout=DEVNULL, stderr=DEVNULL, process_group=0)
         stack.enter_context(worker)
         stack.callback(os.killpg, worker.pid, signal.SIGKILL)

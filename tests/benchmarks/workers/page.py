@@ -15,7 +15,7 @@ from tests.benchmarks.workers.timing import DEFAULT_PREFETCH, PREFETCH, Timing
 
 PAGE = Path(__file__).parents[3] / "docs/reference/worker-benchmarks.md"
 LAST_HEADING = "\n## Behind failing messages\n\n"
-"""The heading of the page's last section, which `make bench NAME=bad-deploy` writes."""
+"""The heading of the page's last section, whose rows `make bench NAME=bad-deploy` writes."""
 
 
 def write(results: Mapping[str, Runs], timing: Timing, rabbitmq: str) -> None:
@@ -31,37 +31,53 @@ def write(results: Mapping[str, Runs], timing: Timing, rabbitmq: str) -> None:
     PAGE.write_text(f"""\
 # Worker benchmarks
 
-`make bench NAME=workers` writes this page. One process shares {os.cpu_count()} cores with
-RabbitMQ {rabbitmq}. The peers are {peers}.
+This page helps you judge whether our Python workers are fast enough for you. It compares them with
+{peers}.
 
-Each figure is the median of {timing.rounds} runs of {timing.seconds:g} seconds. A contestant's
-fastest run is typically {median(spreads):.0%} above its slowest, and at most {max(spreads):.0%}.
+In each measurement, one process sends or handles messages, and shares {os.cpu_count()} cores with
+RabbitMQ {rabbitmq}. To repeat the measurements and update the first two tables, run
+`make bench NAME=workers`.
+
+Each figure is the median of {timing.rounds} runs of {timing.seconds:g} seconds. Small differences
+mean little: a library's fastest run is typically {median(spreads):.0%} above its slowest run, and
+at most {max(spreads):.0%}.
 
 ## Messages per CPU second
+
+This table shows how many messages a process sends or handles for each second of CPU time that it
+uses. Higher is better.
+
+A *caller* is a thread or an asyncio task that sends messages. The *prefetch* is how many messages
+the broker gives a worker before the worker has to acknowledge one. In the last row, each handler
+waits 20 ms, as it would for a database.
 
 {markdown(results, lambda samples: 10_000 / typical(samples).cpu_10k)}
 ## Messages per second
 
+This table shows the same runs by the clock, so it includes the time spent waiting for the broker.
+
 {markdown(results, lambda samples: typical(samples).rate)}
+Our workers handle messages cheaply because they acknowledge them in batches. Sending from many
+callers is cheap because the callers share the writes of one connection.
+
+With a single caller, our `send()` takes about 0.35 ms more CPU time than Dramatiq's. It hands each
+message to the connection's own thread, and waits for that thread's answer. In return, the
+connection's heartbeats keep going while your code is busy. And a signal that interrupts your code
+can't break the publisher, or make it send a message twice.
+
 ## Set-up
 
-- Everybody uses one quorum queue, persistent messages and publisher confirms, and acknowledges
-  after the handler. Our default prefetch is {DEFAULT_PREFETCH}, or {PREFETCH} for an async handler.
+- Every library uses one quorum queue and persistent messages, and acknowledges a message after its
+  handler has returned.
+- Our default prefetch is {DEFAULT_PREFETCH}, or {PREFETCH} for an async handler.
 - A task carries a pydantic model of 220 bytes, which every handler validates. FastStream and pika
-  send it as a plain message.
-- Each caller waits for its confirm. Callers are threads, but asyncio tasks in FastStream and
-  Taskiq. With 32 callers, we show the worse of `send` and `send_async`.
-- Celery has its solo pool. For handlers that wait, Celery and Dramatiq have 100 threads, and the
-  others {PREFETCH} async handlers.
-- Bare pika is no framework: it uses callbacks in one thread.
-- Our workers run with metrics and health checks. The frameworks' logs are off.
-
-Our workers acknowledge in batches, and their callers share one connection's writes. A lone `send()`
-hands its message to that connection's thread and back. That costs CPU, but keeps heartbeats going.
+  have no tasks, so they send the model as a plain message.
+- Each caller waits until the broker has confirmed its message. Callers are threads, except in
+  FastStream and Taskiq, where they are asyncio tasks. With 32 callers, we show the worse result of
+  our `send` and `send_async`.
+- Celery uses its solo pool. In the row where handlers wait, Celery and Dramatiq have 100 threads,
+  and the other libraries run {PREFETCH} async handlers.
+- pika is the client library that our workers are built on, and not a framework. It runs with
+  callbacks in one thread.
+- Our workers run with their metrics and health checks on. The frameworks' logs are off.
 {heading}{last_section}""")
-
-
-def write_last_section(text: str) -> None:
-    """Replace the page's last section, and keep the rest."""
-    rest, _, _ = PAGE.read_text().partition(LAST_HEADING)
-    PAGE.write_text(f"{rest}{LAST_HEADING}{text}")

@@ -22,17 +22,22 @@ POLL_SECONDS = 0.01
 def handle(job: Job) -> None:
     """Record how long the job has waited, and then do what its `kind` says.
 
-    A "good" job does nothing more, and a "gate" blocks the worker until the benchmark opens it.
+    A "probe" only shows that the worker runs. Every other job waits while the worker is paused. A
+    "good" job then does nothing more, and an "upload" without a URL raises by itself.
     """
+    while job["kind"] != "probe" and (FOLDER / "paused").exists():
+        sleep(POLL_SECONDS)
+
     with (FOLDER / job["kind"]).open("a") as waits:
         print(time() - job["sent_at"], file=waits)
 
     if job["kind"] == "upload":
         sleep(job.get("delay", 0))
-        outage.upload(outage.read_file(job["size"]), job.get("url", outage.URL))
-
-    while job["kind"] == "gate" and not (FOLDER / "open").exists():
-        sleep(POLL_SECONDS)
+        file = outage.read_file(job["size"])
+        url = job.get("url", outage.URL)
+        if url is None:
+            raise outage.UploadError("the file was not stored")
+        outage.upload(file, url)
 
 
 def send_input(send: Callable[[Job], object]) -> None:
