@@ -109,10 +109,6 @@ class QueueOptions(ConsumerOptions, total=False):
     """Warn at the start if the queue would drop messages. The broker logs that check as an error,
     so the chart turns it off for the queues that it manages."""
 
-    throttle_rate: Annotated[float, Field(default=20, ge=0, allow_inf_nan=False)]
-    """Attempts per second in an outage: after ten failures and ten more seconds without a success,
-    or ten failed last attempts; 0: no limit."""
-
 
 def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:
     """Convert known options, and add no defaults. Raises pydantic's ValidationError."""

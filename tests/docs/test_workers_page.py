@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import copy
+import json
 import re
 import runpy
 import sqlite3
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import ExitStack, closing
 from pathlib import Path
+from time import monotonic
 from typing import TYPE_CHECKING
 from uuid import uuid4
 
@@ -29,8 +31,10 @@ from tests.support.environments import python_with
 from tests.support.guide import File, check_page, follow, read_files, read_page, section, steps
 from tests.support.servers import running
 from tests.support.tools import installed
+from tests.support.waiting import wait_until
 from tests.support.wheels import write_wheel
 from tests.support.words import Words
+from tests.support.worker_process import WorkerProcess
 
 if TYPE_CHECKING:
     from tests.support.broker import Broker
@@ -68,7 +72,6 @@ LATE_GAUGES = {
     "workers_unconfirmed",
     "workers_in_flight",
     "workers_concurrency",
-    "workers_throttled",
 }
 
 
@@ -104,30 +107,32 @@ def test_diff_passes_saved_values_until_the_app_changes(tmp_path: Path) -> None:
     assert "consumerTimeoutSeconds" in outcome.printed
 
 
-MAILS = """\
-failed = []
-mark_as_failed = failed.append
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_two_workers_together_keep_to_the_rate_limit(shop_broker: Broker, tmp_path: Path) -> None:
+    check_page(section(RETRIES, "Keep to a rate limit"), tmp_path)
+    words = ("definitions", "geocoder:app", "--vhost", shop_broker.vhost, "--rabbitmq", "4.2")
+    definitions = json.loads(program.run(*words, PYTHONPATH=tmp_path).stdout)
+    shop_broker.ask("/api/definitions", "POST", definitions)
+    settings = {"url": shop_broker.url(), "health_port": 0}
 
-def send(address):
-    if address != "ada@example.com":
-        raise ConnectionError
-"""
+    with ExitStack() as stack, Publisher(shop_broker.url()) as publisher:
+        workers = []
+        for _ in range(2):
+            worker = WorkerProcess("run geocoder:app", settings, PYTHONPATH=str(tmp_path))
+            stack.callback(worker.end)
+            worker.wait_for("connected")
+            workers.append(worker)
 
+        def count_calls() -> list[float]:
+            return sorted(each.metric("consumed_total", result="handled") for each in workers)
 
-def test_mail_is_marked_as_failed_once_when_its_retries_end(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    check_page(section(RETRIES, "Act when the retries end"), tmp_path)
-    (tmp_path / "mails.py").write_text(MAILS)
-    monkeypatch.syspath_prepend(tmp_path)
-    app = runpy.run_path(str(tmp_path / "mailer.py"))["app"]
-    mails = sys.modules.pop("mails")
+        started_at = monotonic()
+        publisher.publish_many(["Main Street"] * 4, "addresses")
+        wait_until(lambda: sum(count_calls()) == 4)
 
-    with MemoryBroker(app, raise_errors=False) as broker:
-        consumed = broker.deliver("mail", ["ada@example.com", "nobody@example.com"])
-
-    assert mails.failed == ["nobody@example.com"]
-    assert len(consumed.dead) == 1
+        assert monotonic() - started_at >= 2  # A slow machine can't break a lower bound.
+        assert count_calls() == [0, 4]
 
 
 def test_unique_key_credits_a_redelivered_payment_once_and_forgets_a_failed_one(

@@ -38,7 +38,7 @@ from rabbitmq_workers.testing.capture import Capture, as_message, as_received
 from rabbitmq_workers.testing.consumer import Attempt, Consumed, MessageResult
 
 TAG = "consumer"
-WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "throttle_rate": 0, "batch_wait": 0.1}
+WITHOUT_WAITING: QueueOptions = {"backoff": (0,), "batch_wait": 0.1}
 TIMEOUT = 30.0
 """Seconds without progress after which `consume` raises TimeoutError."""
 

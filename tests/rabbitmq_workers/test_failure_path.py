@@ -1,10 +1,9 @@
-"""Retries, the throttle and dead letters, on a real broker."""
+"""Retries and dead letters, on a real broker."""
 
 from __future__ import annotations
 
 import socket
 import struct
-from contextlib import ExitStack
 from datetime import datetime
 from typing import Any
 
@@ -14,7 +13,6 @@ from pika import BasicProperties
 from rabbitmq_workers.amqp.properties import keep_raw_properties
 from tests.rabbitmq_workers.conftest import failed_deliveries
 from tests.rabbitmq_workers.raw_headers import RawHeaders
-from tests.support.broker import Broker
 from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
 from tests.support.waiting import wait_until
@@ -57,78 +55,18 @@ def test_good_messages_overtake_the_retries_of_bad_ones(harness: WorkerHarness) 
     assert harness.dead_letters == 0
 
 
-@pytest.mark.parametrize(
-    "bodies",
-    [[b"bad"] * 100 + [b"good"], ([b"bad"] * 29 + [b"good"]) * 3],
-    ids=["a burst fails", "most traffic fails"],
-)
-def test_good_messages_are_not_throttled_behind_failing_ones(
-    harness: WorkerHarness, bodies: list[bytes]
-) -> None:
-    harness.declare_delay_queues()
-    harness.publish(*bodies)
-    consumer = start(harness, backoff=600, handler="long_grace:handle")
-
-    consumer.until(lambda: len(handled(consumer)) == bodies.count(b"good"), "all good messages")
-    assert not consumer.find("throttled")
-
-
-@pytest.mark.parametrize("retries", [0, pytest.param(3, marks=pytest.mark.slow)])
-def test_outage_that_uses_up_the_retries_leaves_most_messages_in_the_queue(
-    harness: WorkerHarness, retries: int
-) -> None:
-    harness.publish(*[b"bad"] * 300)
-    consumer = start(harness, retries=retries)
-    consumer.until(lambda: len(consumer.find("dead_lettered")) >= 30, "some dead letters")
-
-    assert consumer.stop() == 0
-    starts = [line["at"] for line in consumer.find("started")]
-    assert starts[-1] - starts[-11] > 0.3, "ten attempts take half a second at the throttle's rate"
-    assert harness.dead_letters < 150
-    wait_until(lambda: harness.broker.depth(harness.queue) + harness.dead_letters == 300)
-
-
-def test_throttled_consumer_stays_ready_and_a_success_ends_the_throttle(
+def test_outage_that_outlasts_the_retries_leaves_a_ready_worker_and_every_dead_letter(
     harness: WorkerHarness,
 ) -> None:
-    harness.publish(*[b"bad"] * 12)
-    consumer = start(harness, retries=0)
-    consumer.wait_for("throttled", per_second=20)
+    harness.publish(*[b"bad"] * 100)
+    consumer = start(harness, retries=1)
+
+    wait_until(lambda: harness.dead_letters == 100)
     consumer.until(lambda: consumer.ask("/readyz") == (200, "ok\n"), "readiness")
-    assert consumer.metric("throttled") == 1
+
     harness.publish(b"good")
-    consumer.wait_for("unthrottled")
-    assert consumer.metric("throttled") == 0
-    assert len(consumer.find("started")) == 13, "a new subscription would deliver some twice"
-
-
-@pytest.mark.slow
-def test_long_outage_is_throttled_unless_it_raises_retry_without_a_limit(broker: Broker) -> None:
-    def begin_outage(body: bytes, retries: int) -> WorkerProcess:
-        harness = WorkerHarness(broker)
-        harness.declare()
-        stack.callback(harness.end)
-        harness.declare_delay_queues()
-        harness.publish(*[body] * 12)
-
-        consumer = start(harness, retries=retries, backoff=1)
-        consumer.until(lambda: len(consumer.find("finished")) >= 12, "a failure of each")
-        return consumer
-
-    # The cases run side by side, since each takes ten seconds. `polling` starts first, so it would
-    # be throttled before the others.
-    with ExitStack() as stack:
-        polling = begin_outage(b"pending", retries=-1)
-        others = [
-            begin_outage(b"pending", retries=1000),
-            begin_outage(b"bad", retries=1000),
-            begin_outage(b"bad", retries=-1),
-        ]
-
-        for consumer in others:
-            consumer.wait_for("throttled")
-            assert not consumer.find("dead_lettered")
-        assert not polling.find("throttled")
+    consumer.until(lambda: handled(consumer), "the good message")
+    assert len(consumer.find("started", body="bad")) == 200
 
 
 @pytest.mark.parametrize("runner", RUNNERS.values(), ids=list(RUNNERS))

@@ -11,7 +11,7 @@ from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Role, Session
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.backlog import Backlog, StopCondition, Throttle
+from rabbitmq_workers.consume.backlog import Backlog, StopCondition
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.retries import Split, is_final
@@ -71,8 +71,7 @@ class Consumer(Role, ABC):
         self._acks = Acks(options["prefetch"], settings.audit)
         self.scheduler = RetryScheduler(self.queue, self._acks, sender, self.keeps_order)
         self._failures = FailurePath(runner, self.scheduler, self._acks, sender, metrics)
-        self._throttle = Throttle(options["throttle_rate"], self.queue)
-        self._backlog = Backlog(options["batch"], options["batch_wait"], self._throttle)
+        self._backlog = Backlog(options["batch"], options["batch_wait"])
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
         """Failed batches that rerun one message at a time, by the running message's tag."""
@@ -89,7 +88,6 @@ class Consumer(Role, ABC):
         metrics.gauge(
             "concurrency", "Handlers that can run at once", lambda: options["concurrency"]
         )
-        metrics.gauge("throttled", "1 while failures slow it down", lambda: self._throttle.is_on)
 
     def _on_delivery(self, _channel: object, method: Any, properties: Any, body: bytes) -> None:
         """Step 1: a message arrives, and joins the backlog."""
@@ -143,7 +141,7 @@ class Consumer(Role, ABC):
         """False if a delivery can go straight to the runner, which is the usual and faster path."""
         if self._options["batch"] > 1 or self._settings.count or self._splits:
             return True
-        return self._throttle.is_on or self._subscription.is_replacing or bool(self._backlog)
+        return self._subscription.is_replacing or bool(self._backlog)
 
     def _run_alone(self, delivery: Delivery) -> None:
         """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
@@ -160,7 +158,7 @@ class Consumer(Role, ABC):
         self._dispatch()
 
     def _dispatch(self) -> None:
-        """Step 2: the runner gets what the throttle, the batch size and MQ_COUNT allow."""
+        """Step 2: the runner gets what the batch size and MQ_COUNT allow."""
         if self._subscription.is_replacing:
             return  # Wait: an ack now would make the broker deliver more to the old subscription.
 
@@ -176,13 +174,6 @@ class Consumer(Role, ABC):
         """Step 3: the handler has ended, so ack, retry, requeue or dead-letter the message."""
         delivery, result, seconds, failure, handler = outcome
         self._metrics.count(handler, result, seconds)
-
-        # The throttle keeps an outage from using up retries. A handler that polls by raising Retry
-        # with unlimited retries can't use them up, so it isn't throttled.
-        policy = self._dispatcher.policy(handler)
-        is_polling = result is Result.RETRY and policy.has_no_limit
-        if not is_polling:
-            self._throttle.count(result, policy.is_last(delivery.attempt))
         if result is Result.HANDLED:
             self._acks.audit(delivery.message)
 
@@ -361,7 +352,7 @@ class Consumer(Role, ABC):
             self._runner.submit([delivery])
 
     def _set_timer(self) -> None:
-        """Dispatch again when the throttle or a partial batch is due."""
+        """Dispatch again when a partial batch is due."""
         session = self._acks.session
         if session is None or self._timer_is_set:
             return

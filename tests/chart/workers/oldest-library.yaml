@@ -50,5 +50,4 @@ queueOptions: # as variables, and inside MQ_QUEUES
   - MQ_PREFETCH
   - MQ_RETRIES
   - MQ_SINGLE_ACTIVE_CONSUMER
-  - MQ_THROTTLE_RATE
   - MQ_TIMEOUT

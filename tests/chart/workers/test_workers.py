@@ -32,7 +32,6 @@ LEFT_OUT = {
     "MQ_IDLE_EXIT": "a Deployment would start the consumer again; it is for Jobs of your own",
     "MQ_PREFETCH_BYTES": "the default fits the default memory limit",
     "MQ_CONFIRM_TIMEOUT": "the default suits all but very slow disks",
-    "MQ_THROTTLE_RATE": "the default is measured to let good messages through",
     "MQ_RECONNECT_WAIT": "the backoff starts short, so its maximum rarely matters",
 }
 """Variables without a key in values.yaml, each with the reason. Users set them through `env`."""

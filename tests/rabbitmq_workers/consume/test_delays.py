@@ -80,7 +80,7 @@ def both_types(
 
 @pytest.mark.slow
 def test_delays_and_retries_are_never_early_on_either_queue_type(both_types: AppHarness) -> None:
-    worker = both_types.run(TIMED, throttle_rate=0)
+    worker = both_types.run(TIMED)
     delays = [0, 0.2, 1, 5.3]  # The last takes two hops through the same delay queue.
     with Publisher(both_types.first.broker.url()) as publisher:
         for number, delay in enumerate(delays * 2):

@@ -204,7 +204,6 @@ def test_a_connection_lost_on_the_way_to_the_delay_queue_loses_no_message(
         handler="trial:fail_at_first",
         backoff=BACKOFF,
         concurrency=4,
-        throttle_rate=0,
         reconnect_wait=0.1,
     )
     consumer.wait_for("connected")

@@ -118,7 +118,6 @@ def run_on_broker(scenario: Scenario, harness: WorkerHarness, expected: History)
         handler=f"faithful:{scenario.handler}",
         retries=scenario.retries,
         dead_letter_routing_key=harness.dead,
-        throttle_rate=0,  # It would break batches up.
         **scenario.settings,
     )
     ends = len(scenario.bodies)
