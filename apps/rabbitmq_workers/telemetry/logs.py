@@ -163,7 +163,7 @@ def _trace_fields(context: Context | None = None) -> dict[str, Any]:
 
 
 def error_text(error: BaseException) -> str:
-    """Return the start of an exception's message without secrets, even if its `__str__` raises."""
+    """Return an exception's message, shortened and masked, even if its `__str__` raises."""
     try:
         return mask_secrets(str(error), MAX_MESSAGE_LENGTH)
     except BaseException as second_error:

@@ -50,11 +50,16 @@ def mask_secrets(text: str, max_length: int = MAX_LENGTH) -> str:
     """Replace the logins in URLs, and the values of names such as `password` and `token`.
 
     `https://ann:pw@host/?api_key=k` becomes `https://ann:***@host/?api_key=***`.
-    A text of more than `max_length` characters is cut first, and then says how long it was.
+    A text of more than `max_length` characters is cut first. It keeps its start and its last
+    lines, where a tool's output has the reason, and says how long it was.
     """
     if len(text) > max_length:
-        start = UNFINISHED_SECRET.sub(r"\1", text[:max_length])
-        return f"{mask_secrets(start, max_length)} ... ({len(text):,} characters)"
+        # Keep only whole lines of the end: a secret is recognized by what precedes it in its line.
+        _, newline, last_lines = text[len(text) - max_length // 2 :].partition("\n")
+        end = newline + last_lines
+        start = UNFINISHED_SECRET.sub(r"\1", text[: max_length - len(end)])
+        gap = f" ... ({len(text):,} characters)"
+        return mask_secrets(start, max_length) + gap + mask_secrets(end, max_length)
 
     text = AFTER_SCHEME.sub(_mask_login, text)
     if KEYWORD.search(text.lower()):

@@ -82,6 +82,29 @@ def test_no_part_of_a_secret_shows_wherever_the_text_is_cut(text: str) -> None:
     for length in range(len(text) + 1):
         assert "Z" not in mask_secrets(text, length)
 
+    lines = f"{text}\n{text}\n{text} {text}\n{text}"
+    for length in range(len(lines) + 1):
+        assert "Z" not in mask_secrets(lines, length)
+
+
+@pytest.mark.parametrize("ending", ["", "\n"])
+def test_long_error_keeps_its_first_and_last_lines_in_the_log_and_the_dead_letter(
+    ending: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    lines = ["ffmpeg failed", *["frame skipped"] * 500, f"no access to ftp://ann:{SECRET}@host"]
+
+    def convert(_body: str) -> None:
+        raise RuntimeError("\n".join(lines) + ending)
+
+    [history] = consume(convert, ["x"], retries=0).results
+
+    assert history.dead is not None
+    letter = history.dead.headers
+    for text in (letter["x-exception-message"], letter["x-exception-stacktrace"], caplog.text):
+        assert "ffmpeg failed\n" in text
+        assert "characters)\nframe skipped\n" in text
+        assert "\nno access to ftp://ann:***@host" in text
+
 
 @pytest.mark.parametrize("place", ["message", "cause", "member", "note"])
 def test_error_of_5_mb_gives_a_short_line_and_a_dead_letter_with_frames(
