@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from secrets import token_hex
 from typing import Any
 
-from opentelemetry.context import Context, get_current
+from opentelemetry.context import Context, attach, detach, get_current
 from opentelemetry.propagators.textmap import TextMapPropagator
 from opentelemetry.trace import (
     Link,
@@ -60,9 +60,11 @@ class Spans:
     @contextmanager
     def processing(self, given: Message | list[Message]) -> Iterator[None]:
         """Record a handler's call. A batch starts its own trace, linked to each message's."""
-        span = self._start_process_span(given)
-        with use_span(
-            span, end_on_exit=True, record_exception=False, set_status_on_exception=False
+        parent = _extract_context(given, Context()) if isinstance(given, Message) else Context()
+        span = self._start_process_span(given, parent)
+        with (
+            _use_context(parent),
+            use_span(span, end_on_exit=True, record_exception=False, set_status_on_exception=False),
         ):
             try:
                 yield
@@ -70,14 +72,13 @@ class Spans:
                 _record_error(span, error)
                 raise
 
-    def _start_process_span(self, given: Message | list[Message]) -> Span:
+    def _start_process_span(self, given: Message | list[Message], parent: Context) -> Span:
         first = given[0] if isinstance(given, list) else given
         attributes = PROCESS | _destination(first.exchange, first.routing_key, self._queue)
         name = f"process {attributes['messaging.destination.name']}"
 
         if isinstance(given, Message):
             attributes |= _message_attributes(given)
-            parent = _extract_context(given, Context())
             return _tracer.start_span(name, parent, SpanKind.CONSUMER, attributes)
 
         attributes["messaging.batch.message_count"] = len(given)
@@ -86,7 +87,17 @@ class Spans:
             origin = get_current_span(_extract_context(message, Context())).get_span_context()
             if origin.is_valid:
                 links.append(Link(origin))
-        return _tracer.start_span(name, Context(), SpanKind.CONSUMER, attributes, links)
+        return _tracer.start_span(name, parent, SpanKind.CONSUMER, attributes, links)
+
+
+@contextmanager
+def _use_context(context: Context) -> Iterator[None]:
+    """Make a message's context the current one, so that the handler sees its baggage."""
+    token = attach(context)
+    try:
+        yield
+    finally:
+        detach(token)
 
 
 def _propagator() -> TextMapPropagator:

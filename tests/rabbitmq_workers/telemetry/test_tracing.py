@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from opentelemetry import trace
+from opentelemetry import baggage, trace
 from opentelemetry.sdk.trace import ReadableSpan, TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
@@ -278,3 +278,18 @@ def test_span_has_only_the_start_of_a_long_error_and_no_secret(
     exported = span.to_json()
     assert exported.count("password=***") == 3  # the status, the message and the traceback
     assert len(exported) < 10_000
+
+
+def test_baggage_reaches_the_handler_and_what_it_publishes(spans: Spans) -> None:
+    with spans.processing(delivered(GIVEN | {"baggage": "request=7"})):
+        assert baggage.get_all() == {"request": "7"}
+        assert (outgoing("next").properties.headers or {})["baggage"] == "request=7"
+
+
+def test_baggage_of_a_failed_message_does_not_reach_the_next_message(spans: Spans) -> None:
+    with pytest.raises(Reject), spans.processing(delivered({"baggage": "request=7"})):
+        raise Reject("no")
+
+    assert baggage.get_all() == {}
+    with spans.processing(delivered()):
+        assert baggage.get_all() == {}
