@@ -33,6 +33,8 @@ from rabbitmq_workers.tasks import TaskDecorator, TaskSpec, attach_sender
 Function = TypeVar("Function", bound=Callable[..., object])
 ExchangeType: TypeAlias = Literal["topic", "direct", "fanout"]
 
+DEAD_SUFFIX = ".dead"
+"""The dead-letter queue and exchange of `orders` are both `orders.dead`."""
 BUILT_IN_EXCHANGES: dict[str, ExchangeType] = {
     "amq.direct": "direct",
     "amq.fanout": "fanout",
@@ -122,6 +124,11 @@ class ConsumerSpec:
         options.setdefault("batch", default_batch(options))
         options.setdefault("concurrency", self._default_concurrency(options))
         options.setdefault("prefetch", default_prefetch(options, spec.longest_timeout))
+
+        # A dead letter that went straight to its queue would miss the exchange's other queues.
+        has_target = options["dead_letter_exchange"] or options["dead_letter_routing_key"]
+        if self.queue + DEAD_SUFFIX in self.exchange_types and not has_target:
+            options["dead_letter_exchange"] = self.queue + DEAD_SUFFIX
 
         check_conflicts(self.queue, options)
         return replace(spec, options=options)
@@ -268,6 +275,8 @@ class App:
             type: The message type that it takes, or several; `"*"` for what no other handler takes.
                 With `type`, it needs no parameter. Default: the type of its model or dataclass.
             exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
+                With `"orders.dead"`, the queue gets a copy of each dead letter of the app's queue
+                `orders`.
             routing_key: The binding's key, or several. Default: every message, or on a direct
                 exchange the queue's name.
             message_context: Replaces the app's for this handler.
@@ -414,6 +423,8 @@ class App:
     def _add_handler(self, queue: str, handler: HandlerSpec, options: QueueOptions) -> None:
         if handler.exchange in BUILT_IN_EXCHANGES:
             self._exchanges[handler.exchange] = BUILT_IN_EXCHANGES[handler.exchange]
+        elif handler.exchange and handler.exchange.endswith(DEAD_SUFFIX):
+            self._exchanges.setdefault(handler.exchange, "fanout")
 
         spec = ConsumerSpec(queue, (handler,), options, self._exchanges)
         if earlier := self.consumers.get(queue):

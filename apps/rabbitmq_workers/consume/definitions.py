@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
+from rabbitmq_workers.app import BUILT_IN_EXCHANGES, DEAD_SUFFIX, App
 from rabbitmq_workers.delays import delay_queues
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING
@@ -14,8 +14,6 @@ Entry = dict[str, Any]
 Definitions = dict[str, list[Entry]]
 Version = tuple[int, ...]
 
-DEAD_SUFFIX = ".dead"
-"""The dead-letter queue and exchange of `orders` are both `orders.dead`."""
 REGEX_CHARACTER = re.compile(r"[\\.+*?()|\[\]{}^$]")
 
 
@@ -30,9 +28,7 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
             _add_queue(found, app, queue, version)
             _add_dead_letter_queue(found, queue + DEAD_SUFFIX, version)
 
-    for exchange, kind in app.exchanges.items():
-        if exchange not in BUILT_IN_EXCHANGES:
-            found["exchanges"].append(_exchange(exchange, kind))
+    found["exchanges"] += [_exchange(name, kind) for name, kind in own_exchanges(app).items()]
     found["bindings"] += [_binding(*binding) for binding in app.bindings]
 
     return {
@@ -44,6 +40,24 @@ def app_definitions(app: App, vhost: str, version: Version) -> Definitions:
 def is_dead_letter_queue(app: App, queue: str) -> bool:
     """Return True if the queue holds the dead letters of another of the app's queues."""
     return queue.endswith(DEAD_SUFFIX) and queue.removesuffix(DEAD_SUFFIX) in app.queues
+
+
+def own_exchanges(app: App) -> dict[str, str]:
+    """Return the type of each exchange that is neither built in nor declared with a queue."""
+    return {
+        name: kind
+        for name, kind in app.exchanges.items()
+        if name not in BUILT_IN_EXCHANGES and not is_dead_letter_queue(app, name)
+    }
+
+
+def gets_dead_letters(app: App, queue: str) -> bool:
+    """Return True if the queue is bound to the dead-letter exchange of one of the app's queues.
+
+    Such a queue must have no delivery limit, because dead letters keep their delivery count.
+    """
+    exchanges = [binding.exchange for binding in app.bindings if binding.queue == queue]
+    return any(is_dead_letter_queue(app, exchange) for exchange in exchanges)
 
 
 def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
@@ -68,8 +82,12 @@ def _add_queue(found: Definitions, app: App, queue: str, version: Version) -> No
     }
 
     if spec := app.consumers.get(queue):
-        # This limit catches messages that crash the worker. Before 4.3, nacks count too.
-        policy["delivery-limit"] = 5 if version >= (4, 3) else 10
+        if not gets_dead_letters(app, queue):
+            # This limit catches messages that crash the worker. Before 4.3, nacks count too.
+            policy["delivery-limit"] = 5 if version >= (4, 3) else 10
+        elif version >= (4, 0):
+            policy["delivery-limit"] = -1
+
         if seconds := spec.resolve().consumer_timeout:
             policy["consumer-timeout"] = seconds * 1000
         if spec.options.get("single_active_consumer"):

@@ -12,8 +12,8 @@ from time import time
 from rabbitmq_workers import headers
 from rabbitmq_workers.amqp.properties import VerbatimProperties, copy_for_new_attempt
 from rabbitmq_workers.amqp.publisher import Sender
+from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.delivery import Delivery, Failure, identity
 from rabbitmq_workers.consume.retry_scheduler import (
     MAX_REMEMBERED,

@@ -11,8 +11,8 @@ from pika.channel import Channel
 
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
 from rabbitmq_workers.amqp.session import Session
+from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.consume.acks import Acks
-from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.telemetry import logs
 
 AVERAGE_WINDOW = 100

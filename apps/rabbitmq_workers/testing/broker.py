@@ -13,8 +13,7 @@ from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.app import App, check_app, wrap_functions
-from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
+from rabbitmq_workers.app import DEAD_SUFFIX, App, check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
@@ -481,7 +480,11 @@ class MemoryBroker:
 
     def _dead_letter(self, queue: str, history: MessageResult, caller: Caller) -> None:
         if history.dead:
-            self._capture.routed.append(Routed(queue + DEAD_SUFFIX, history.dead))
+            copies = [
+                each.queue for each in self._app.bindings if each.exchange == history.dead.exchange
+            ]
+            for target in (queue + DEAD_SUFFIX, *copies):
+                self._capture.routed.append(Routed(target, history.dead))
 
         error = history.attempts[-1].error
         if isinstance(error, Retry):

@@ -10,8 +10,7 @@ from typing import NamedTuple
 from pika import spec
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.app import ConsumerSpec
-from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
+from rabbitmq_workers.app import DEAD_SUFFIX, ConsumerSpec
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.retries import Split, is_final
@@ -104,6 +103,7 @@ class MemoryConsumer:
         self._is_async = consumer.is_async
         self._keeps_order = consumer.options["single_active_consumer"]
         self._batch = consumer.options["batch"]
+        self._dead_letter_exchange = consumer.options["dead_letter_exchange"]
         self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
 
         self.ready: deque[Delivery] = deque()
@@ -197,7 +197,8 @@ class MemoryConsumer:
         policy = self._dispatcher.policy(outcome.handler)
         if is_final(outcome, policy):
             letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
-            history.dead = as_delivered(delivery.body, letter, self._queue + DEAD_SUFFIX)
+            key = self._queue + DEAD_SUFFIX
+            history.dead = as_delivered(delivery.body, letter, key, self._dead_letter_exchange)
             return None
 
         if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:

@@ -31,6 +31,7 @@ app.consumer("orders", exchange="shop", routing_key=["order.*", "sale.#"], retri
 app.consumer("orders.dead")(print)
 app.consumer("reports (eu-1)", exchange="amq.direct", timeout=7200)(print)
 app.consumer("ledger", exchange="events", single_active_consumer=True)(print)
+app.consumer("ledger.failures", exchange="ledger.dead")(print)
 app.declare_exchange("events", "fanout")
 app.declare_queue("receipts")
 """

@@ -194,6 +194,23 @@ def test_consumer_of_a_dead_letter_queue_gets_the_dead_letters() -> None:
     assert (letter.body, letter.headers["x-exception-message"]) == (b"one", "no")
 
 
+def test_queue_that_is_bound_to_a_dead_letter_exchange_gets_a_copy_of_each_letter() -> None:
+    app = App()
+    app.consumer("failures", exchange="orders.dead")(ignore)
+    app.consumer("orders.dead")(ignore)
+
+    @app.consumer("orders")
+    def reject(_message: Message) -> None:
+        raise Reject("no")
+
+    with MemoryBroker(app) as broker:
+        broker.publish("one", "orders")
+
+    for queue in ("failures", "orders.dead"):
+        [letter] = broker.consumed(queue).acked
+        assert (letter.body, letter.headers["x-exception-message"]) == (b"one", "no")
+
+
 @pytest.mark.needs("broker")
 def test_topic_matching_agrees_with_rabbitmq(broker: Broker, harness: WorkerHarness) -> None:
     keys = ["", "a", "b", "a.b", "a.", ".", "a.b.c", "a..c", "a+"]

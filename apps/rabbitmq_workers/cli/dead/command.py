@@ -18,6 +18,7 @@ from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.link import Link, LinkError, open_link
 from rabbitmq_workers.amqp.properties import keep_raw_properties
+from rabbitmq_workers.app import DEAD_SUFFIX
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dead import report
 from rabbitmq_workers.cli.dead.actions import (
@@ -31,7 +32,6 @@ from rabbitmq_workers.cli.dead.actions import (
 )
 from rabbitmq_workers.cli.dead.scan import Scan
 from rabbitmq_workers.cli.inspection import inspect_app
-from rabbitmq_workers.consume.definitions import DEAD_SUFFIX
 from rabbitmq_workers.consume.subscription import DEAD_LETTER_KEY
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.message import LONGEST_SHORT_STRING

@@ -7,8 +7,12 @@ import sys
 from typing import Any
 from zlib import crc32
 
-from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App
-from rabbitmq_workers.consume.definitions import is_dead_letter_queue
+from rabbitmq_workers.app import App
+from rabbitmq_workers.consume.definitions import (
+    gets_dead_letters,
+    is_dead_letter_queue,
+    own_exchanges,
+)
 from rabbitmq_workers.errors import ConfigError
 
 MAX_WORKER_NAME = 63
@@ -42,11 +46,7 @@ def chart_values(app: App, name: str, *, per_queue: bool = False) -> Values:
     declared = [queue for queue in declared if not is_dead_letter_queue(app, queue)]
     sections = {
         "queues": {queue: entry for queue, entry in queues.items() if entry or queue in declared},
-        "exchanges": {
-            exchange: {"type": kind}
-            for exchange, kind in app.exchanges.items()
-            if exchange not in BUILT_IN_EXCHANGES
-        },
+        "exchanges": {exchange: {"type": kind} for exchange, kind in own_exchanges(app).items()},
         "users": {user: _user_values(app)},
         "producer": {"enabled": False},
         "consumer": consumer,
@@ -72,6 +72,9 @@ def _queue_values(app: App, queue: str) -> Values:
 
     if queue not in app.consumers or is_dead_letter_queue(app, queue):
         return entry
+
+    if gets_dead_letters(app, queue):
+        entry["deliveryLimit"] = -1
 
     spec = app.consumers[queue]
     if seconds := spec.resolve().consumer_timeout:
