@@ -1,0 +1,40 @@
+"""The recipe of docs/guides/workers/long-jobs.md. tests/drills/job_status.py has the slow cases."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.support.broker import Broker
+from tests.support.guide import read_files
+from tests.support.job_status import DONE, EXAMPLE, deployed_reports
+
+
+def test_page_shows_the_files_of_the_example() -> None:
+    files = {name: (EXAMPLE / name).read_text() for name in ("jobs.py", "reports.py", "web.py")}
+    assert read_files("guides/workers/long-jobs.md") == files
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker", "packages", "namespaces")
+def test_failed_jobs_are_done_after_a_redrive_and_a_cancelled_job_stops_at_its_next_step(
+    tmp_path: Path, broker: Broker
+) -> None:
+    with deployed_reports(tmp_path, broker) as reports:
+        worker = reports.start_worker(MQ_POOL="processes", MQ_RETRIES=0)
+        raised, rejected, killed, slow = reports.start_jobs("exception", "reject", "kill", "slow")
+        reports.wait_for(raised, ("failed", 50, None, "ValueError"))
+        reports.wait_for(rejected, ("failed", 50, None, "Reject"))
+        reports.wait_for(killed, ("failed", 50, None, "ProcessCrashError"))
+        reports.wait_for(slow, ("running", 50, None, None))
+
+        reports.cancel(slow)
+        reports.fix()
+        assert "moved 3" in reports.workers("dead", "redrive", "reports")
+        for job_id in (raised, rejected, killed):
+            reports.wait_for(job_id, DONE)
+
+        assert worker.stop() == 0
+        assert reports.read(slow) == ("cancelled", 50, None, None)
+        assert len(worker.find("not JSON", line="month 8")) == 3
