@@ -24,6 +24,7 @@ from pika import BasicProperties
 from devcluster import REPOSITORY
 from devcluster.host.process_group import ProcessGroup
 from devcluster.host.programs import Program
+from rabbitmq_workers import Publisher
 from rabbitmq_workers.testing import MemoryBroker
 from tests.docs.projects import copy_project
 from tests.support.environments import python_with
@@ -299,8 +300,11 @@ def shop(tmp_path: Path, postgres: Postgres, broker: Broker) -> Iterator[Shop]:
     own = copy.copy(broker)
     own.vhost = uuid4().hex
     broker.add_vhost(own.vhost)
-    for name in ("orders", "mail", "imports", "reports"):
+    for name in ("orders", "mail", "imports", "reports", "reports.failures"):
         own.declare(name, x_queue_type="quorum")
+    with own.channel() as channel:
+        channel.exchange_declare("reports.dead", "fanout", durable=True)
+        channel.queue_bind("reports.failures", "reports.dead")
 
     shop = Shop(tmp_path, postgres, own)
     yield shop
@@ -398,17 +402,20 @@ def test_report_shows_its_progress_then_its_result_and_ignores_a_duplicate(
     assert worker.stop() == 0
     assert worker.find("failed") == []
 
-    django_shop.send("reports", "build_report", {"id": 1})
+    [(report_id,)] = postgres.execute("select id from reports_report")
+    with Publisher(django_shop.broker.url()) as publisher:
+        publisher.publish({}, "reports", type="build_report", id=report_id)
     assert django_shop.start(BROKEN="1", MQ_COUNT="1").exit_code() == 0
     assert postgres.execute(REPORT) == [done]
 
 
-@pytest.mark.parametrize("fault", [{"BROKEN": "1"}, {"STALL": "month 1", "MQ_TIMEOUT": "1"}])
+@pytest.mark.parametrize("fault", [{"BROKEN": "1"}, {"STALL": "month 1"}])
 def test_report_that_raises_or_times_out_is_marked_as_failed(
     django_shop: Shop, postgres: Postgres, fault: dict[str, str]
 ) -> None:
     django_shop.python("-c", START_REPORT)
-    django_shop.start(MQ_RETRIES="0", **fault)
+    queues = {"reports": {"MQ_RETRIES": 0, "MQ_TIMEOUT": 1}, "reports.failures": {}}
+    django_shop.start(MQ_QUEUES=json.dumps(queues), **fault)
     wait_for_rows(postgres, REPORT, ("failed", 0, None))
 
 
@@ -489,7 +496,7 @@ def test_django_projects_own_suite_passes_and_leaves_the_real_database_alone(
     django_6_shop: Shop, postgres: Postgres
 ) -> None:
     postgres.execute("insert into orders values (1, 'cup')")
-    assert "15 passed" in django_6_shop.python("-m", "pytest", "-q")
+    assert "16 passed" in django_6_shop.python("-m", "pytest", "-q")
 
     File("immediate.py", IMMEDIATE_TEST).write(django_6_shop.folder)
     command = ["django", "test", "--settings", "store.ci_settings", "immediate"]

@@ -40,6 +40,19 @@ def test_requests_at_once_all_run_their_tasks(async_client):
     assert Booking.objects.get().id == 3
 
 
+@task
+def add_later(number):
+    add.enqueue(number)
+
+
+@pytest.mark.django_db
+def test_task_that_another_task_enqueues_runs_too(django_capture_on_commit_callbacks):
+    with MemoryBroker(app, eager=True), django_capture_on_commit_callbacks(execute=True):
+        add_later.enqueue(7)
+
+    assert Booking.objects.get().id == 7
+
+
 @pytest.mark.django_db
 def test_signals_report_each_attempt_and_one_end(django_capture_on_commit_callbacks):
     results = []
