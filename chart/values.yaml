@@ -7,8 +7,8 @@
 # as "{{ .Release.Name }}-rabbitmq".
 
 # Besides the keys shown here, a worker can set any key of `workerDefaults`, further down. A map is
-# merged with the default map, in which null removes a key. A list replaces the default list, except
-# that `envFrom` is added to the default. For example:
+# merged with the default map, and null removes a key from it. A list replaces the default list,
+# except that `envFrom` is added to the default. For example:
 #   consumer: {replicas: 3, handler: "shop:app", envFrom: [{secretRef: {name: shop}}]}
 producer:
   # -- (bool) Whether to run this worker. If null, `workerDefaults.enabled` decides.
@@ -75,8 +75,8 @@ broker:
 
   auth:
     # -- The name of your own Secret with the keys password, worker-password and erlang-cookie. If
-    # you change a password in the Secret, the broker follows within two minutes. With Argo CD you
-    # need this Secret, as docs/guides/chart/gitops.md explains.
+    # you change a password in the Secret, the new password applies within two minutes. With Argo CD
+    # you need this Secret, as docs/guides/chart/gitops.md explains.
     existingSecret: ""
     # -- The administrator's username.
     username: admin
@@ -88,8 +88,8 @@ broker:
     workerUsername: worker
     # -- The workers' password. If empty, the chart generates one and keeps it across upgrades.
     workerPassword: ""
-    # -- The username with which KEDA reads the queues' lengths. The chart creates this
-    # monitoring-only user if a worker's `autoscaling.type` is keda.
+    # -- The username with which the autoscaler KEDA reads the queues' lengths. The chart creates
+    # this monitoring-only user if a worker's `autoscaling.type` is keda.
     scalerUsername: scaler
     # -- KEDA's password. If empty, the chart generates one and keeps it across upgrades.
     scalerPassword: ""
@@ -97,8 +97,8 @@ broker:
     # one and keeps it across upgrades. The cookie also gives administrator access, so protect it
     # like the administrator's password.
     erlangCookie: ""
-    # Change these if your `existingSecret` uses other names for its keys. If you give the workers
-    # the administrator's keys, the workers connect as the administrator.
+    # Change these if your `existingSecret` uses other names for its keys. If you name the same keys
+    # for the workers as for the administrator, the workers connect as the administrator.
     secretKeys:
       # -- The Secret's key that holds the administrator's name.
       username: username
@@ -119,8 +119,8 @@ broker:
     # -- Store messages on a persistent volume. Without a volume, deleting a broker's pod deletes
     # its messages.
     enabled: true
-    # -- The size of each broker's volume. The minimum is 3Gi, or 1.5 times `memoryWatermark` if
-    # that is less.
+    # -- The size of each broker's volume. The minimum is 3Gi, or 1.5 times the amount of memory
+    # that `broker.memoryWatermark` stands for if that is less.
     size: 8Gi
     # -- The StorageClass of the volumes. If empty, the chart uses global.storageClass, then
     # global.defaultStorageClass, and then the cluster's default.
@@ -142,8 +142,8 @@ broker:
       # -- What happens to the PersistentVolumeClaims when you uninstall the release: Retain or
       # Delete.
       whenDeleted: Retain
-      # -- What happens to the PersistentVolumeClaim of a broker that you scale away: Retain or
-      # Delete.
+      # -- What happens to the PersistentVolumeClaim of a broker that a scale-down removes: Retain
+      # or Delete.
       whenScaled: Retain
 
   tls:
@@ -466,8 +466,8 @@ workerDefaults:
     digest: ""
     # -- When to pull the image: Always, IfNotPresent or Never.
     pullPolicy: IfNotPresent
-  # -- Keep rabbitmq-workers if your code uses our Python library. Set this to none to run your
-  # image's own program, which gets the environment variables MQ_URL, MQ_QUEUE and MQ_CH. See
+  # -- Leave this at rabbitmq-workers if your code uses our Python library. Set this to none to run
+  # your image's own program, which gets the environment variables MQ_URL, MQ_QUEUE and MQ_CH. See
   # docs/getting-started/own-images.md for an example.
   framework: rabbitmq-workers
   # -- The container's command, with `framework: none`. If empty, the image's entrypoint runs.
@@ -521,7 +521,8 @@ workerDefaults:
   # -- The code that handles the messages. Name an App as module:app, or a single function as
   # module:function.
   handler: sample_workers.consumer:handle
-  # -- The queues to consume from. The chart creates these queues, except on an external broker.
+  # -- The queues to consume from. The chart creates these queues. On an external broker, it does so
+  # only if you set `externalBroker.management`.
   queues: [test]
   # -- How many messages each pod handles at once. The default, 0, means automatic: 1 for a regular
   # handler and 100 for an async one.
@@ -554,7 +555,7 @@ workerDefaults:
   # -- The queue to publish to. The chart creates this queue, except on an external broker.
   queue: test
   # -- A generator that yields the messages to publish, as module:function. The default yields Hello
-  # World messages. A finite source starts over unless kind is Job.
+  # World messages. A generator that ends starts over, unless `kind` is Job.
   source: sample_workers.producer:greetings
   # -- How many messages each pod publishes per second. 0 means as fast as the broker confirms them.
   rate: 1
@@ -623,10 +624,11 @@ workerDefaults:
       # -- More triggers, as in a ScaledObject.
       triggers: []
       # -- The name of your own TriggerAuthentication, to use instead of the chart's. An external
-      # broker requires this value.
+      # broker requires this value, unless you set `externalBroker.management`.
       authentication: ""
       # -- The URL of the management API, with the virtual host, such as https://host:15671/orders.
-      # If empty, KEDA polls this release's broker. An external broker requires this value.
+      # If empty, KEDA polls this release's broker. An external broker requires this value, unless
+      # you set `externalBroker.management`.
       managementUrl: ""
   podDisruptionBudget:
     # -- Limit how many pods a node drain can evict at a time.
@@ -905,8 +907,8 @@ monitoring:
     annotations: {}
 
 networkPolicy:
-  # -- Deny traffic to and from the release's pods. DNS, traffic from workers to brokers, traffic
-  # between brokers, and whatever the rules below list are still allowed. Your cluster's network
+  # -- Deny traffic to and from the release's pods. The exceptions are DNS, traffic from workers to
+  # brokers, traffic between brokers, and whatever the rules below allow. Your cluster's network
   # plugin must enforce NetworkPolicies.
   enabled: false
   # Allowed incoming traffic: lists of peers, like `from` in a NetworkPolicy.
