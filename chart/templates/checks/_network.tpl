@@ -125,3 +125,12 @@ because a load balancer's address and node ports can't move with them.
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/* Reports pods that would have no DNS server. Kubernetes refuses them too, but without naming the value. */}}
+{{- define "rabbitmq-workers.checks.dnsPolicy" -}}
+{{- range append .facts.workers (dict "path" "broker" "componentValues" .Values.broker) }}
+{{- if and (eq .componentValues.dnsPolicy "None") (not .componentValues.dnsConfig.nameservers) }}
+- {{ .path }}.dnsPolicy is None, so its pods have no DNS server: set {{ .path }}.dnsConfig.nameservers
+{{- end }}
+{{- end }}
+{{- end -}}

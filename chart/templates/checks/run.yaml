@@ -48,4 +48,5 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.packageIndex" . }}
 {{- include "rabbitmq-workers.checks.monitoring" . }}
 {{- include "rabbitmq-workers.checks.networkPolicy" . }}
+{{- include "rabbitmq-workers.checks.dnsPolicy" . }}
 {{- end -}}

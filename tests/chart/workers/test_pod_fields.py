@@ -9,6 +9,7 @@ import pytest
 from chartproof import Release, ValuesError, load_values, merge
 from devcluster import CHART
 from tests.chart.support.pods import containers, pod_specs
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import pod_spec
 
@@ -76,6 +77,12 @@ def test_dns_settings_reach_every_pod_that_connects_to_an_external_broker(
 
 def test_workers_dns_settings_stay_off_the_reconciler_of_the_charts_broker(render: Render) -> None:
     assert not DNS.keys() & pod_spec(render({"workerDefaults": DNS}), "reconciler").keys()
+
+
+@pytest.mark.parametrize("component", ["broker", "consumer"])
+def test_dns_policy_none_without_a_nameserver_is_refused(render: Render, component: str) -> None:
+    (refusal,) = refusals(render, {component: {"dnsPolicy": "None"}})
+    assert refusal.endswith(f"set {component}.dnsConfig.nameservers")
 
 
 def test_lifecycle_reaches_only_the_main_container_with_one_handler_per_hook(
