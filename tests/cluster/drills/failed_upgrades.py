@@ -35,7 +35,7 @@ pytestmark = pytest.mark.needs("cluster", "helm3", "helm4")
 
 CONSUMERS = "app.kubernetes.io/component=consumer"
 SMALL = "broker.resources.requests.cpu=100m"
-TYPO = "consumer.handler=rabbitmq_workers.handlers:log_mesage"
+TYPO = "consumer.handler=sample_workers.consumer:handle_typo"
 GIVE_UP_SOON = ("--wait", "--timeout=2m")
 CODE = "def handle(body: bytes) -> None:\n    pass\n"
 CONFLICT = 'conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas'
@@ -69,7 +69,7 @@ def test_replaced_old_pods_handle_messages_after_an_upgrade_with_a_wrong_handler
     with loses_nothing(maintainer.target) as ledger:
         with loses_nothing(maintainer.target):
             maintainer.apply(f"{SMALL},{TYPO}", *GIVE_UP_SOON, code=1)
-            assert "log_mesage" in maintainer.kubectl("logs", f"--selector={CONSUMERS}")
+            assert "handle_typo" in maintainer.kubectl("logs", f"--selector={CONSUMERS}")
             maintainer.delete_pods(f"--selector={CONSUMERS}")
 
         if repair == "rollback":
