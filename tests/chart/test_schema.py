@@ -207,6 +207,10 @@ def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str)
             "source: value must be 'existingSecret'",
         ),
         (
+            "broker.tls.enabled=true,broker.tls.certManager.issuerRef.name=a",
+            "source: value must be 'certManager'",
+        ),
+        (
             "broker.persistence.existingClaim=a,broker.persistence.enabled=false",
             "persistence.enabled: value must be true",
         ),
