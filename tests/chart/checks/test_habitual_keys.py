@@ -46,7 +46,7 @@ def table() -> Iterator[tuple[str, str]]:
 
 
 def test_key_in_the_table_is_refused_with_our_key_at_each_level(errors_of: Errors) -> None:
-    expected = {}
+    expected: dict[str, str] = {}
     for theirs, ours in table():
         component, name = ours.split(".")[0], ours.split(".")[-1]
         levels = {"consumer": WORKERS, "broker": ("broker",)}.get(component, ())
