@@ -16,7 +16,7 @@ from pika.exceptions import ChannelClosedByBroker
 from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import LinkError, open_link
-from rabbitmq_workers.app import ConsumerSpec, load_app, select_consumers
+from rabbitmq_workers.app import DEAD_SUFFIX, ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
 from rabbitmq_workers.cli.process import run_and_exit
@@ -98,7 +98,10 @@ def _find_api(settings: ConnectionSettings, host: Host, url: str) -> Management 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
     handlers = [replace(each, options=_for_development(each.options)) for each in spec.handlers]
-    return replace(spec, handlers=tuple(handlers), options=_for_development(spec.options))
+    options = _for_development(spec.options)
+    if spec.queue + DEAD_SUFFIX in spec.exchange_types:  # Another queue wants the dead letters too.
+        options["dead_letter_exchange"] = spec.queue + DEAD_SUFFIX
+    return replace(spec, handlers=tuple(handlers), options=options)
 
 
 def _for_development(options: QueueOptions) -> QueueOptions:

@@ -113,6 +113,24 @@ def test_dev_keeps_unlimited_retries_and_a_dead_letter_that_fails_again(
     assert "no_delay_queues" not in terminal.text
 
 
+FAILURES = """
+@app.consumer("orders.failures", exchange="orders.dead")
+def report(letter: str) -> None:
+    print("copy of", letter)
+"""
+
+
+def test_queue_bound_to_a_dead_letter_exchange_gets_a_copy_under_dev(
+    tmp_path: Path, url: str
+) -> None:
+    (tmp_path / "shop.py").write_text(SHOP.format(version="v1", key="order.*") + FAILURES)
+    with dev(tmp_path, "--url", url) as terminal:
+        terminal.expect("connected")
+        program.run("publish", "orders", "not JSON", MQ_URL=url)
+        terminal.expect("copy of not JSON")
+    assert "1 dead letter" in program.run("dead", "list", "orders", MQ_URL=url).stdout
+
+
 def test_app_in_src_runs_from_the_root_also_in_a_pool_of_processes(
     tmp_path: Path, url: str
 ) -> None:
