@@ -95,3 +95,9 @@ def test_every_key_that_the_table_or_an_error_recommends_exists(chart: Chart) ->
 
     assert "workerDefaults.tolerations" in recommended
     assert recommended - nodes.keys() == set()
+
+
+def test_durable_on_a_queue_is_refused_because_every_queue_is_durable(errors_of: Errors) -> None:
+    errors = errors_of(["queues.orders.durable=true"])
+
+    assert "every queue is durable" in errors["queues.orders.durable"]
