@@ -47,7 +47,8 @@ at most {max(spreads):.0%}.
 This table shows how many messages a process sends or handles for each second of CPU time that it
 uses. Higher is better.
 
-A *caller* is a thread or an asyncio task that sends messages. The *prefetch* is how many messages
+A *caller* is a thread or an asyncio task that sends messages. A *plain* caller is one that isn't
+async. The *prefetch* is how many messages
 the broker gives a worker before the worker has to acknowledge one. In the last row, each handler
 waits 20 ms, as it would for a database.
 
@@ -67,15 +68,16 @@ can't break the publisher, or make it send a message twice.
 
 ## Set-up
 
-- Every library uses one quorum queue and persistent messages, and acknowledges a message after its
-  handler has returned.
+- Every library uses one quorum (replicated) queue and persistent messages, and acknowledges a
+  message after its handler has returned.
 - Our default prefetch is {DEFAULT_PREFETCH}, or {PREFETCH} for an async handler.
 - A task carries a pydantic model of 220 bytes, which every handler validates. FastStream and pika
   have no tasks, so they send the model as a plain message.
 - Each caller waits until the broker has confirmed its message. Callers are threads, except in
   FastStream and Taskiq, where they are asyncio tasks. With 32 callers, we show the worse result of
   our `send` and `send_async`.
-- Celery uses its solo pool. In the row where handlers wait, Celery and Dramatiq have 100 threads,
+- Celery uses its solo pool, which runs each task in the worker's main thread.
+  In the row where handlers wait, Celery and Dramatiq have 100 threads,
   and the other libraries run {PREFETCH} async handlers.
 - pika is the client library that our workers are built on, and not a framework. It runs with
   callbacks in one thread.
