@@ -8,7 +8,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .PHONY: help up load status logs down broker test test-python test-slow test-all test-code test-cluster programs lint format docs vendor site
-.PHONY: coverage drills chaos bench
+.PHONY: coverage drills chaos soak-workers bench
 
 # Prints the headings (##@) and the described targets (##), in this file's order.
 help:
@@ -174,9 +174,11 @@ drills: .venv/ready ## try other clients, Docker, old dependencies, the runbooks
 chaos: .venv/plots ## inject random faults into three Kubernetes nodes for SECONDS
 	$(BIN)/python -m tests.benchmarks.chaos $(or $(SECONDS),600) $(or $(SEED),1) $(FAULTS)
 
+soak-workers: .venv/ready ## inject random faults into workers and their broker for SECONDS (SEED=0: none)
+	$(BIN)/python -m tests.benchmarks.soak $(or $(SECONDS),600) $(or $(SEED),1)
+
 # Each name is a module in tests/benchmarks. tests/README.md says what it measures.
-BENCHMARKS := workers bad-deploy failures sizing soak tools recall
-BENCH_ARGS_soak = $(or $(SECONDS),600) $(or $(SEED),1)
+BENCHMARKS := workers bad-deploy failures sizing tools recall
 BENCH_ARGS_recall = $(CLONES)
 BENCH_NEEDS_workers := .venv/plots
 

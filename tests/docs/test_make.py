@@ -147,7 +147,7 @@ def test_make_bench_with_an_unknown_name_lists_benchmarks_that_exist() -> None:
 @pytest.mark.slow
 @pytest.mark.needs("broker")
 def test_soak_benchmark_loses_nothing_in_a_few_seconds() -> None:
-    *_, last = make("bench", "NAME=soak", "SECONDS=5", "SEED=1").splitlines()
+    *_, last = make("soak-workers", "SECONDS=5", "SEED=1").splitlines()
     figures = json.loads(last)
     assert figures["confirmed"] > 0
     assert figures["lost"] == 0

@@ -1,4 +1,4 @@
-"""`make bench NAME=soak SECONDS=600 SEED=1`: counts the damage that random faults do to workers.
+"""`make soak-workers SECONDS=600 SEED=1`: counts the damage that random faults do to workers.
 
 Two producers and two consumers reach one broker through a proxy. The seed selects the faults, their
 order, their lengths and the pauses between them. The last line of output is JSON.
