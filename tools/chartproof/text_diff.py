@@ -3,8 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import Match, SequenceMatcher, unified_diff
-from itertools import pairwise
-from os.path import commonprefix
+from itertools import pairwise, takewhile
 
 import yaml
 
@@ -57,7 +56,9 @@ def edits(old: str, new: str) -> Iterator[tuple[FieldPath, list[Line]]]:
 
 def common_path(paths: Sequence[FieldPath]) -> FieldPath:
     """Return the longest common prefix of `paths`."""
-    return tuple(commonprefix(paths))
+    levels = zip(*paths, strict=False)
+    shared = takewhile(lambda keys: len(set(keys)) == 1, levels)
+    return tuple(keys[0] for keys in shared)
 
 
 def paths_of_lines(text: str) -> list[FieldPath]:

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from os.path import commonprefix
 from typing import Any
 
 from chartproof.chart.chart import Chart
@@ -92,7 +91,9 @@ def suggest_masks(masks: Sequence[Mask], file: str) -> Iterator[str]:
 
 def _mask_random_name(one: Manifest, other: Manifest, masks: Sequence[Mask]) -> Mask:
     """Return a mask for an object whose name differs between renders."""
-    prefix, dash, _ = commonprefix([one.short_name, other.short_name]).rpartition("-")
+    prefix, dash, _ = one.short_name.rpartition("-")
+    while dash and not other.short_name.startswith(prefix + dash):
+        prefix, dash, _ = prefix.rpartition("-")
     if not dash or one.kind != other.kind:
         return Mask(_label(one), ())
 
