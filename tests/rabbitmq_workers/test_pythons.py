@@ -33,7 +33,7 @@ class Job:
 def work(job: Job) -> None:
     while job.action == "hang":
         pass
-    print("done on", *sys.version_info[:2], flush=True)
+    print("done on %d.%d." % sys.version_info[:2], flush=True)
 
 async def work_async(job: Job) -> None:
     if job.action == "hang":
@@ -105,5 +105,5 @@ def test_worker_handles_one_message_and_interrupts_another(
         MQ_HEALTH_PORT="0",
     )
 
-    assert f"done on {python.replace('.', ' ')}\n" in printed
+    assert f"done on {python}." in printed
     assert [body for _, body in harness.fetch(harness.dead)] == [b'{"action": "hang"}']

@@ -35,7 +35,7 @@ from rabbitmq_workers import Reject
 FIXED = pathlib.Path(__file__).with_name("fixed")
 
 def count_sales(year, month):
-    print("month", month)
+    os.write(1, b"month %d\\n" % month)  # One write, so that no log line lands inside this one.
     if month == 7 and not FIXED.exists():
         exec({list(FAULTS.values())}[year])
     return 10 * month

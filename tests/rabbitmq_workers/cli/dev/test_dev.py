@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
+# The handlers here print one string each. `print` writes its arguments one by one, so a log line
+# from another thread could land between two of them.
 SHOP = """\
 import rabbitmq_workers
 
@@ -34,7 +36,7 @@ app = rabbitmq_workers.App()
 
 @app.consumer("orders", exchange="shop", routing_key="{key}", backoff=3600)
 def book(order: dict) -> None:
-    print("{version}", 1 / order["n"])
+    print("{version} " + str(1 / order["n"]))
 """
 
 
@@ -116,7 +118,7 @@ def test_dev_keeps_unlimited_retries_and_a_dead_letter_that_fails_again(
 FAILURES = """
 @app.consumer("orders.failures", exchange="orders.dead")
 def report(letter: str) -> None:
-    print("copy of", letter)
+    print(f"copy of {letter}")
 """
 
 
@@ -128,6 +130,7 @@ def test_queue_bound_to_a_dead_letter_exchange_gets_a_copy_under_dev(
         terminal.expect("connected")
         program.run("publish", "orders", "not JSON", MQ_URL=url)
         terminal.expect("copy of not JSON")
+        wait_until(lambda: "dead_lettered" in terminal.text)  # Before or after the copy.
     assert "1 dead letter" in program.run("dead", "list", "orders", MQ_URL=url).stdout
 
 
@@ -209,7 +212,7 @@ app = App()
 
 @app.consumer("orders", timeout={timeout})
 def book(order: dict, message: Message) -> None:
-    print("attempt", message.attempt, "at", time.time(), flush=True)
+    print(f"attempt {{message.attempt}} at {{time.time()}} s", flush=True)
     if message.attempt == 1:
         raise Retry(after=0.5)
 
@@ -226,7 +229,7 @@ def test_delayed_message_and_its_retry_wait_in_the_broker_and_are_never_early(
         published_at = time.time()
         assert program.run("publish", "orders", "{}", "--delay", 1, MQ_URL=url).returncode == 0
 
-        first, second = (float(terminal.expect(rf"attempt {n} at (\S+)\n")[1]) for n in (1, 2))
+        first, second = (float(terminal.expect(rf"attempt {n} at (\S+) s")[1]) for n in (1, 2))
 
     assert published_at + 1 <= first <= second - 0.5
     assert re.findall(r"(?i)warning +(\w+)", terminal.text) == ["no_policies"]
