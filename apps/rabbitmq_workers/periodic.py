@@ -1,4 +1,4 @@
-"""Cron schedules, and ticks: the messages that each start one run of a periodic handler.
+"""Cron schedules, and the messages that each start one run of a periodic handler.
 
 A schedule is read as Kubernetes reads it, which uses github.com/robfig/cron/v3.
 """
@@ -157,10 +157,10 @@ class Schedule:
         return min(self.days.numbers) <= longest or not self.weekdays.has_star
 
 
-def create_tick(
+def create_run(
     name: str, message_id: str, scheduled_at: datetime, next_at: datetime | None = None
 ) -> Publishing:
-    """Return a tick for the handler `name`. Workers skip it once `next_at` has passed."""
+    """Return the message of one run of `name`. Workers skip it once `next_at` has passed."""
     headers: dict[str, Any] = {}
     if next_at:
         headers[STALE_AT] = encode_due_time(next_at.timestamp())
@@ -171,13 +171,13 @@ def create_tick(
     return Publishing({}, id=message_id, type=name, timestamp=timestamp, headers=headers)
 
 
-def create_manual_tick(name: str) -> Publishing:
-    """Return a tick that runs the handler `name` now, and is never skipped."""
-    return create_tick(name, f"{name}-{uuid4().hex}", datetime.now(UTC))
+def create_manual_run(name: str) -> Publishing:
+    """Return a message that runs the handler `name` now, and is never skipped."""
+    return create_run(name, f"{name}-{uuid4().hex}", datetime.now(UTC))
 
 
 def is_stale(message: Message) -> bool:
-    """Return True if a tick's next run is already due. A redriven tick is never stale."""
+    """Return True if the run after this one is already due. A redriven run is never stale."""
     headers = message.headers
     if STALE_AT not in headers or REDRIVES in headers:
         return False

@@ -19,15 +19,15 @@ from pika import spec
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
 from rabbitmq_workers.amqp.publisher import Publication
-from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.app import App, check_app
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.consumer import Consumer
 from rabbitmq_workers.consume.delivery import Outcome
+from rabbitmq_workers.consume.process import consumer_class
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
-from rabbitmq_workers.consume.service import consumer_class
 from rabbitmq_workers.delays import encode_due_time
 from rabbitmq_workers.headers import COUNTS, DUE_AT
 from rabbitmq_workers.message import Body, Message, Outgoing
@@ -94,7 +94,7 @@ class FakeSession(Session):
         """Schedule a callback. This is the only thread-safe method."""
         self._callbacks.put(callback)
 
-    def run_once(self, role: Role) -> bool:
+    def run_once(self, listener: SessionListener) -> bool:
         """Run one iteration of the event loop. Returns True if it was idle for a whole TICK."""
         try:
             callback = self._callbacks.get(timeout=TICK)
@@ -106,7 +106,7 @@ class FakeSession(Session):
         if not callback or monotonic() >= self._ticked_at + TICK:
             self._ticked_at = monotonic()
             self.is_idle = callback is None
-            role.tick()
+            listener.tick()
             self.is_idle = False
         return callback is None
 
@@ -137,27 +137,27 @@ class FakeChannel:
         """Ignore it: the fake never closes a channel."""
 
 
-def serve(role: Role, channel: FakeChannel, timeout: float) -> None:
-    """Run a role to completion. Raises TimeoutError after `timeout` seconds without progress."""
+def serve(listener: SessionListener, channel: FakeChannel, timeout: float) -> None:
+    """Run a listener to its end. Raises TimeoutError after `timeout` seconds without progress."""
     answers, progressed_at = -1, monotonic()
     idle_iterations = 0  # Counting idle iterations works even if a test has frozen the clock.
     while not channel.session.finished:
         channel.connect()
         session = channel.session
-        role.begin(session)
+        listener.begin(session)
 
         try:
             while session.open:
                 channel.deliver()
                 if session.open:
-                    idle_iterations += session.run_once(role)
+                    idle_iterations += session.run_once(listener)
 
                 if channel.answers != answers:
                     answers, progressed_at, idle_iterations = channel.answers, monotonic(), 0
                 elif max(monotonic() - progressed_at, idle_iterations * TICK) > timeout:
                     raise TimeoutError
         finally:
-            role.end()
+            listener.end()
 
 
 @dataclass

@@ -14,7 +14,7 @@ from typing_extensions import TypedDict
 from rabbitmq_workers import App, ConfigError, Message, Publishing, message_type
 from rabbitmq_workers.app import check_app
 from rabbitmq_workers.cli.dev.worker import _with_quick_retries
-from rabbitmq_workers.periodic import create_manual_tick, create_tick
+from rabbitmq_workers.periodic import create_manual_run, create_run
 from rabbitmq_workers.testing import MemoryBroker
 
 Item = TypeVar("Item")
@@ -398,20 +398,20 @@ def test_schedule_on_the_queue_of_an_ordinary_handler_is_refused() -> None:
     assert "give periodic handlers their own queue" in mail.refusal()
 
 
-def test_lone_periodic_handler_runs_neither_on_another_tick_nor_on_a_stray_message() -> None:
+def test_lone_periodic_handler_runs_neither_on_another_run_nor_on_a_stray_message() -> None:
     mail = Mail()
     mail.app.periodic("@daily", queue="mail", name="cleanup")(lambda: None)
 
-    tick, stray = mail.deliver(create_manual_tick("digest"), {})
+    run, stray = mail.deliver(create_manual_run("digest"), {})
 
-    assert "no periodic handler is named 'digest'" in tick["x-exception-message"]
+    assert "no periodic handler is named 'digest'" in run["x-exception-message"]
     assert "the message has no type" in stray["x-exception-message"]
 
 
-def test_only_handler_of_messages_gets_stale_ticks_as_a_reader_of_dead_letters_must() -> None:
+def test_only_handler_of_messages_gets_stale_runs_as_a_reader_of_dead_letters_must() -> None:
     mail = Mail(raw=Message)
 
-    assert not mail.deliver(create_tick("digest", "job-1", YESTERDAY, YESTERDAY))
+    assert not mail.deliver(create_run("digest", "job-1", YESTERDAY, YESTERDAY))
     assert len(mail.got) == 1
 
 

@@ -16,7 +16,7 @@ from rabbitmq_workers.amqp.connection import Disconnect, reconnect
 from rabbitmq_workers.amqp.failures import Reconnect
 from rabbitmq_workers.amqp.loop import Forked
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
-from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Role, Session
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session, SessionListener
 from rabbitmq_workers.errors import ConfigError, PublishError, RefusedError
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry import logs
@@ -31,7 +31,7 @@ SILENT = "the broker is not responding"
 BLOCKED = "the broker is low on memory or disk and is blocking publishers"
 
 
-class PublisherRole(Role):
+class PublishingListener(SessionListener):
     """Takes messages from any thread, and publishes them whenever it has a session."""
 
     def __init__(self, max_unconfirmed: int, metrics: PublishMetrics | None) -> None:
@@ -104,7 +104,7 @@ class PublisherRole(Role):
             self._flush()
 
 
-class BackgroundPublisher(PublisherRole):
+class BackgroundPublisher(PublishingListener):
     """A publisher with a thread of its own. It reloads the settings whenever it connects.
 
     The connection never consumes: during an alarm, the broker stops reading from connections that

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from rabbitmq_workers.address import Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
-from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.settings import ConnectionSettings
 
@@ -78,18 +78,18 @@ class Disconnect(NamedTuple):
     broker: str | None
     """The last broker that was tried, as host:port/vhost."""
     lasted: float | None
-    """How many seconds the session lasted, or None if it ended before `Role.begin` was called."""
+    """How many seconds the session lasted, or None if it ended before the listener began."""
     delay: float
     """Seconds to wait before the next session."""
 
 
 def reconnect(
-    role: Role,
+    listener: SessionListener,
     load_settings: Callable[[], ConnectionSettings],
     on_tick: Callable[[Session], None],
     max_backoff: float,
 ) -> Iterator[Disconnect]:
-    """Run a role in one session after another, for as long as the caller iterates.
+    """Run a listener in one session after another, for as long as the caller iterates.
 
     Each session gets fresh settings and the next host. The caller must sleep for each `delay`: 0
     while there are hosts left to try, and then a backoff of at most `max_backoff` seconds.
@@ -105,7 +105,7 @@ def reconnect(
             settings = load_settings()
             host = hosts.take(settings.broker.hosts)
             broker = settings.broker.at(host)
-            session = Session(settings, host, role)
+            session = Session(settings, host, listener)
         except ConfigError as error:
             hosts.reset()  # No other host can help, so back off now.
             failure = ConnectionFailure(failures.MISCONFIGURED, str(error), Reconnect.FOR_A_WHILE)

@@ -19,7 +19,7 @@ from rabbitmq_workers.address import Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import ReceivedProperties
-from rabbitmq_workers.amqp.session import CLOSE_WITHIN, TICK, Role, Session
+from rabbitmq_workers.amqp.session import CLOSE_WITHIN, TICK, Session, SessionListener
 from rabbitmq_workers.errors import WorkersError
 from rabbitmq_workers.settings import ConnectionSettings
 
@@ -73,7 +73,7 @@ class Link:
 
     def _connect(self, host: Host) -> None:
         self.host = host
-        self.session = Session(self._settings, host, Role(), self._loop)
+        self.session = Session(self._settings, host, SessionListener(), self._loop)
         self._expect(lambda: self.session.begun)
 
     def channel(self) -> Channel:

@@ -33,11 +33,11 @@ ADDRESSES_TO_TRY = 3
 """The connect timeout is divided so that this many IP addresses of one host can be tried."""
 
 
-class Role:
+class SessionListener:
     """What a worker does in each session, such as consuming. All methods run on the I/O thread."""
 
     queue = ""
-    """The queue that must exist before `begin` is called; empty if the role needs none."""
+    """The queue that must exist before `begin` is called; empty if the listener needs none."""
 
     @property
     def in_flight(self) -> int:
@@ -68,20 +68,24 @@ class Session:
     """
 
     def __init__(
-        self, settings: ConnectionSettings, host: Host, role: Role, loop: IOLoop | None = None
+        self,
+        settings: ConnectionSettings,
+        host: Host,
+        listener: SessionListener,
+        loop: IOLoop | None = None,
     ) -> None:
         self.begun = False
-        """True once `Role.begin` was called."""
+        """True once `SessionListener.begin` was called."""
         self.ready = False
-        """Set by the role when messages can flow."""
+        """Set by the listener when messages can flow."""
         self.blocked = False
         """True while a memory or disk alarm blocks publishing."""
         self.unblocked_at = 0.0
         self.closes_abruptly = False
         """If True, `close` drops the socket, since pika's graceful close cancels subscriptions."""
 
-        self._role = role
-        self.queue = role.queue
+        self._listener = listener
+        self.queue = listener.queue
         self._address = settings.broker
         self.broker = self._address.at(host)
         """The broker's address as host:port/vhost."""
@@ -125,14 +129,14 @@ class Session:
         return tuple(map(int, re.findall(r"\d+", text)))
 
     def run(self, on_tick: Callable[[Session], None]) -> ConnectionFailure | None:
-        """Run until the connection closes, and return any failure. The role's errors propagate."""
+        """Run until the connection closes, and return any failure. Listener errors propagate."""
         self._tick(on_tick)
         try:
             self._loop.start()
         except ValueError as error:
             self.failure = failures.classify(failures.unwrap_network_error(error))
         finally:
-            self._role.end()
+            self._listener.end()
             self._loop.close()
         return self.failure
 
@@ -177,7 +181,7 @@ class Session:
         self.begun = True
         if self.queue:
             logs.event("connected", broker=self.broker, queue=self.queue)
-        self._role.begin(self)
+        self._listener.begin(self)
 
     def _on_blocked(self, _connection: object, frame: Any) -> None:
         self.blocked = True
@@ -187,7 +191,7 @@ class Session:
         self.blocked = False
         self.unblocked_at = monotonic()
         logs.event("unblocked", broker=self.broker)
-        self._role.tick()
+        self._listener.tick()
 
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
         self.close(failures.classify(error))

@@ -9,17 +9,17 @@ import re
 from datetime import UTC, datetime, timedelta
 from time import monotonic
 
-from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED, PublisherRole
+from rabbitmq_workers.amqp.background import MAX_UNCONFIRMED, PublishingListener
 from rabbitmq_workers.amqp.encoding import encode_message
 from rabbitmq_workers.amqp.publisher import Publication
 from rabbitmq_workers.app import App
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.cli.publish import publish_one
-from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule, create_manual_tick, create_tick
+from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule, create_manual_run, create_run
 from rabbitmq_workers.runtime import health, loader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ProcessSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import PUBLISH_METRICS, Metrics, ProcessMetrics
@@ -49,7 +49,7 @@ def tick(arguments: argparse.Namespace) -> Exit:
     else:
         scheduled_at, next_at = now, None
 
-    message = create_tick(arguments.name, arguments.job, scheduled_at, next_at)
+    message = create_run(arguments.name, arguments.job, scheduled_at, next_at)
     return publish_one(message, arguments.queue, timeout=TICK_SECONDS)
 
 
@@ -100,12 +100,12 @@ def schedule(arguments: argparse.Namespace) -> Exit:
     drain = Drain(settings.shutdown_timeout)
     drain.listen()
 
-    code = Worker(connection, Scheduler(app, settings.app_id), drain, metrics).run()
+    code = ConnectionSupervisor(connection, Scheduler(app, settings.app_id), drain, metrics).run()
     logs.event("ended", exit=code.name.lower())
     return code
 
 
-class Scheduler(PublisherRole):
+class Scheduler(PublishingListener):
     """Publishes each run when it is due, and keeps trying until the handler's next run is due."""
 
     def __init__(self, app: App, app_id: str) -> None:
@@ -155,7 +155,7 @@ class Scheduler(PublisherRole):
             next_at = self._due_at[name] = periodic.schedule.next_after(due_at)
 
             run_id = f"{name}-{int(due_at.timestamp()) // 60}"  # As Kubernetes names a Job.
-            run = create_tick(name, run_id, due_at, next_at)
+            run = create_run(name, run_id, due_at, next_at)
             message = encode_message(run, run_id, self._app_id)
             self._latest[name] = Publication(message, periodic.queue)
             self._enqueue([self._latest[name]])
@@ -202,7 +202,7 @@ def trigger(arguments: argparse.Namespace) -> Exit:
         reason = f"it has no periodic handler {arguments.name!r}; expected {known}"
         raise loader.config_error("", arguments.app, reason)
 
-    message = create_manual_tick(arguments.name)
+    message = create_manual_run(arguments.name)
     return publish_one(message, periodic.queue, timeout=TRIGGER_SECONDS)
 
 

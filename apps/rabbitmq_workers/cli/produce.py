@@ -12,7 +12,7 @@ from threading import Lock, Thread
 from time import monotonic, sleep
 from typing import Any
 
-from rabbitmq_workers.amqp.background import PublisherRole
+from rabbitmq_workers.amqp.background import PublishingListener
 from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.encoding import ITERABLE_PAYLOADS, encode_message
 from rabbitmq_workers.amqp.failures import ConnectionFailure
@@ -24,7 +24,7 @@ from rabbitmq_workers.message import Body, Outgoing
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.runtime import health, loader
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ProducerSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import (
@@ -60,14 +60,14 @@ def produce(_arguments: argparse.Namespace) -> Exit:
     drain.listen()
 
     # A daemon, so that a source that blocks can't hold up the exit.
-    thread = Thread(target=producer.feed.run, name="source", daemon=True)
+    thread = Thread(target=producer.reader.run, name="source", daemon=True)
     thread.start()
-    code = Worker(connection, producer, drain, metrics).run()
+    code = ConnectionSupervisor(connection, producer, drain, metrics).run()
     drain.request()
     thread.join(CLOSE_WITHIN)
-    producer.feed.audit()
+    producer.reader.audit()
 
-    if code is Exit.DRAINED and producer.feed.has_failed:
+    if code is Exit.DRAINED and producer.reader.has_failed:
         code = Exit.FAILED
     logs.event("ended", exit=code.name.lower())
     return code
@@ -101,13 +101,13 @@ def open_source(spec: str) -> Iterable[Body]:
     return items
 
 
-class Feed:
+class SourceReader:
     """Publishes a source at MQ_RATE. The source continues once what it yielded is confirmed."""
 
     def __init__(
         self, settings: ProducerSettings, sender: Sender, drain: Drain, status: Status
     ) -> None:
-        self.pace = Pace(settings.rate, monotonic())
+        self.limiter = RateLimiter(settings.rate, monotonic())
         self.has_failed = False
         self._settings = settings
         self._drain = drain
@@ -190,7 +190,7 @@ class Feed:
             count = self._wait_until_due(len(messages) - start)
             if not count:
                 return
-            self.pace.spend(count, monotonic())
+            self.limiter.spend(count, monotonic())
 
             due = messages[start : start + count]
             self._publisher.publish_many(due, self._settings.queue, timeout=None)
@@ -206,10 +206,10 @@ class Feed:
             now = monotonic()
             if not self._status.connected:
                 sleep(TICK)
-            elif due := self.pace.due(now):
+            elif due := self.limiter.due(now):
                 return int(min(due, most))
             else:
-                sleep(min(self.pace.wait(now), TICK))
+                sleep(min(self.limiter.wait(now), TICK))
         return most if self._status.connected else 0
 
     def _fail(self, reason: str) -> None:
@@ -248,8 +248,8 @@ class NumberingPublisher(Publisher):
         return outgoing
 
 
-class Producer(PublisherRole):
-    """Publishes the feed's messages. It resends refused ones, since no caller could react."""
+class Producer(PublishingListener):
+    """Publishes the reader's messages. It resends refused ones, since no caller could react."""
 
     def __init__(
         self,
@@ -260,7 +260,7 @@ class Producer(PublisherRole):
     ) -> None:
         super().__init__(settings.max_unconfirmed, PUBLISH_METRICS)
         self.queue = settings.queue
-        self.feed = Feed(settings, self, drain, metrics.status)
+        self.reader = SourceReader(settings, self, drain, metrics.status)
         self._confirm_timeout = confirm_timeout
         self._metrics = metrics
         self._backoff = Backoff()
@@ -271,7 +271,7 @@ class Producer(PublisherRole):
     @property
     def in_flight(self) -> int:
         """How many messages have left the source and are not confirmed."""
-        return self.feed.in_flight
+        return self.reader.in_flight
 
     def tick(self) -> None:
         """Publish, report the progress, and close a session that is finished or stalled."""
@@ -281,7 +281,7 @@ class Producer(PublisherRole):
 
         if self._session is None:
             return
-        if self.feed.is_done:
+        if self.reader.is_done:
             self._session.close()
         elif not self.blocked:
             self._enforce_confirm_timeout(self._session, now)
@@ -332,18 +332,18 @@ class Producer(PublisherRole):
 
     def _report(self, now: float) -> None:
         if int(now) > int(self._ticked_at):  # Audit only once a second, to keep the log small.
-            self.feed.audit()
+            self.reader.audit()
 
         elapsed = now - self._ticked_at
         self._ticked_at = now
-        self._metrics.expected.inc(self.feed.pace.rate * elapsed)
+        self._metrics.expected.inc(self.reader.limiter.rate * elapsed)
         if self.blocked:
             self._metrics.backpressure_seconds.labels("blocked").inc(elapsed)
         elif now < self._held_until:
             self._metrics.backpressure_seconds.labels("refused").inc(elapsed)
 
 
-class Pace:
+class RateLimiter:
     """Keeps `rate` messages per second without drift; 0 means no limit. Times are in seconds."""
 
     def __init__(self, rate: float, now: float) -> None:

@@ -9,7 +9,7 @@ from typing import Any
 from rabbitmq_workers import handlers
 from rabbitmq_workers.app import App, ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
-from rabbitmq_workers.consume.service import Service
+from rabbitmq_workers.consume.process import ConsumerProcess
 from rabbitmq_workers.errors import ConfigError, LifespanError
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
@@ -51,7 +51,7 @@ def serve(
 ) -> Exit:
     """Run these resolved consumers of an app until they have ended. Raises ConfigError."""
     try:
-        code = Service(connection, settings, app, specs).run()
+        code = ConsumerProcess(connection, settings, app, specs).run()
     except LifespanError as error:
         logs.lifespan_failed(error)
         return Exit.FAILED

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import argparse
 
-from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ProcessSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
@@ -16,8 +16,8 @@ MAX_BACKOFF_SECONDS = 3.0
 """The longest wait between connection attempts. It is short, because a rollout is waiting."""
 
 
-class Waiter(Role):
-    """A role that is done as soon as a login works and the queue exists."""
+class Waiter(SessionListener):
+    """A listener that is done as soon as a login works and the queue exists."""
 
     def __init__(self, queue: str) -> None:
         self.queue = queue
@@ -45,7 +45,7 @@ def wait(_arguments: argparse.Namespace) -> Exit:
     drain = Drain(settings.shutdown_timeout, after=TIMEOUT_SECONDS)
     drain.listen()
     waiter = Waiter(settings.queue or "")
-    Worker(connection, waiter, drain, Metrics()).run()
+    ConnectionSupervisor(connection, waiter, drain, Metrics()).run()
 
     if not waiter.found:
         logs.event("gave_up", queue=waiter.queue)

@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 
 from rabbitmq_workers.amqp.failures import TIMED_OUT, ConnectionFailure
 from rabbitmq_workers.amqp.publisher import Sender
-from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
@@ -44,7 +44,7 @@ def may_be_poison(message: Message) -> bool:
     return read_count(message.headers, DELIVERY_COUNT) >= POISON_DELIVERY_COUNT
 
 
-class Consumer(Role, ABC):
+class Consumer(SessionListener, ABC):
     """Acknowledges each message after its handler returns. Needs `keep_raw_properties()`.
 
     `CompetingConsumer` and `SingleActiveConsumer` add what depends on the kind of queue.

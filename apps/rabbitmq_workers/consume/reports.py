@@ -58,15 +58,15 @@ class Reporter:
             self._log(message, failure)
         return dict.fromkeys(messages, failure)
 
-    def report_skipped(self, tick: Message) -> Failures:
+    def report_skipped(self, run: Message) -> Failures:
         """Log that a periodic run is skipped because the next one is due, and return its result."""
         detail = "the next run is due"
-        fields = {**self._origin, **logs.message_fields(tick), "attempt": tick.attempt}
+        fields = {**self._origin, **logs.message_fields(run), "attempt": run.attempt}
         logs.event("skipped", logging.WARNING, **fields, detail=detail)
         skipped = Failure(
             Result.SKIPPED, "Skipped", detail, location="", traceback="", handler=self._handler
         )
-        return {tick: skipped}
+        return {run: skipped}
 
     def remember(self, failure: Failure) -> None:
         """Note that a cause has been logged with its traceback."""

@@ -19,7 +19,7 @@ from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
 from rabbitmq_workers.errors import ConfigError, LifespanError, Retry
 from rabbitmq_workers.message import Body, Message, Payload, Properties, Publishing
-from rabbitmq_workers.periodic import create_manual_tick
+from rabbitmq_workers.periodic import create_manual_run
 from rabbitmq_workers.publishing import Publisher
 from rabbitmq_workers.testing.caller import (
     HANDLER_ERRORS,
@@ -323,8 +323,8 @@ class MemoryBroker:
             known = ", ".join(self._app.schedules) or "none"
             raise KeyError(f"no periodic handler {name!r}; the app has {known}")
 
-        tick = create_manual_tick(name)
-        return self._app.schedules[name].queue, [tick]
+        run = create_manual_run(name)
+        return self._app.schedules[name].queue, [run]
 
     @property
     def _has_work(self) -> bool:

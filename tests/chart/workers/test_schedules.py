@@ -1,4 +1,4 @@
-"""Each entry of `schedules` is a CronJob that publishes a tick."""
+"""Each entry of `schedules` is a CronJob that publishes a run with `workers tick`."""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session
 from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.rabbitmq_workers.fake_broker import Conversation, FakeBroker, Script
@@ -142,8 +142,10 @@ def test_connect_timeout_does_not_close_established_session() -> None:
 def test_worker_shuts_down_cleanly_while_host_hangs(script: Script, timers: list[float]) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         drain = Drain(grace=5.0, after=0.3)
-        worker = Worker(settings(fake_broker.url), Waiter("queue"), drain, Metrics())
-        assert worker.run() is Exit.DRAINED
+        supervisor = ConnectionSupervisor(
+            settings(fake_broker.url), Waiter("queue"), drain, Metrics()
+        )
+        assert supervisor.run() is Exit.DRAINED
         assert max(timers) <= CLOSE_WITHIN
 
 
@@ -157,7 +159,7 @@ def test_reconnect_wait_sets_backoff_cap(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setattr("rabbitmq_workers.amqp.connection.Backoff", backoff)
     configured = settings("amqp://guest:guest@127.0.0.1:1", reconnect_wait=7)
     with pytest.raises(ZeroDivisionError):
-        Worker(configured, Waiter("queue"), Drain(1.0), Metrics()).run()
+        ConnectionSupervisor(configured, Waiter("queue"), Drain(1.0), Metrics()).run()
     assert caps == [7.0]
 
 

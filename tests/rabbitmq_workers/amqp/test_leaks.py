@@ -17,14 +17,14 @@ from rabbitmq_workers.amqp.background import BackgroundPublisher
 from rabbitmq_workers.amqp.connection import Backoff
 from rabbitmq_workers.amqp.failures import ConnectionFailure
 from rabbitmq_workers.amqp.properties import keep_raw_properties
-from rabbitmq_workers.amqp.session import Role, Session
+from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.cli.produce import Producer
 from rabbitmq_workers.consume.backlog import StopCondition
 from rabbitmq_workers.consume.competing import CompetingConsumer
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, ProducerSettings
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProducerMetrics
 from tests.rabbitmq_workers.conftest import consumer_of
@@ -39,33 +39,35 @@ MAY_GROW = 16 * 1024
 """The allowed memory growth in bytes, over all sessions after the warm-up."""
 
 
-class FlakyRole(Role):
-    """Wraps a role, and ends each of its sessions as soon as it begins.
+class FlakyListener(SessionListener):
+    """Wraps a listener, and ends each of its sessions as soon as it begins.
 
     The worker and the broker take turns at ending a session, and session number `sessions` closes
     normally. After each session, `after` is called with the number of sessions so far.
     """
 
-    def __init__(self, role: Role, sessions: int, after: Callable[[int], None]) -> None:
-        self._role = role
+    def __init__(
+        self, listener: SessionListener, sessions: int, after: Callable[[int], None]
+    ) -> None:
+        self._listener = listener
         self._last = sessions
         self._after = after
         self.sessions = 0
-        self.queue = role.queue
+        self.queue = listener.queue
 
     def begin(self, session: Session) -> None:
         self.sessions += 1
-        self._role.begin(session)
+        self._listener.begin(session)
         session.call_later(0, lambda: self._lose(session))
 
     def tick(self) -> None:
-        self._role.tick()
+        self._listener.tick()
 
     def drain(self) -> None:
-        self._role.drain()
+        self._listener.drain()
 
     def end(self) -> None:
-        self._role.end()
+        self._listener.end()
         self._after(self.sessions)
 
     def _lose(self, session: Session) -> None:
@@ -81,7 +83,7 @@ def nothing(_message: Message) -> None:
     """Do nothing with the message."""
 
 
-def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, ConsumerMetrics]:
+def consumer(connection: ConnectionSettings, queue: str) -> tuple[SessionListener, ConsumerMetrics]:
     metrics = ConsumerMetrics()
     settings = ConsumerSettings()
     runner = create_runner(settings, consumer_of(queue, nothing).resolve(), EventLoop())
@@ -89,7 +91,7 @@ def consumer(connection: ConnectionSettings, queue: str) -> tuple[Role, Consumer
     return CompetingConsumer(settings, runner, metrics, sender, StopCondition(settings)), metrics
 
 
-def producer(connection: ConnectionSettings, queue: str) -> tuple[Role, ProducerMetrics]:
+def producer(connection: ConnectionSettings, queue: str) -> tuple[SessionListener, ProducerMetrics]:
     metrics = ProducerMetrics()
     settings = ProducerSettings(queue=queue)
     return Producer(settings, connection.confirm_timeout, Drain(1.0), metrics), metrics
@@ -120,11 +122,13 @@ def silence() -> Iterator[None]:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("silence")
-@pytest.mark.parametrize("role_of", [consumer, producer])
+@pytest.mark.parametrize("listener_of", [consumer, producer])
 def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     harness: WorkerHarness,
     monkeypatch: pytest.MonkeyPatch,
-    role_of: Callable[[ConnectionSettings, str], tuple[Role, ConsumerMetrics | ProducerMetrics]],
+    listener_of: Callable[
+        [ConnectionSettings, str], tuple[SessionListener, ConsumerMetrics | ProducerMetrics]
+    ],
 ) -> None:
     monkeypatch.setattr(
         "rabbitmq_workers.amqp.connection.Backoff", lambda *_, **__: Backoff(base=0.0)
@@ -134,12 +138,12 @@ def test_repeated_reconnects_leak_no_memory_sockets_or_threads(
     settings = ConnectionSettings.model_validate({"url": url})
     settings = settings.model_copy(update={"refusal_grace": 0.0})  # Any refusal fails the test.
     footprint = Footprint(SESSIONS)
-    role, metrics = role_of(settings, harness.queue)
-    flaky = FlakyRole(role, SESSIONS, footprint.take)
+    listener, metrics = listener_of(settings, harness.queue)
+    flaky = FlakyListener(listener, SESSIONS, footprint.take)
     tracemalloc.start()
     try:
         with keep_raw_properties():
-            end = Worker(settings, flaky, Drain(1.0), metrics).run()
+            end = ConnectionSupervisor(settings, flaky, Drain(1.0), metrics).run()
     finally:
         tracemalloc.stop()
     assert end is Exit.DRAINED

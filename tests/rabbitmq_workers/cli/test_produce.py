@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from rabbitmq_workers.amqp.background import BackgroundPublisher
-from rabbitmq_workers.cli.produce import MAX_LAG, Feed, Pace, open_source
+from rabbitmq_workers.cli.produce import MAX_LAG, RateLimiter, SourceReader, open_source
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime.shutdown import Drain
 from rabbitmq_workers.settings import ProducerSettings, load_connection
@@ -251,23 +251,23 @@ def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem:
     assert with_source_line(caught.value) == f"MQ_SOURCE={spec}: {problem}"
 
 
-def send_all_due(pace: Pace, now: float) -> int:
-    count = int(pace.due(now))
-    pace.spend(count, now)
+def send_all_due(limiter: RateLimiter, now: float) -> int:
+    count = int(limiter.due(now))
+    limiter.spend(count, now)
     return count
 
 
 def test_zero_rate_never_waits() -> None:
-    pace = Pace(0, now=0)
-    pace.spend(1000, 0)
-    assert pace.wait(0) == 0
-    assert pace.due(0) == inf
+    limiter = RateLimiter(0, now=0)
+    limiter.spend(1000, 0)
+    assert limiter.wait(0) == 0
+    assert limiter.due(0) == inf
 
 
 def test_the_first_message_is_due_at_once_and_the_next_one_an_interval_later() -> None:
-    pace = Pace(4, now=10)
-    assert send_all_due(pace, 10) == 1
-    assert pace.wait(10) == pytest.approx(0.25)
+    limiter = RateLimiter(4, now=10)
+    assert send_all_due(limiter, 10) == 1
+    assert limiter.wait(10) == pytest.approx(0.25)
 
 
 @given(
@@ -275,30 +275,30 @@ def test_the_first_message_is_due_at_once_and_the_next_one_an_interval_later() -
     steps=st.lists(st.floats(0.001, MAX_LAG / 2), min_size=1, max_size=100),
 )
 def test_late_timers_do_not_cause_rate_drift(rate: float, steps: list[float]) -> None:
-    pace, now, sent = Pace(rate, now=0), 0.0, 0
+    limiter, now, sent = RateLimiter(rate, now=0), 0.0, 0
     for step in steps:
         now += step
-        sent += send_all_due(pace, now)
+        sent += send_all_due(limiter, now)
     assert sent == pytest.approx(now * rate + 1, abs=1.01)
 
 
 def test_catch_up_burst_after_long_stall_is_capped() -> None:
-    pace = Pace(100, now=0)
-    assert send_all_due(pace, 3600) <= 100 * MAX_LAG + 1
+    limiter = RateLimiter(100, now=0)
+    assert send_all_due(limiter, 3600) <= 100 * MAX_LAG + 1
 
 
 def test_late_timer_sends_missed_messages_in_one_batch() -> None:
-    pace = Pace(20_000, now=0)
-    assert send_all_due(pace, 0.0) == 1
-    assert send_all_due(pace, 0.001) == pytest.approx(20, abs=1)
+    limiter = RateLimiter(20_000, now=0)
+    assert send_all_due(limiter, 0.0) == 1
+    assert send_all_due(limiter, 0.001) == pytest.approx(20, abs=1)
 
 
 @given(rate=st.floats(0.1, 100_000), now=st.floats(0, 100))
 def test_a_message_is_due_exactly_when_there_is_no_wait(rate: float, now: float) -> None:
-    pace = Pace(rate, now=0)
+    limiter = RateLimiter(rate, now=0)
     for _ in range(3):
-        assert (pace.due(now) > 0) == (pace.wait(now) == 0)
-        send_all_due(pace, now)
+        assert (limiter.due(now) > 0) == (limiter.wait(now) == 0)
+        send_all_due(limiter, now)
 
 
 @pytest.mark.parametrize("source", ["sample_workers.producer:greetings", "sources:numbers"])
@@ -313,7 +313,7 @@ def test_feed_publishes_at_the_configured_rate(
     status.connected = True
 
     with closing(BackgroundPublisher(lambda: load_connection(harness.broker.url()))) as sender:
-        Feed(settings, sender, Drain(1.0), status).run()
+        SourceReader(settings, sender, Drain(1.0), status).run()
 
     assert harness.broker.depth(harness.queue) == 65
     assert sum(pauses) == pytest.approx(2.0)

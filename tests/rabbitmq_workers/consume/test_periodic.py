@@ -1,4 +1,4 @@
-"""A periodic handler runs for each tick that isn't stale, with the usual retries."""
+"""A periodic handler runs for each message that isn't stale, with the usual retries."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from rabbitmq_workers import Publisher, Publishing
-from rabbitmq_workers.periodic import create_tick
+from rabbitmq_workers.periodic import create_run
 from tests.rabbitmq_workers.consume.conftest import AppHarness, events
 from tests.support import program
 
@@ -36,11 +36,11 @@ def publish(shop: AppHarness, *messages: Publishing) -> None:
 
 def stale_after(seconds: float, name: str = "digest") -> Publishing:
     now = datetime.now(UTC)
-    return create_tick(name, name, now - timedelta(days=1), now + timedelta(seconds=seconds))
+    return create_run(name, name, now - timedelta(days=1), now + timedelta(seconds=seconds))
 
 
 @pytest.mark.needs("broker")
-def test_only_the_latest_of_three_waiting_ticks_runs(shop: AppHarness) -> None:
+def test_only_the_latest_of_three_waiting_runs_starts(shop: AppHarness) -> None:
     now = datetime.now(UTC)
     minute = int(now.timestamp()) // 60
     jobs = [f"digest-{minute - days * MINUTES_PER_DAY}" for days in (2, 1, 0)]
@@ -65,7 +65,7 @@ def test_job_created_by_hand_runs_whatever_the_schedule(shop: AppHarness) -> Non
 
 
 @pytest.mark.needs("broker")
-def test_tick_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
+def test_run_that_turns_stale_behind_a_long_job_is_skipped_and_counted(shop: AppHarness) -> None:
     source = f"""{APP}
 @app.periodic("@yearly", queue=FIRST, concurrency=1)
 def long(message: Message) -> None:
@@ -121,7 +121,7 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
             time.sleep(0.01)
         say("ran")
     """
-    publish(shop, *(create_tick("digest", day, datetime.now(UTC)) for day in ("monday", "tuesday")))
+    publish(shop, *(create_run("digest", day, datetime.now(UTC)) for day in ("monday", "tuesday")))
 
     worker = shop.run(source)
 

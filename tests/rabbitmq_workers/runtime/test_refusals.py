@@ -10,7 +10,7 @@ import pytest
 from rabbitmq_workers.amqp.session import Session
 from rabbitmq_workers.cli.wait import Waiter
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings
 from rabbitmq_workers.telemetry.metrics import Metrics
 from tests.support.harness import WorkerHarness
@@ -79,7 +79,7 @@ def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhos
 
 
 class Declarer(Waiter):
-    """A role that declares its queue with a type that conflicts with the existing queue."""
+    """A listener that declares its queue with a type that conflicts with the existing queue."""
 
     def begin(self, session: Session) -> None:
         session.channel.queue_declare(session.queue, durable=True)
@@ -87,8 +87,8 @@ class Declarer(Waiter):
 
 def test_conflicting_queue_declaration_is_fatal_immediately(harness: WorkerHarness) -> None:
     settings = ConnectionSettings.model_validate({"url": harness.broker.url(), "refusal_grace": 60})
-    worker = Worker(settings, Declarer(harness.queue), Drain(1.0), Metrics())
-    assert worker.run() is Exit.REFUSED
+    supervisor = ConnectionSupervisor(settings, Declarer(harness.queue), Drain(1.0), Metrics())
+    assert supervisor.run() is Exit.REFUSED
 
 
 def test_worker_waits_for_exclusive_queue_of_other_connection(harness: WorkerHarness) -> None:

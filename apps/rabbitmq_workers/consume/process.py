@@ -25,7 +25,7 @@ from rabbitmq_workers.consume.single_active import SingleActiveConsumer
 from rabbitmq_workers.errors import LifespanError
 from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics, ProcessMetrics, UserMetrics
@@ -34,10 +34,10 @@ LIFESPAN_SHARE = 0.2
 """The fraction of the shutdown timeout that is reserved for closing the lifespan."""
 
 
-class Service:
+class ConsumerProcess:
     """Runs an app's consumers.
 
-    Each has its own connection, so none can starve or disconnect another. Creating the service
+    Each has its own connection, so none can starve or disconnect another. Creating this object
     starts the runners, and raises ConfigError or LifespanError.
     """
 
@@ -96,7 +96,7 @@ class Service:
 
         with keep_raw_properties(), closing(sender):
             stop_condition = StopCondition(self._settings)
-            workers = []
+            supervisors = []
             schedulers = {}
             for queue, runner in self._runners.items():
                 consumer = consumer_class(runner.spec)(
@@ -106,14 +106,16 @@ class Service:
                 if restart.inherited:
                     consumer.scheduler.import_attempts(restart.inherited.attempts.get(queue, {}))
 
-                workers.append(Worker(self._connection, consumer, self._drain, metrics[queue]))
+                supervisors.append(
+                    ConnectionSupervisor(self._connection, consumer, self._drain, metrics[queue])
+                )
 
             host, port = self._settings.health_host, self._settings.health_port
             server = health.serve(
                 port, process.status, process.registry, self._user_metrics(), host=host
             )
-            futures = [_start(worker) for worker in workers]
-            self._supervise(futures, stop_condition)
+            futures = [_start(supervisor) for supervisor in supervisors]
+            self._wait_for_consumers(futures, stop_condition)
 
         exit_codes = [future.result() for future in futures]
         has_failed = Exit.REFUSED in exit_codes or self._has_lost_lifespan
@@ -137,8 +139,10 @@ class Service:
         }
         return UserMetrics(processes)
 
-    def _supervise(self, futures: list[Future[Exit]], stop_condition: StopCondition) -> None:
-        """Wait for all workers. Drain them after a failure, or once the stop condition is met."""
+    def _wait_for_consumers(
+        self, futures: list[Future[Exit]], stop_condition: StopCondition
+    ) -> None:
+        """Wait for all consumers. Drain them after a failure, or once the stop condition is met."""
         running = set(futures)
         while running:
             ended, running = wait(running, TICK, FIRST_COMPLETED)
@@ -192,12 +196,12 @@ def consumer_class(spec: ConsumerSpec) -> type[Consumer]:
     return SingleActiveConsumer if spec.options["single_active_consumer"] else CompetingConsumer
 
 
-def _start(worker: Worker) -> Future[Exit]:
+def _start(supervisor: ConnectionSupervisor) -> Future[Exit]:
     exit_code: Future[Exit] = Future()
 
     def run() -> None:
         try:
-            exit_code.set_result(worker.run())
+            exit_code.set_result(supervisor.run())
         except BaseException as error:
             exit_code.set_exception(error)
 

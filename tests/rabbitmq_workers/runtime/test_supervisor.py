@@ -5,15 +5,15 @@ from __future__ import annotations
 from pathlib import Path
 
 from devcluster.host.forward import free_ports
-from rabbitmq_workers.amqp.session import Role
+from rabbitmq_workers.amqp.session import SessionListener
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
-from rabbitmq_workers.runtime.worker import Worker
+from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import load_connection
 from rabbitmq_workers.telemetry.metrics import Metrics
 
 
 def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) -> None:
-    class BreaksThePassword(Role):
+    class BreaksThePassword(SessionListener):
         def end(self) -> None:
             (tmp_path / "MQ_PASSWORD").write_bytes(b"\xff")
 
@@ -27,8 +27,8 @@ def test_worker_backs_off_if_password_file_breaks_between_hosts(tmp_path: Path) 
         }
     )
     metrics = Metrics()
-    worker = Worker(settings, BreaksThePassword(), Drain(1), metrics)
-    assert worker.run() is Exit.REFUSED
+    supervisor = ConnectionSupervisor(settings, BreaksThePassword(), Drain(1), metrics)
+    assert supervisor.run() is Exit.REFUSED
     attempts = metrics.registry.get_sample_value(
         "workers_disconnects_total", {"reason": "misconfigured"}
     )

@@ -1,4 +1,4 @@
-"""A worker process: it keeps its role connected, reports its health and drains on request."""
+"""Keeps a session listener connected, reports its health and drains it on request."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 from rabbitmq_workers.amqp.connection import Backoff, reconnect
 from rabbitmq_workers.amqp.failures import ConnectionFailure, Reconnect
-from rabbitmq_workers.amqp.session import TICK, Role, Session
+from rabbitmq_workers.amqp.session import TICK, Session, SessionListener
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.settings import ConnectionSettings, reload_secrets
 from rabbitmq_workers.telemetry import logs
@@ -18,21 +18,25 @@ from rabbitmq_workers.telemetry.metrics import Metrics
 NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
 
 
-class Worker:
-    """Runs a role in one session after another. If refused, it tries for MQ_REFUSAL_GRACE."""
+class ConnectionSupervisor:
+    """Runs a listener in one session after another. If refused, it tries for MQ_REFUSAL_GRACE."""
 
     def __init__(
-        self, settings: ConnectionSettings, role: Role, drain: Drain, metrics: Metrics
+        self,
+        settings: ConnectionSettings,
+        listener: SessionListener,
+        drain: Drain,
+        metrics: Metrics,
     ) -> None:
         self._settings = settings
-        self._role = role
+        self._listener = listener
         self._drain = drain
         self._status = metrics.status
         self._metrics = metrics
         self._refused_since: float | None = None
 
     def run(self) -> Exit:
-        """Work and reconnect until the role finishes or the broker refuses for good."""
+        """Work and reconnect until the listener finishes or the broker refuses for good."""
         try:
             return self._run()
         finally:
@@ -42,7 +46,7 @@ class Worker:
         self._status.ticked_at = monotonic()
         load_settings = partial(reload_secrets, self._settings)
         disconnects = reconnect(
-            self._role, load_settings, self._tick, self._settings.reconnect_wait
+            self._listener, load_settings, self._tick, self._settings.reconnect_wait
         )
 
         for failure, broker, lasted, delay in disconnects:
@@ -56,7 +60,7 @@ class Worker:
                 "reason": failure.reason,
                 "detail": failure.text + hint,
                 "broker": broker,
-                "queue": self._role.queue,
+                "queue": self._listener.queue,
             }
             if self._is_final(failure, lasted or 0.0):
                 logs.event("refused", logging.ERROR, **fields)
@@ -72,7 +76,7 @@ class Worker:
     @property
     def _is_done(self) -> bool:
         """True once draining has finished or timed out."""
-        return self._drain.expired or (self._drain.requested and not self._role.in_flight)
+        return self._drain.expired or (self._drain.requested and not self._listener.in_flight)
 
     def _tick(self, session: Session) -> None:
         self._status.connected = session.ready
@@ -85,7 +89,7 @@ class Worker:
             session.close(ConnectionFailure("stopped", "the grace period is over"))
 
     def _run_periodic_work(self) -> None:
-        """Run the role's periodic work, and warn if the loop stalled."""
+        """Run the listener's periodic work, and warn if the loop stalled."""
         now = monotonic()
         silent_seconds = now - self._status.ticked_at
         self._status.ticked_at = now
@@ -98,10 +102,10 @@ class Worker:
 
         if self._drain.requested:
             self._status.draining = True
-            self._role.drain()
-        self._role.tick()
+            self._listener.drain()
+        self._listener.tick()
         if self._drain.is_about_to_expire:
-            self._role.hand_over()
+            self._listener.hand_over()
 
     def _pause(self, seconds: float) -> None:
         deadline = monotonic() + seconds
@@ -122,7 +126,7 @@ class Worker:
         return failure.reconnect is Reconnect.NEVER
 
     def _exit_code(self) -> Exit:
-        if in_flight := self._role.in_flight:
-            logs.event("undrained", logging.ERROR, in_flight=in_flight, queue=self._role.queue)
+        if in_flight := self._listener.in_flight:
+            logs.event("undrained", logging.ERROR, in_flight=in_flight, queue=self._listener.queue)
             return Exit.UNDRAINED
         return Exit.DRAINED
