@@ -58,7 +58,7 @@ class Queue:
 
 
 class Model:
-    """The rules under "Shared brokers" in docs/reference/limits.md. It never reads the broker."""
+    """The rules under "Limits" in docs/guides/chart/shared-broker.md. It never reads the broker."""
 
     def __init__(self) -> None:
         self.queues: dict[str, Queue] = {}
