@@ -1,4 +1,4 @@
-"""The apps of docs/guides/workers/databases.md on a real PostgreSQL: in a worker, and in tests."""
+"""The apps of databases.md and django.md on a real PostgreSQL: in a worker, and in tests."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 PAGE = read_page("guides/workers/databases.md")
-RECIPES = read_files("guides/workers/databases.md")
+RECIPES = read_files("guides/workers/databases.md") | read_files("guides/workers/django.md")
 TASKS_SETTING = RECIPES.pop("store/settings.py")
 OTHER_CONNECTIONS = """
 from pg_stat_activity where pid <> pg_backend_pid() and backend_type = 'client backend'

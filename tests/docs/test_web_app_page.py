@@ -18,7 +18,7 @@ from tests.support.postgres import Postgres
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker", "packages", "namespaces")]
 
 RECIPES = read_files("guides/workers/web-app.md")
-TASKS = read_files("guides/workers/databases.md")["store/tasks.py"]
+TASKS = read_files("guides/workers/django.md")["store/tasks.py"]
 # This migration is slow, so that two processes would both run it if neither waited for the lock.
 MIGRATION = """\
 from django.db import migrations
