@@ -45,7 +45,8 @@ spec:
         {{- include "rabbitmq-workers.rendered" (dict "root" $ "value" .) | nindent 8 }}
       {{- end }}
       containers:
-        - name: broker
+        {{- /* Other charts use this name too, and pod annotations such as Datadog's refer to it. */}}
+        - name: rabbitmq
           image: {{ include "rabbitmq-workers.broker.image" $ | quote }}
           imagePullPolicy: {{ .image.pullPolicy }}
           command: [bash, /etc/rabbitmq/conf.d/start.sh]

@@ -99,7 +99,7 @@ true
 {{/* Prints the image of the running brokers, if there are any. Usage: root */}}
 {{- define "rabbitmq-workers.guard.liveImage" -}}
 {{- range dig "spec" "template" "spec" "containers" list .facts.liveStatefulSet -}}
-{{- if eq .name "broker" }}{{ .image }}{{ end -}}
+{{- if eq .name "rabbitmq" }}{{ .image }}{{ end -}}
 {{- end -}}
 {{- end -}}
 

@@ -22,7 +22,7 @@ BIND_TYPE = "RABBITMQ_SCHEDULER_BIND_TYPE"
 def broker_container(release: Release) -> dict[str, Any]:
     """Return the container that the broker runs in."""
     pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    return container(pod, "broker")
+    return container(pod, "rabbitmq")
 
 
 @pytest.mark.parametrize("probe", ["startupProbe", "readinessProbe"])

@@ -226,7 +226,7 @@ def test_templates_in_extra_containers_and_volumes_are_evaluated(render: Render)
     )
     spec = pod(release)
     assert {"name": "more", "configMap": {"name": "release-name-more"}} in spec["volumes"]
-    own = container(spec, "broker")
+    own = container(spec, "rabbitmq")
     assert {"name": "more", "mountPath": "/default"} in own["volumeMounts"]
     assert own["envFrom"] == [{"configMapRef": {"name": "proxies"}}]
     assert "{{" not in container(spec, "tail")["image"]
@@ -248,7 +248,7 @@ def test_plugins_and_advanced_config_reach_the_broker_as_files(
     files = release.get("ConfigMap", "broker").body["data"]
     assert files["enabled_plugins"].strip().endswith("rabbitmq_prometheus, rabbitmq_shovel].")
     assert files["advanced.config"] == "[{rabbit, []}].\n"
-    env = {each["name"]: each.get("value") for each in container(pod(release), "broker")["env"]}
+    env = {each["name"]: each.get("value") for each in container(pod(release), "rabbitmq")["env"]}
     assert env["RABBITMQ_ADVANCED_CONFIG_FILE"] == "/etc/rabbitmq/conf.d/advanced.config"
     assert "RABBITMQ_ADVANCED_CONFIG_FILE" not in str(pod(render()))
 

@@ -42,7 +42,7 @@ def running(render: Render) -> Callable[..., RenderOptions]:
         statefulset = deepcopy(there.body)
         statefulset["metadata"]["namespace"] = "default"
         statefulset["spec"]["replicas"] = replicas
-        container(statefulset["spec"]["template"]["spec"], "broker")["image"] = image
+        container(statefulset["spec"]["template"]["spec"], "rabbitmq")["image"] = image
         return RenderOptions(is_upgrade=True, objects=(json.dumps(statefulset),))
 
     return upgrade
@@ -271,7 +271,7 @@ def helm_test(release: Release) -> dict[str, Any]:
 
 def test_no_probe_kills_a_busy_broker(release: Release) -> None:
     pod = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    broker = container(pod, "broker")
+    broker = container(pod, "rabbitmq")
     assert "livenessProbe" not in broker
     assert {"startupProbe", "readinessProbe"} <= broker.keys()
 

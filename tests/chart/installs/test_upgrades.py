@@ -193,7 +193,7 @@ def test_a_node_name_may_be_spelled_out(render: Render) -> None:
 
 def test_long_node_names_are_turned_off_by_an_unquoted_false(render_with: Render) -> None:
     env = "broker.env.RABBITMQ_NODENAME=rabbit@old,broker.env.RABBITMQ_USE_LONGNAME=false"
-    broker = container(pod_templates(render_with(env))[BROKER]["spec"], "broker")
+    broker = container(pod_templates(render_with(env))[BROKER]["spec"], "rabbitmq")
     assert {"name": "RABBITMQ_USE_LONGNAME", "value": "false"} in broker["env"]
 
 

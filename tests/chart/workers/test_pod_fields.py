@@ -98,7 +98,7 @@ def test_lifecycle_reaches_only_the_main_container_with_one_handler_per_hook(
 
     everyone = (each for _, pod in pod_specs(release) for each in containers(pod))
     hooks = {each["name"]: each["lifecycle"] for each in everyone if "lifecycle" in each}
-    assert hooks.keys() == {"broker", "consumer"}
+    assert hooks.keys() == {"rabbitmq", "consumer"}
     assert hooks["consumer"] == {"postStart": call, "preStop": SLEEP}
 
 

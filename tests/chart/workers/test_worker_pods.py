@@ -145,7 +145,7 @@ def test_tmp_is_writable_and_an_own_mount_replaces_it(render: Render) -> None:
     values = {"extraVolumes": [own], "extraVolumeMounts": [mount]}
     release = render({"consumer": values, "broker": values})
     broker = release.get("StatefulSet", "broker").body["spec"]["template"]["spec"]
-    for found, name in ((pod(release, "consumer"), "consumer"), (broker, "broker")):
+    for found, name in ((pod(release, "consumer"), "consumer"), (broker, "rabbitmq")):
         mounts = container(found, name)["volumeMounts"]
         assert [each for each in mounts if each["mountPath"] == TMP] == [mount]
         assert [volume for volume in found["volumes"] if volume["name"] == "tmp"] == [own]

@@ -375,7 +375,7 @@ def kill_scale_down(on_call: OnCall, ordinal: int) -> str:
     leaving = sorted(watch.pods(BROKERS), key=name)[ordinal]
     with ThreadPoolExecutor() as pool:
         upgrade = pool.submit(on_call.client.helm, "upgrade", *SCALE_DOWN, code=1)
-        log = watch.log(leaving, "broker", follow=True, tail_lines=0, timeout=TIMEOUT_SECONDS)
+        log = watch.log(leaving, "rabbitmq", follow=True, tail_lines=0, timeout=TIMEOUT_SECONDS)
         assert any("RabbitMQ is asked to stop" in line for line in log), upgrade.result()
         (hook,) = watch.pods(f"{COMPONENT}=guard")
         kill_pod(on_call.target, hook)

@@ -168,7 +168,7 @@ def ask_broker(watch: Watch, broker: Mapping[str, Any], *command: str) -> str:
     pod, answers = Pod(dict(broker), api=watch.api), []
 
     def answered() -> bool:
-        answers.append(pod.exec(list(command), container="broker", check=False))
+        answers.append(pod.exec(list(command), container="rabbitmq", check=False))
         return answers[-1].returncode not in UNREACHABLE_CODES
 
     wait_for(answered)

@@ -111,7 +111,7 @@ class _Processes:
 
     def start_broker(self, rabbitmq: Installation) -> None:
         """Start RabbitMQ by the chart's script, with the chart's configuration."""
-        root = self._folder / "broker"
+        root = self._folder / "rabbitmq"
         node = Node(rabbitmq, root, self._amqp_port, self._management_port)
         shutil.copytree(f"{root}{BROKER_SETTINGS}", node.settings, dirs_exist_ok=True)
         for file in node.settings.iterdir():
@@ -124,7 +124,7 @@ class _Processes:
         (node.settings / "zz-metrics.conf").write_text(metrics)
 
         pod = {"POD_NAME": "broker-0", "POD_IPS": LOOPBACK, "RABBITMQ_USE_LONGNAME": "false"}
-        node.environment = self._variables["broker"] | pod | node.environment
+        node.environment = self._variables["rabbitmq"] | pod | node.environment
         command = ["bash", str(node.settings / "start.sh")]
         log = self._logs / "broker.log"
         with log.open("wb") as output:

@@ -48,7 +48,7 @@ spec:
               weight: 100
       automountServiceAccountToken: false
       containers:
-        - name: broker
+        - name: rabbitmq
           command:
             - bash
             - /etc/rabbitmq/conf.d/start.sh

@@ -52,7 +52,7 @@ spec:
               topologyKey: topology.kubernetes.io/zone
       automountServiceAccountToken: false
       containers:
-        - name: broker
+        - name: rabbitmq
           command:
             - bash
             - /etc/rabbitmq/conf.d/start.sh

@@ -45,7 +45,7 @@ spec:
               weight: 100
       automountServiceAccountToken: false
       containers:
-        - name: broker
+        - name: rabbitmq
           command:
             - bash
             - /etc/rabbitmq/conf.d/start.sh

@@ -46,7 +46,7 @@ spec:
               topologyKey: kubernetes.io/hostname
       automountServiceAccountToken: false
       containers:
-        - name: broker
+        - name: rabbitmq
           command:
             - bash
             - /etc/rabbitmq/conf.d/start.sh
