@@ -144,6 +144,19 @@ def test_crash_of_the_guard_refuses_only_a_rollback_that_removes_brokers(
     assert "s3cret" not in output
 
 
+def test_crash_of_the_guard_refuses_a_rollback_that_removes_a_pod_of_a_failed_scale_up(
+    guard: Guard, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The recorded size is still 1, so only DNS knows of the second broker's pod.
+    (tmp_path / "replicas").write_text("1")
+    monkeypatch.setattr("admin.brokers.pods.addresses_of", lambda _host: {"127.0.0.2"})
+
+    code, output = guard("h:15672", "4.3.6", "rollback")
+
+    assert "the check did not finish" in output
+    assert code == 1
+
+
 def test_rollback_passes_while_the_broker_is_frozen(
     guard: Guard, monkeypatch: pytest.MonkeyPatch
 ) -> None:

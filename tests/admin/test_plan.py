@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -115,6 +116,17 @@ def test_leftover_keeps_its_dead_letter_bindings_unless_the_values_rebind_them()
     assert plan([], owned).changes == []
     changes = plan([binding("dlx", "other")], owned).changes
     assert [change.action for change in changes] == ["create", "delete"]
+
+
+@pytest.mark.parametrize(
+    "limit", ["expires", "message-ttl", "max-age", "max-length", "max-length-bytes"]
+)
+def test_leftover_loses_each_limit_that_would_drop_its_messages(limit: str) -> None:
+    route = {"dead-letter-exchange": "dlx"}
+
+    (change,) = plan([], [queue("old"), policy("old", **route, **{limit: 1000})]).changes
+
+    assert change.new["definition"] == route
 
 
 def test_argument_that_the_policy_supplies_is_no_difference() -> None:

@@ -132,6 +132,24 @@ def test_dependencies_downloads_a_missing_subchart_once(run: Run, tmp_path: Path
     assert "kind: ConfigMap" in run("render", mall).out
 
 
+def test_downloading_a_subchart_keeps_the_archive_of_one_with_a_longer_name(
+    run: Run, tmp_path: Path
+) -> None:
+    mall = tmp_path / "mall"
+    other = packed(mall / "charts", "shop-cluster")
+    with serving() as site:
+        site.pages["/index.yaml"] = index({"1.0.0": "shop-1.0.0.tgz"})
+        site.pages["/shop-1.0.0.tgz"] = packed(tmp_path).read_bytes()
+        dependency = f"{{name: shop, version: 1.0.0, repository: '{site.url}'}}"
+        chart_yaml = f"apiVersion: v2\nname: mall\nversion: 1.0.0\ndependencies: [{dependency}]"
+        (mall / "Chart.yaml").write_text(chart_yaml)
+
+        ended = run("dependencies", mall)
+
+    assert (ended.code, ended.out) == (0, f"{mall}/charts/shop-1.0.0.tgz\n")
+    assert other.exists()
+
+
 def test_lint_tries_the_defaults_and_every_case(run: Run) -> None:
     ended = run("lint", CHARTS / "cases")
     assert ended.code == 0
@@ -169,6 +187,18 @@ def test_lint_generates_cases_unless_it_is_given_values(run: Run, tmp_path: Path
 def test_lint_fails_on_errors(run: Run) -> None:
     assert run("lint", CHARTS / "rules/reference-names-a-key/bad").code == 1
     assert run("lint", CHARTS / "failing-templates", "--set", "fault=nil").code == 1
+
+
+def test_lint_fails_if_one_of_several_charts_cannot_be_checked(run: Run, tmp_path: Path) -> None:
+    for name in ("good", "broken"):
+        write_chart(tmp_path / name, {})
+    (tmp_path / "broken/Chart.yaml").write_text("a: b: c")
+
+    ended = run("lint", tmp_path / "good", tmp_path / "broken", "--jobs=1")
+
+    assert "0 errors" in ended.out
+    assert "1 chart could not be checked" in ended.err
+    assert ended.code == 2
 
 
 def test_lint_with_machine_readable_output_still_fails_on_errors(run: Run) -> None:

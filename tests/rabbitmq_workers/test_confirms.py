@@ -9,6 +9,7 @@ from unittest.mock import Mock
 from hypothesis import given
 from hypothesis import strategies as st
 from pika.channel import Channel
+from pika.frame import Method
 from pika.spec import Basic, BasicProperties
 
 from rabbitmq_workers import RefusedError
@@ -90,6 +91,24 @@ def test_unconfirmed_messages_are_sent_again_in_order_and_before_waiting_ones() 
 
     assert flush_on_new_channel(publisher) == [b"1", b"2", b"3"]
     assert [publication.message.body for publication in publisher.waiting] == [b"4"]
+
+
+def test_nack_that_covers_several_messages_fails_each_of_them() -> None:
+    answered: list[Publication] = []
+    publisher = ConfirmingPublisher(answered.extend, max_unconfirmed=3, metrics=None)
+    for body in (b"1", b"2", b"3"):
+        publisher.waiting.append(Publication(Outgoing(body, BasicProperties()), "orders"))
+    channel = Mock(Channel)
+    publisher.attach(channel, on_ready=publisher.flush)
+    confirming = channel.confirm_delivery.call_args
+    (on_confirm,) = confirming.args
+    confirming.kwargs["callback"](None)
+
+    on_confirm(Method(1, Basic.Nack(2, multiple=True)))
+    on_confirm(Method(1, Basic.Ack(3)))
+
+    refused = [isinstance(publication.error, RefusedError) for publication in answered]
+    assert refused == [True, True, False]
 
 
 def flush_on_new_channel(publisher: ConfirmingPublisher) -> list[bytes]:

@@ -139,3 +139,24 @@ def test_process_pool_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> 
 
     with pytest.raises(ConfigError, match="Windows has no pool of processes"):
         resolved(plain, pool="processes")
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({}, "jobs.dead"),
+        ({"MQ_DEAD_LETTER_EXCHANGE": "failures"}, "failures"),
+        ({"MQ_DEAD_LETTER_ROUTING_KEY": "failures"}, ""),
+    ],
+)
+def test_handler_bound_to_the_dead_letter_exchange_leaves_the_users_own_target_alone(
+    variables: dict[str, str], expected: str
+) -> None:
+    app = App()
+    app.consumer("jobs")(plain)
+    app.consumer("audit", exchange="jobs.dead")(plain)
+    _, settings = load_settings(ConsumerSettings, {"MQ_URL": "amqp://u:p@h", **variables})
+
+    [spec] = resolve_consumers(settings, [app.consumers["jobs"]])
+
+    assert spec.options["dead_letter_exchange"] == expected

@@ -236,6 +236,12 @@ def test_users_secret_has_the_keys_of_a_service_binding(render: Render) -> None:
     }
 
 
+def test_space_in_a_password_is_percent_encoded_in_the_users_url(render: Render) -> None:
+    release = render({"users": {"shop": {"password": "a b+c", "permissions": {"/": {}}}}})
+    secret = release.get("Secret", "broker-user-shop").body["stringData"]
+    assert secret["connection_string"].startswith("amqp://shop:a%20b%2Bc@")
+
+
 def test_url_of_a_user_with_one_virtual_host_names_it(render: Render) -> None:
     users = {"shop": {"permissions": {"a/b": {"read": ".*"}}}}
     release = render({"vhosts": ["a/b"], "users": users})

@@ -23,3 +23,17 @@ def test_chart_compared_with_itself_has_level_none(name: str, tmp_path: Path) ->
     assert str(verdict.level) == "none"
     assert all(change.is_routine for change in verdict.changes)
     assert verdict.is_bump_enough
+
+
+@pytest.mark.parametrize(("old", "new"), [("Retain", "Delete"), ("Delete", "Retain")])
+def test_scale_down_is_rated_by_the_new_retention_policy(
+    old: str, new: str, tmp_path: Path
+) -> None:
+    upgrade = planted("scaled-down-volumes")
+    file = "templates/all.yaml"
+    before = {**upgrade.old, file: upgrade.old[file].replace("Delete", old)}
+    after = {**upgrade.new, file: upgrade.new[file].replace("Delete", new)}
+
+    verdict = replace(upgrade, old=before, new=after).compare(tmp_path)
+
+    assert ("deletes the removed pods' claims" in text_of(verdict)) == (new == "Delete")

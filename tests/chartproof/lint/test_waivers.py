@@ -3,6 +3,7 @@
 import json
 import shutil
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,7 @@ import pytest
 from chartproof import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.errors import InputError
+from chartproof.lint.baseline import Baseline
 from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import lint_with_waivers
 from chartproof.lint.waivers import (
@@ -95,6 +97,16 @@ def test_two_waivers_can_share_the_cases_of_a_finding() -> None:
         (("ha",), "known"),
         (("defaults",), "see above"),
     ]
+
+
+def test_baseline_entry_hides_only_one_of_two_similar_findings(tmp_path: Path) -> None:
+    # An entry leaves out numbers, so both findings match the same entry.
+    old = replace(FINDING, message="no container has the port 80")
+    new = replace(FINDING, message="no container has the port 443")
+    baseline = Baseline(tmp_path)
+    baseline.record(tmp_path / "chart", [old])
+
+    assert baseline.split(tmp_path / "chart", [old, new]) == ([new], [old])
 
 
 def test_overlapping_waiver_counts_as_used() -> None:

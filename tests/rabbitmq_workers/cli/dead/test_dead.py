@@ -289,6 +289,15 @@ def test_purge_asks_first_and_selects_by_age(harness: WorkerHarness) -> None:
     assert ids(harness, harness.dead) == ["new"]
 
 
+def test_purge_by_age_keeps_a_letter_of_unknown_age(harness: WorkerHarness) -> None:
+    plant(harness, ["old"], x_failed_at=datetime.now(UTC) - timedelta(days=2))
+    plant(harness, ["undated"])
+
+    dead(harness, "purge", "--yes", "--older-than", "1d")
+
+    assert ids(harness, harness.dead) == ["undated"]
+
+
 def test_purge_deletes_only_what_it_showed(harness: WorkerHarness) -> None:
     plant(harness, ["shown"])
     words = [str(WORKERS), "dead", "purge", harness.queue]
