@@ -32,8 +32,9 @@ spec:
   {{- include "rabbitmq-workers.broker.ipFamilies" . }}
   selector:
     {{- include "rabbitmq-workers.selectorLabels" $scope | nindent 4 }}
-  {{- with .externalTrafficPolicy }}
-  externalTrafficPolicy: {{ . }}
+  {{- /* Kubernetes refuses the field on a ClusterIP Service, even with its default value. */}}
+  {{- if and .externalTrafficPolicy (ne .type "ClusterIP") }}
+  externalTrafficPolicy: {{ .externalTrafficPolicy }}
   {{- end }}
   {{- with .loadBalancerClass }}
   loadBalancerClass: {{ quote . }}

@@ -75,6 +75,26 @@ because a load balancer's address and node ports can't move with them.
 {{- end }}
 {{- end -}}
 
+{{/*
+Reports settings that the Service's type doesn't have. The schema could only demand another type,
+and a user who obeyed would expose the broker.
+*/}}
+{{- define "rabbitmq-workers.checks.serviceType" -}}
+{{- $service := .Values.broker.service }}
+{{- $unused := eq $service.type "LoadBalancer" | ternary dict (pick $service "loadBalancerClass" "loadBalancerSourceRanges") }}
+{{- if eq $service.type "ClusterIP" }}
+{{- $unused = merge $unused (pick $service "ports" "nodePorts") (dict "externalTrafficPolicy" (eq $service.externalTrafficPolicy "Local")) }}
+{{- end }}
+{{- range $key, $isSet := $unused }}
+{{- if $isSet }}
+- broker.service.{{ $key }} is set, but has no effect while broker.service.type is {{ $service.type }}. Remove broker.service.{{ $key }}.
+{{- if eq $service.type "ClusterIP" }} Change the type only if you want to expose the broker outside the cluster
+{{- else }} A NodePort Service accepts clients from any address, so to restrict their addresses, use the type LoadBalancer instead
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/* Reports clients that the NetworkPolicies would block. */}}
 {{- define "rabbitmq-workers.checks.networkPolicy" -}}
 {{- $values := .Values -}}

@@ -23,6 +23,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.cookie" . }}
 {{- include "rabbitmq-workers.checks.tls" . }}
 {{- include "rabbitmq-workers.checks.ports" . }}
+{{- include "rabbitmq-workers.checks.serviceType" . }}
 {{- include "rabbitmq-workers.checks.volumes" . }}
 {{- include "rabbitmq-workers.checks.restore" . }}
 {{- include "rabbitmq-workers.checks.nodeNames" . }}

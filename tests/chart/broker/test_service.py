@@ -74,6 +74,42 @@ def test_service_with_conflicting_ports_is_refused(
     assert error in refusal
 
 
+def test_default_traffic_policy_is_left_out_of_a_cluster_ip_service(render: Render) -> None:
+    release = render(service({"type": "ClusterIP", "externalTrafficPolicy": "Cluster"}))
+    assert release.get("Service", BROKER).body == render().get("Service", BROKER).body
+
+
+def test_default_traffic_policy_is_kept_in_a_load_balancer(render: Render) -> None:
+    release = render(service(ALL_PORTS | {"externalTrafficPolicy": "Cluster"}))
+    assert release.get("Service", BROKER).body["spec"]["externalTrafficPolicy"] == "Cluster"
+
+
+@pytest.mark.parametrize(
+    ("key", "value"),
+    [
+        ("ports", ["amqp"]),
+        ("nodePorts", {"amqp": 30000}),
+        ("externalTrafficPolicy", "Local"),
+        ("loadBalancerClass", "a"),
+        ("loadBalancerSourceRanges", ["10.0.0.0/8"]),
+    ],
+)
+def test_setting_for_outside_clients_on_cluster_ip_is_refused_with_advice_to_remove_it(
+    render: Render, key: str, value: object
+) -> None:
+    (refusal,) = refusals(render, service({key: value}))
+    assert f"Remove broker.service.{key}." in refusal
+    assert "only if you want to expose the broker" in refusal
+
+
+def test_source_ranges_on_node_port_are_refused_because_they_would_restrict_nobody(
+    render: Render,
+) -> None:
+    values = {"type": "NodePort", "loadBalancerSourceRanges": ["10.0.0.0/8"]}
+    (refusal,) = refusals(render, service(values))
+    assert "NodePort Service accepts clients from any address" in refusal
+
+
 @pytest.mark.parametrize(("old", "new"), [(ALL_PORTS, ONLY_AMQP), (ONLY_AMQP, ALL_PORTS)])
 def test_upgrade_that_replaces_load_balancer_is_refused(
     render: Render, old: dict[str, Any], new: dict[str, Any]
