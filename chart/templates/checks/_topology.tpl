@@ -129,7 +129,15 @@ declare. Without it, RabbitMQ would drop messages.
 */}}
 {{- define "rabbitmq-workers.checks.targets" -}}
 {{- range .facts.bindings }}
-{{- include "rabbitmq-workers.checks.target" (dict "root" $ "subject" (print .path " has") "kind" "exchange" "vhost" .vhost "name" .source) }}
+{{- $error := include "rabbitmq-workers.checks.target" (dict "root" $ "subject" (print .path " has") "kind" "exchange" "vhost" .vhost "name" .source) }}
+{{- /* Don't advise declaring QUEUE.dead if the queue's dead letters go elsewhere: the binding would get no messages. */}}
+{{- $name := trimSuffix ".dead" .source }}
+{{- $queue := dig $name dict $.facts.queues }}
+{{- if and $error (ne $name .source) $queue.deadLetter (eq $queue.vhost .vhost) (ne (toString $queue.deadLetter.exchange) .source) }}
+- {{ .path }} has {{ .source }}, the default dead-letter exchange of the queue {{ $name }}, but {{ include "rabbitmq-workers.queue.path" (list $ $name "deadLetter") }} turns that exchange off. Set queues.{{ $name }}.deadLetter to {enabled: true}, with no other keys. The dead letters of {{ $name }} then go to the queue {{ .source }} instead
+{{- else }}
+{{- $error }}
+{{- end }}
 {{- end }}
 
 {{- $places := list "queues.deadLetter.queue" }}

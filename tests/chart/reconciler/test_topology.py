@@ -462,3 +462,24 @@ def test_workers_queue_can_disable_inherited_dead_letters(render: Render) -> Non
     declared = [queue["name"] for queue in desired(release)["queues"]]
     assert "orders.dead" not in declared
     assert "test.dead" in declared
+
+
+@pytest.mark.parametrize("default", [{"exchange": "dlx"}, {"queue": "parked"}, {"enabled": False}])
+def test_binding_to_dead_letters_that_go_elsewhere_is_refused_until_the_queue_has_its_own(
+    render: Render, default: dict[str, Any]
+) -> None:
+    """The recipe for long jobs marks a job as failed by a copy of its dead letter."""
+    values = {
+        "queueDefaults": {"deadLetter": default},
+        "exchanges": {"dlx": {"type": "fanout"}},
+        "consumer": {"queues": ["reports", "reports.failures"]},
+        "queues": {"parked": {}, "reports.failures": {"bindings": {"reports.dead": ["#"]}}},
+    }
+
+    (refusal,) = refusals(render, values)
+    assert "Set queues.reports.deadLetter to {enabled: true}" in refusal
+    assert "add it to exchanges" not in refusal.lower()
+
+    values["queues"] |= {"reports": {"deadLetter": {"enabled": True}}}
+    (policy,) = (it for it in desired(render(values))["policies"] if it["pattern"] == "^reports$")
+    assert policy["definition"]["dead-letter-exchange"] == "reports.dead"
