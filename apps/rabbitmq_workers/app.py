@@ -93,6 +93,12 @@ class ConsumerSpec:
         """
         return consumer_timeout(self.options, self.longest_timeout)
 
+    def dead_letter_route(self, routing_key: str) -> tuple[str, str]:
+        """Return the exchange and the key for a message's dead letter. Call `resolve` first."""
+        exchange = self.options["dead_letter_exchange"]
+        default_key = routing_key if exchange else self.queue + DEAD_SUFFIX
+        return exchange, self.options["dead_letter_routing_key"] or default_key
+
     def create_table(self) -> HandlerTable:
         """Return the table that picks a message's handler. Raises ConfigError if they conflict."""
         return HandlerTable(self.queue, self.handlers, self.exchange_types)

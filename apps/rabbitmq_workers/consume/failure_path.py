@@ -125,12 +125,7 @@ class FailurePath:
             then(self._sender.stall_reason)
             return
 
-        exchange = self._spec.options["dead_letter_exchange"]
-        default_key = delivery.as_received().original_routing_key
-        if not exchange:
-            default_key = self._spec.queue + DEAD_SUFFIX
-        key = self._spec.options["dead_letter_routing_key"] or default_key
-
+        exchange, key = self._spec.dead_letter_route(delivery.as_received().original_routing_key)
         copy = annotate(delivery, failure, self._spec.queue, self._acks.last_session.frame_max)
         self._dead_letters.publish(delivery, copy, exchange, key, then)
 

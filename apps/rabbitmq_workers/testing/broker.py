@@ -13,7 +13,7 @@ from threading import Lock
 from typing import Any, Self, TypeVar, Unpack, overload
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.app import DEAD_SUFFIX, App, check_app, wrap_functions
+from rabbitmq_workers.app import App, check_app, wrap_functions
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
 from rabbitmq_workers.delays import Duration, seconds_left, to_seconds
@@ -107,7 +107,8 @@ class MemoryBroker:
         self._timeout = timeout
 
         knows_queues = bool(self._app.queues or queues)
-        self._capture = Capture(Topology(self._app, queues) if knows_queues else None)
+        self._topology = Topology(self._app, queues)
+        self._capture = Capture(self._topology if knows_queues else None)
         if eager:
             self._capture.after_send = self._after_send
             self._capture.after_send_async = self._after_send_async
@@ -479,12 +480,9 @@ class MemoryBroker:
         self._consumers[queue].add(history)
 
     def _dead_letter(self, queue: str, history: MessageResult, caller: Caller) -> None:
-        if history.dead:
-            copies = [
-                each.queue for each in self._app.bindings if each.exchange == history.dead.exchange
-            ]
-            for target in (queue + DEAD_SUFFIX, *copies):
-                self._capture.routed.append(Routed(target, history.dead))
+        if letter := history.dead:
+            for target in self._topology.find_queues(letter.exchange, letter.routing_key):
+                self._capture.routed.append(Routed(target, letter))
 
         error = history.attempts[-1].error
         if isinstance(error, Retry):

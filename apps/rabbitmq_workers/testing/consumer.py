@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pika import spec
 
 from rabbitmq_workers import headers
-from rabbitmq_workers.app import DEAD_SUFFIX, ConsumerSpec
+from rabbitmq_workers.app import ConsumerSpec
 from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import annotate
 from rabbitmq_workers.consume.retries import Split, is_final
@@ -103,7 +103,7 @@ class MemoryConsumer:
         self._is_async = consumer.is_async
         self._keeps_order = consumer.options["single_active_consumer"]
         self._batch = consumer.options["batch"]
-        self._dead_letter_exchange = consumer.options["dead_letter_exchange"]
+        self._dead_letter_route = consumer.dead_letter_route
         self._dispatcher = Dispatcher(ConsumerSettings(), consumer, loop)
 
         self.ready: deque[Delivery] = deque()
@@ -197,8 +197,8 @@ class MemoryConsumer:
         policy = self._dispatcher.policy(outcome.handler)
         if is_final(outcome, policy):
             letter = annotate(delivery, failure, self._queue, spec.FRAME_MAX_SIZE)
-            key = self._queue + DEAD_SUFFIX
-            history.dead = as_delivered(delivery.body, letter, key, self._dead_letter_exchange)
+            exchange, key = self._dead_letter_route(delivery.as_received().original_routing_key)
+            history.dead = as_delivered(delivery.body, letter, key, exchange)
             return None
 
         if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:

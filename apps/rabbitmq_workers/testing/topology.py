@@ -56,11 +56,21 @@ class Topology:
                 f" {MAX_BODY_BYTES}"
             )
 
-        queues = [queue for key in _read_keys(publication) for queue in self._find(exchange, key)]
+        keys = _read_keys(publication)
+        queues = [queue for key in keys for queue in self.find_queues(exchange, key)]
         if publication.mandatory and not queues:
             reason = describe_unroutable(exchange, publication.routing_key)
             raise self._add_hint(UnroutableError(reason))
         return list(dict.fromkeys(queues))
+
+    def find_queues(self, exchange: str, key: str) -> list[str]:
+        """Return the queues to which an existing exchange routes a key."""
+        if not exchange:
+            return [key] if key in self._queues else []
+
+        kind = self._exchanges[exchange]
+        bindings = [binding for binding in self._bindings if binding.exchange == exchange]
+        return [each.queue for each in bindings if key_matches(kind, each.routing_key, key)]
 
     def _declare(self, app: App) -> None:
         definitions = app_definitions(app, vhost="/", version=(4, 3))
@@ -70,14 +80,6 @@ class Topology:
             Binding(each["source"], each["routing_key"], each["destination"])
             for each in definitions["bindings"]
         ]
-
-    def _find(self, exchange: str, key: str) -> list[str]:
-        if not exchange:
-            return [key] if key in self._queues else []
-
-        kind = self._exchanges[exchange]
-        bindings = [binding for binding in self._bindings if binding.exchange == exchange]
-        return [each.queue for each in bindings if key_matches(kind, each.routing_key, key)]
 
     def _add_hint(self, error: PublishError) -> PublishError:
         error.add_note(

@@ -209,6 +209,7 @@ def test_queue_that_is_bound_to_a_dead_letter_exchange_gets_a_copy_of_each_lette
     for queue in ("failures", "orders.dead"):
         [letter] = broker.consumed(queue).acked
         assert (letter.body, letter.headers["x-exception-message"]) == (b"one", "no")
+        assert (letter.exchange, letter.routing_key) == ("orders.dead", "orders")
 
 
 @pytest.mark.needs("broker")

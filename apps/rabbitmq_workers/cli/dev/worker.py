@@ -16,7 +16,7 @@ from pika.exceptions import ChannelClosedByBroker
 from rabbitmq_workers.address import PORTS, Host
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.link import LinkError, open_link
-from rabbitmq_workers.app import DEAD_SUFFIX, ConsumerSpec, load_app, select_consumers
+from rabbitmq_workers.app import ConsumerSpec, load_app, select_consumers
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.dev.topology import API_PORTS, Management, ManagementError, declare
 from rabbitmq_workers.cli.process import run_and_exit
@@ -56,7 +56,9 @@ def main() -> None:
 def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
     connection, settings = load_settings(ConsumerSettings)
-    settings = settings.model_copy(update={"handler": name, "queues": {}})
+    # Only the app's own topology is declared here, so a configured target may not exist.
+    options = settings.options | {"dead_letter_exchange": "", "dead_letter_routing_key": ""}
+    settings = settings.model_copy(update={"handler": name, "queues": {}, "options": options})
     logs.set_up(settings.log_level, settings.log_format)
 
     broker = {variable: os.environ.get(variable, "") for variable in BROKER_VARIABLES}
@@ -98,19 +100,12 @@ def _find_api(settings: ConnectionSettings, host: Host, url: str) -> Management 
 
 def _with_quick_retries(spec: ConsumerSpec) -> ConsumerSpec:
     handlers = [replace(each, options=_for_development(each.options)) for each in spec.handlers]
-    options = _for_development(spec.options)
-    if spec.queue + DEAD_SUFFIX in spec.exchange_types:  # Another queue wants the dead letters too.
-        options["dead_letter_exchange"] = spec.queue + DEAD_SUFFIX
-    return replace(spec, handlers=tuple(handlers), options=options)
+    return replace(spec, handlers=tuple(handlers), options=_for_development(spec.options))
 
 
 def _for_development(options: QueueOptions) -> QueueOptions:
     has_no_limit = options["retries"] == UNLIMITED
-    return options | {
-        "backoff": UNLIMITED_RETRY_DELAY if has_no_limit else RETRY_DELAY,
-        "dead_letter_exchange": "",
-        "dead_letter_routing_key": "",
-    }
+    return options | {"backoff": UNLIMITED_RETRY_DELAY if has_no_limit else RETRY_DELAY}
 
 
 def _exit_with_parent(parent: int) -> None:
