@@ -102,10 +102,10 @@ def test_link_in_the_code_leads_to_a_page_and_its_heading(link: str) -> None:
 
 
 def guide_examples() -> list[str]:
-    """Return the values that the guides to the chart show."""
+    """Return the values that the README and the guides to the chart show."""
     names = ("resources", "secrets", "queues", "code", "broker")
     text = "".join(read_page(f"guides/chart/{name}.md") for name in names)
-    text += read_page("operations/monitoring.md")
+    text += read_page("operations/monitoring.md") + read_page("../README.md")
     text += section(read_page("guides/workers/databases.md"), "In the chart")
     return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
 
