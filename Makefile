@@ -82,6 +82,8 @@ PYTEST := GOGC=400 $(BIN)/python -m pytest --durations=10 --failed-first
 # The targets start more test processes than there are cores, because many tests mostly wait.
 # tests/support/schedule.py decides which tests share a process.
 IN_GROUPS := --dist=loadgroup --no-loadscope-reorder
+# MARKERS narrows test-slow, test-all and their parts by pytest's marks, as in MARKERS=extended.
+BY_MARKERS = $(if $(MARKERS), -m "$(MARKERS)")
 
 # Print a warning if a target takes more than its MINUTES. The first run may do so, because it
 # downloads and builds what the tests need.
@@ -114,16 +116,16 @@ test-all: .venv/ready ## lint and every test, also on Kubernetes (40 to 70 minut
 	$(WARN_IF_SLOW)
 
 test-code: .venv/compiled
-	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster
+	$(PYTEST) --numprocesses=4 $(IN_GROUPS) --ignore=tests/cluster$(BY_MARKERS)
 
 programs: .venv/ready
-	nice $(BIN)/python -m tests.support.go_programs
+	nice $(BIN)/python -m tests.support.go_programs $(PROGRAMS)
 
 # Use Linux's batch scheduling policy. The cluster's nodes and pods inherit it, and it halves their
 # context switches.
 test-cluster: BATCH = $(if $(shell command -v chrt),chrt --batch 0 env)
 test-cluster: programs
-	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster
+	$(BATCH) $(PYTEST) --numprocesses=4 $(IN_GROUPS) tests/cluster$(BY_MARKERS)
 
 lint: .venv/ready ## run ruff, codespell, import-linter and mypy, and check the chart
 	$(BIN)/ruff check .

@@ -7,6 +7,7 @@ import os
 import shutil
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
@@ -24,6 +25,8 @@ if TYPE_CHECKING:
     from tests.support.broker import Broker
 
 pytest_plugins = ["pytester"]
+REPOSITORY = Path(__file__).parents[1]
+MAIN_TESTS = REPOSITORY / "tests/main.txt"
 # pytest-xdist sets these variables in its workers.
 XDIST_VARIABLES = ("PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "PYTEST_XDIST_TESTRUNUID")
 # tests/benchmarks has no tests, and pytest would import its workers/ folder as the top-level
@@ -81,7 +84,16 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Order the tests; `--failed-first` then moves what failed last to the front."""
+    """Mark the main tests, so that CI can leave them out after `make test`, and order all tests.
+
+    `--failed-first` then moves what failed last to the front.
+    """
+    listed = {REPOSITORY / path for path in MAIN_TESTS.read_text("utf-8").split()}
+    for item in items:
+        is_listed = not listed.isdisjoint([item.path, *item.path.parents])
+        if is_listed and not item.get_closest_marker("slow"):
+            item.add_marker("main")
+
     items.sort(key=schedule.sort_key)
 
 

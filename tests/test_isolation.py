@@ -30,6 +30,7 @@ SAMPLE = (
 
 @pytest.mark.slow
 @pytest.mark.needs("broker", "node-engine")
+@pytest.mark.extended
 def test_background_run_in_a_private_source_archive_passes_and_spares_the_users_cluster(
     tmp_path: Path,
 ) -> None:

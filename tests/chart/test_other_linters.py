@@ -97,6 +97,7 @@ def waives(waiver: dict[str, Any], case: str, remark: Remark) -> bool:
 
 @each_case
 @pytest.mark.needs("go")
+@pytest.mark.extended
 def test_kube_score_finds_only_what_is_waived(case: str) -> None:
     left = [
         remark
@@ -108,6 +109,7 @@ def test_kube_score_finds_only_what_is_waived(case: str) -> None:
 
 @pytest.mark.needs("go")
 @pytest.mark.parametrize("waiver", WAIVERS, ids=lambda waiver: str(waiver["check"]))
+@pytest.mark.extended
 def test_every_waiver_has_a_reason_and_is_needed(waiver: dict[str, Any]) -> None:
     assert waiver["reason"]
     assert any(waives(waiver, case, remark) for case in CASES for remark in remarks(case))

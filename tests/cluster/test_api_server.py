@@ -152,7 +152,7 @@ LEFT_TO_THE_SERVER = [
 ]
 
 
-@pytest.fixture(scope="module", params=["helm3", "helm4"])
+@pytest.fixture(scope="module", params=[pytest.param("helm3", marks=pytest.mark.extended), "helm4"])
 def client(cluster: Cluster, request: pytest.FixtureRequest) -> Iterator[ReleaseClient]:
     """Provide a release of our chart."""
     target = create_target(cluster, f"refused-{request.param}")

@@ -30,7 +30,7 @@ from tests.support import go_programs
 from tests.support.tools import HELM4
 
 # With an empty cache, the first test also waits for KEDA to build.
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]
 
 CHART = REPOSITORY / "chart"
 ScaledObject = new_class("ScaledObject", "keda.sh/v1alpha1", namespaced=True)

@@ -29,7 +29,7 @@ from tests.support.commands import inline_code
 from tests.support.guide import read_page
 from tests.support.tools import HELM4
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]
 
 CHART = REPOSITORY / "chart"
 NAMESPACE = "certified"

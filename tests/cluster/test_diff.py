@@ -22,7 +22,10 @@ from tests.support.words import Words
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
 
-HELMS = (HELM3, HELM4)
+HELMS = (
+    pytest.param(HELM3, id="helm3", marks=pytest.mark.extended),
+    pytest.param(HELM4, id="helm4"),
+)
 REFUSAL_WORDS = ("immutable", "forbidden", "may not change", "cannot change")
 REFUSED = (
     *("immutable-selector", "immutable-claim-templates", "immutable-service-name"),
@@ -63,7 +66,7 @@ def upgraded(
         helm("uninstall", "release-name")  # Cluster-scoped objects would block the next test.
 
 
-@pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
+@pytest.mark.parametrize("tool", HELMS)
 @pytest.mark.parametrize("name", REFUSED)
 def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
     tool: Program, cluster: Cluster, name: str, tmp_path: Path
@@ -74,7 +77,7 @@ def test_upgrade_that_diff_rejects_is_refused_by_the_api_server(
         assert any(word in done.stderr.lower() for word in REFUSAL_WORDS), done.stderr
 
 
-@pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
+@pytest.mark.parametrize("tool", HELMS)
 @pytest.mark.parametrize("name", ACCEPTED)
 def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
     tool: Program, cluster: Cluster, name: str, tmp_path: Path
@@ -84,7 +87,7 @@ def test_upgrade_that_diff_accepts_is_accepted_by_the_api_server(
         assert done.returncode == 0, done.stderr
 
 
-@pytest.mark.parametrize("tool", HELMS, ids=("helm3", "helm4"))
+@pytest.mark.parametrize("tool", HELMS)
 def test_upgrade_that_removes_replicas_leaves_one_pod(
     tool: Program, cluster: Cluster, tmp_path: Path
 ) -> None:

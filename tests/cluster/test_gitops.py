@@ -20,6 +20,7 @@ from tests.support.tools import HELM3
 pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4", "argocd")]
 
 
+@pytest.mark.extended
 def test_sync_needs_the_guides_secrets_and_later_commits_leave_them_unchanged(
     node_cluster: NodeCluster, tmp_path: Path
 ) -> None:

@@ -25,7 +25,7 @@ from tests.cluster.support.releases import (
 from tests.rabbitmq_workers.handlers import hanging
 from tests.support.tools import HELM4
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]
 
 VALUES = {
     "tests": {"enabled": False},

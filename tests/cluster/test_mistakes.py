@@ -11,7 +11,7 @@ from devcluster.engine import Cluster
 from tests.cluster.support.mistakes import MISTAKES, Maintainer, installed
 from tests.cluster.support.releases import create_target, delete_namespace, loses_nothing
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]
 
 ONE_BROKER = "broker.replicas=1"
 

@@ -32,7 +32,7 @@ from tests.cluster.support.nodes import select_cluster
 from tests.cluster.support.probe_pods import NON_ROOT_USER, RESTRICTED
 from tests.cluster.support.releases import TIMEOUT_SECONDS, wait_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("node-engine")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("node-engine")]
 
 
 @pytest.fixture(scope="module")

@@ -9,6 +9,7 @@ from devcluster.engines.node.layout import cluster_layout
 
 
 @pytest.mark.needs("node-engine")
+@pytest.mark.extended
 def test_disconnected_node_can_be_connected_again_at_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -161,6 +161,7 @@ def test_a_running_release_is_scaled_its_queue_renamed_and_its_password_rotated(
     assert re.findall(r"^test(?:\.dead|\.delay\S+)?\t", listed, re.M) == []
 
 
+@pytest.mark.extended
 def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
     cluster: Cluster, tmp_path: Path
 ) -> None:
@@ -184,6 +185,7 @@ def test_first_release_gets_its_replicas_and_its_own_secret_and_is_removed(
 
 
 @pytest.mark.needs("registry")
+@pytest.mark.extended
 def test_chart_readme_installs_from_a_registry_and_uninstalls_everything(
     cluster: Cluster, tmp_path: Path
 ) -> None:

@@ -25,7 +25,11 @@ from tests.cluster.support.rollbacks import (
     under_both_helms,
 )
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm3", "helm4")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.extended,
+    pytest.mark.needs("cluster", "helm3", "helm4"),
+]
 
 
 @pytest.fixture(scope="module")

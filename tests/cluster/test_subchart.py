@@ -13,7 +13,7 @@ from tests.cluster.support.reader import Reader, reader
 from tests.cluster.support.releases import delete_namespace
 from tests.support.guide import read_page, section
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("cluster", "helm4")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("cluster", "helm4")]
 
 PAGE = read_page("guides/chart/subchart.md")
 OLD_BROKER = """\

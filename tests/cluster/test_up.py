@@ -133,6 +133,7 @@ def test_status_shows_every_pod_ready(hello: Target) -> None:
         assert pod.name in status
 
 
+@pytest.mark.extended
 def test_second_make_up_upgrades_the_release(hello: Target) -> None:
     assert rates(hello) == {"10"}
     again = output(make("up", f"ARGS={shlex.join(GENTLE)}"))
@@ -162,6 +163,7 @@ def test_readme_works_as_typed_in_one_shell(
     assert "roll back" not in printed
 
 
+@pytest.mark.extended
 def test_a_consumer_and_a_broker_that_are_killed_lose_no_message(hello: Target) -> None:
     watch = Watch(hello)
     with loses_nothing(hello, auditing):  # Through the kubelet, as `make up` reads the logs.
@@ -176,6 +178,7 @@ def rates(target: Target) -> set[str]:
     return {each.data["MQ_RATE"] for each in settings if "MQ_RATE" in each.data}
 
 
+@pytest.mark.extended
 def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
     hello: Target, layout: ClusterLayout, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -200,6 +203,7 @@ def test_up_restarts_a_killed_cluster_and_explains_and_repairs_a_failed_rollout(
     assert ", 0 lost" in up
 
 
+@pytest.mark.extended
 def test_extended_image_runs_in_a_release_without_producer_and_down_removes_only_that(
     hello: Target, tmp_path: Path
 ) -> None:

@@ -10,7 +10,7 @@ from devcluster.host.broker import NEWEST_ON_CONDA_FORGE, Installation
 from devcluster.host.cache import cache_dir
 from devcluster.host.programs import Program
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("debian")]
+pytestmark = [pytest.mark.slow, pytest.mark.extended, pytest.mark.needs("debian")]
 
 
 @pytest.fixture

@@ -22,6 +22,7 @@ INDEX = "apt-get indextargets --format $(SITE) Created-By: Packages Label: Debia
 
 @pytest.mark.slow
 @pytest.mark.needs("root", "debian")
+@pytest.mark.extended
 def test_root_file_system_is_built_after_failures_and_runs_its_programs(
     cache: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

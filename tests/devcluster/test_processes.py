@@ -95,6 +95,7 @@ def test_up_without_any_engine_loses_nothing_on_loopback_says_why_and_leaves_no_
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_up_without_apt_or_a_cache_loses_nothing_on_rabbitmq_4_2(
     logs: Path, tmp_path: Path
 ) -> None:

@@ -90,6 +90,7 @@ def test_pin_without_a_wheel_fails_in_ci(tmp_path: Path, variables: dict[str, st
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> None:
     clone = clone_project(tmp_path / "clone")
     python = Program("python3", "python", "3.9.23").path()
@@ -125,6 +126,21 @@ def test_github_workflow_runs_lint_and_every_test_that_needs_no_cluster() -> Non
     assert re.search(r"-m pytest( --(?!ignore)\S+)* --ignore=tests/cluster$", printed, re.M)
 
 
+def test_ci_runs_make_test_first_and_every_later_phase_despite_a_failure() -> None:
+    # The variable makes `make test` fail, and --dry-run only prints the commands of the others.
+    flags = "--dry-run --old-file=.venv/ready -- WARN_IF_SLOW=$$(error\\ planted)"
+
+    done = run([REPOSITORY / ".ci/run"], env={"MAKEFLAGS": flags}, check=False)
+
+    phases = re.findall(r"^  (\w+) in +\d+ min \d+ s: (make .*)", done.stdout, re.M)
+    assert phases[0] == ("FAILED", "make test")
+    assert [result for result, _ in phases[1:]] == ["passed"] * 3
+    assert done.returncode == 1
+    assert re.search(r"/mypy$", done.stdout, re.M)
+    selected = re.findall(r' (\S*tests/cluster) -m "not main and not extended"$', done.stdout, re.M)
+    assert selected == ["--ignore=tests/cluster", "tests/cluster"]
+
+
 def test_modules_that_the_makefile_runs_exist() -> None:
     makefile = (REPOSITORY / "Makefile").read_text("utf-8")
     modules = re.findall(r"python -m ((?:tests|scripts)\.[\w.]+)\s", makefile)
@@ -146,6 +162,7 @@ def test_make_bench_with_an_unknown_name_lists_benchmarks_that_exist() -> None:
 
 @pytest.mark.slow
 @pytest.mark.needs("broker")
+@pytest.mark.extended
 def test_soak_benchmark_loses_nothing_in_a_few_seconds() -> None:
     *_, last = make("soak-workers", "SECONDS=5", "SEED=1").splitlines()
     figures = json.loads(last)
@@ -154,6 +171,7 @@ def test_soak_benchmark_loses_nothing_in_a_few_seconds() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_make_coverage_reports_only_partly_covered_files(clone: Path) -> None:
     report = make("coverage", "ONLY=tests/rabbitmq_workers/test_confirms.py", folder=clone)
     assert re.search(r"^apps/rabbitmq_workers/consume/runners/timeouts.py +\d+ +\d+", report, re.M)

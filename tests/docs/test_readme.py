@@ -21,6 +21,7 @@ PAGE = (REPOSITORY / "README.md").read_text("utf-8")
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_pip_installs_both_commands_from_a_clone(venv: Path, tmp_path: Path) -> None:
     clone = clone_project(tmp_path / "clone")
     installs = [code for code in inline_code(PAGE) if code.startswith("pip install")]

@@ -26,6 +26,7 @@ def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) -> None:
     build(REPOSITORY, tmp_path)
 
@@ -39,6 +40,7 @@ def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("target", ["gone.md", "gone.py", "gone.svg", "../README.md#gone"])
+@pytest.mark.extended
 def test_dead_link_fails_the_build_and_is_named(
     tmp_path: Path, capfd: pytest.CaptureFixture[str], target: str
 ) -> None:

@@ -40,9 +40,15 @@ async def work_async(job: Job) -> None:
         await asyncio.Event().wait()
     work(job)
 """
+IN_CI = ("3.13", max(RELEASES))
+"""The Python of the chart's default image, and the newest."""
+VERSIONS = [
+    pytest.param(version, marks=[] if version in IN_CI else pytest.mark.extended)
+    for version in RELEASES
+]
 
 
-@pytest.fixture(scope="module", params=list(RELEASES))
+@pytest.fixture(scope="module", params=VERSIONS)
 def python(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 

@@ -57,6 +57,7 @@ def alarmed() -> Iterator[WorkerHarness]:
 
 @pytest.mark.slow
 @pytest.mark.timeout(STEADY_S + 300)
+@pytest.mark.extended
 def test_workers_in_steady_use_keep_their_connections(
     harnesses: list[WorkerHarness], broker: Broker, alarmed: WorkerHarness
 ) -> None:
@@ -87,6 +88,7 @@ def test_workers_in_steady_use_keep_their_connections(
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_sustained_load_leaks_no_memory_or_file_descriptors(harness: WorkerHarness) -> None:
     producer = harness.start("produce")
     consumers = [

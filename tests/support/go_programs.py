@@ -1,6 +1,7 @@
 """Builds and caches the Go programs that the cluster tests need and that have no download.
 
-`make test-all` runs this module while the tests that need no cluster are running.
+`make test-all` runs this module while the tests that need no cluster are running. Its arguments
+name the add-ons to build, and the default is all of them.
 """
 
 from __future__ import annotations
@@ -8,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import re
 import sys
+from collections.abc import Iterable
 from pathlib import Path
 
 from chartproof.errors import ChartproofError
@@ -66,16 +68,19 @@ def cert_manager() -> Path:
     return CERT_MANAGER.build("./cmd/proof", files={"cmd/proof/main.go": main.read_text()})
 
 
-def build() -> None:
-    """Build the cluster's add-ons, if the `node` engine is in use. Raises ChartproofError."""
+ADD_ONS = {each.__name__: each for each in (network_policies, keda, metrics_server, cert_manager)}
+
+
+def build(names: Iterable[str]) -> None:
+    """Build these ADD_ONS, if the `node` engine is in use. Raises ChartproofError."""
     if needs.missing_reason("node-engine"):
         return  # The tests that still run build what they need.
-    for program in (network_policies, keda, metrics_server, cert_manager):
-        program()
+    for name in names:
+        ADD_ONS[name]()
 
 
 if __name__ == "__main__":
     try:
-        build()
+        build(sys.argv[1:] or ADD_ONS)
     except ChartproofError as error:
         sys.exit(str(error))

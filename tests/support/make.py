@@ -15,6 +15,8 @@ INHERITED = (
     *("MAKELEVEL", "MAKEFLAGS", "MFLAGS", "MAKEOVERRIDES", "MAKE_TERMOUT", "MAKE_TERMERR"),
     "ONLY",
     "ARGS",
+    "MARKERS",
+    "PROGRAMS",
 )
 ALREADY_SET_UP = ("--old-file=.venv/runtime", "--old-file=.venv/ready")
 

@@ -83,6 +83,7 @@ def last_line(log: Path) -> str:
 
 
 @pytest.mark.needs("namespaces", "debian")
+@pytest.mark.extended
 def test_three_brokers_on_ipv6_alone_lead_as_many_queues_each_and_copy_streams_over_tls(
     render: Render, tmp_path: Path
 ) -> None:

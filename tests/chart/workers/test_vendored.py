@@ -57,6 +57,7 @@ def test_what_we_publish_is_built_only_from_packages_with_hashes(path: str) -> N
 
 @pytest.mark.slow
 @pytest.mark.needs("packages")
+@pytest.mark.extended
 def test_pin_stays_until_an_upgrade_and_gets_the_hashes_of_its_wheels(tmp_path: Path) -> None:
     file = tmp_path / "pins.lock"
     file.write_text("six==1.16.0\n")

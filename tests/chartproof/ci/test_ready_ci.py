@@ -108,6 +108,7 @@ def test_comment_is_posted_once_and_then_updated(
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 def test_pre_commit_runs_the_hooks_from_a_clone(runner: CiRunner, shop: Path) -> None:
     hooks = [{"id": f"chartproof-{check}"} for check in ("lint", "test")]
     revision = git(runner.clone, "rev-parse", "HEAD").strip()

@@ -56,6 +56,7 @@ def test_tag_must_match_the_versions_of_chart_and_wheels(tmp_path: Path) -> None
 
 @pytest.mark.slow
 @pytest.mark.needs("packages")
+@pytest.mark.extended
 def test_pinned_packages_are_enough_to_build_the_wheels_and_package_the_chart(
     tmp_path: Path,
 ) -> None:
