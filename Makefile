@@ -28,14 +28,30 @@ PIP_INSTALL = $(PIP_PINNED) $(if $(IN_CI),,|| { $(PIP_UNPINNED); }) || { \
   echo "cannot install the Python packages: $(PIP_ERROR); check the network or .venv/pip.log, and run again to continue" >&2; \
   exit 1; }
 
+# Without the package python3-venv, the Python of Debian and Ubuntu can't put pip into a virtual
+# environment. Root installs that package. Any other user unpacks the distribution's wheel of pip,
+# with package lists of their own, because the system's lists may be missing or outdated.
+CREATE_VENV = $(PYTHON) -m venv --clear .venv > /dev/null || \
+  $(if $(filter 0,$(shell id -u)),{ $(INSTALL_PYTHON3_VENV); },( $(UNPACK_PIP) )) || { \
+  echo "$(PYTHON) cannot create a virtual environment. Install the package python3-venv as root, and run make again." >&2; \
+  exit 1; }
+INSTALL_PYTHON3_VENV = \
+  echo "$(PYTHON) cannot create a virtual environment, so installing python3-venv with apt-get" >&2; \
+  apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv
+OWN_APT = apt-get -qq -o Dir::State::Lists="$$PWD" -o Dir::Cache="$$PWD"
+UNPACK_PIP = \
+  echo "$(PYTHON) lacks python3-venv, so downloading pip with apt-get, which needs no root" >&2; \
+  $(PYTHON) -m venv --clear --without-pip .venv && mkdir -p .venv/apt/partial && cd .venv/apt && \
+  { $(OWN_APT) update; $(OWN_APT) download python3-pip-whl; } && dpkg-deb --extract *.deb . && \
+  wheel=$$(echo usr/share/python-wheels/pip-*.whl) && \
+  ../bin/python $$wheel/pip install --quiet --no-index $$wheel && cd .. && rm -r apt
+
 .venv/runtime: pyproject.toml apps/pyproject.toml $(PINS)
 	@$(PYTHON) $(NEW_ENOUGH) 2>/dev/null || { \
 	  echo "expected Python 3.11 or newer, but $(PYTHON) is $$($(PYTHON) --version 2>/dev/null || echo missing); install one, and name it as in: make $(MAKECMDGOALS) PYTHON=python3.13" >&2; \
 	  exit 2; }
 	@echo "Installing Python packages in .venv"
-	@$(PYTHON) -m venv --clear .venv || { \
-	  echo "$(PYTHON) cannot create a virtual environment, so installing python3-venv with apt-get" >&2; \
-	  apt-get update && apt-get install --yes python3-venv && $(PYTHON) -m venv .venv; }
+	@$(CREATE_VENV)
 	@$(call PIP_INSTALL,--upgrade 'pip>=25.3')
 	@$(call PIP_INSTALL,--editable . --editable apps --group devcluster)
 	@touch $@

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 from importlib.util import find_spec
 from pathlib import Path
@@ -16,6 +17,7 @@ from devcluster.host.programs import Program
 from tests.docs.conftest import REPOSITORY
 from tests.support import make as commands
 from tests.support.clones import clone_project
+from tests.support.files import write_script
 from tests.support.wheels import write_wheel
 
 
@@ -100,6 +102,25 @@ def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> N
     ours, _makes = done.stderr.splitlines()
     assert re.fullmatch(r"expected Python 3.11 or newer, .* 3.9.23; .* make up PYTHON=\S+", ours)
     assert not (clone / ".venv").exists()
+
+
+@pytest.mark.slow
+@pytest.mark.needs("debian")
+def test_user_without_root_or_python3_venv_gets_a_virtual_environment_with_pip(
+    tmp_path: Path,
+) -> None:
+    (tmp_path / "Makefile").symlink_to(REPOSITORY / "Makefile")
+    write_script(tmp_path / "bin/id", "echo 1000")
+    without_ensurepip = 'case "$*" in *--without-pip*) exec /usr/bin/python3 "$@";; esac; exit 1'
+    write_script(tmp_path / "bin/python3", without_ensurepip)
+    path = f"{tmp_path / 'bin'}{os.pathsep}{os.environ['PATH']}"
+    recipe = "--eval=try: ; @$(CREATE_VENV)"
+
+    done = commands.make(recipe, "try", "PYTHON=python3", folder=tmp_path, PATH=path)
+
+    assert done.returncode == 0, done.stderr
+    assert "installing python3-venv" not in done.stderr
+    assert str(tmp_path) in run([tmp_path / ".venv/bin/python", "-m", "pip", "--version"]).stdout
 
 
 @pytest.mark.parametrize("minutes", [0, 1000])
