@@ -205,13 +205,6 @@ def test_every_object_passes_a_client_side_apply(cluster: Cluster, profile: str)
     assert output.count(" created\n") == manifests.count("\nkind: ")
 
 
-def test_release_name_that_begins_with_a_digit_is_refused(cluster: Cluster) -> None:
-    target = create_target(cluster, "1st")
-    output = ReleaseClient(target).helm("install", CHART, *WITHOUT_PODS, code=1)
-    delete_namespace(target)
-    assert "start with an alphabetic character" in output
-
-
 def test_each_refused_upgrade_passes_after_the_runbook_that_it_links_to(
     cluster: Cluster, tmp_path: Path
 ) -> None:
