@@ -6,6 +6,9 @@ on:
   workflow_call: # release.yaml tests a tag before it publishes
 permissions:
   contents: read
+concurrency: # a push cancels the older run of its branch or pull request
+  group: ci-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   test:
     runs-on: ubuntu-latest

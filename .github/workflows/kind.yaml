@@ -9,6 +9,9 @@ on:
   workflow_dispatch:
 permissions:
   contents: read
+concurrency: # a push cancels the older run of its branch or pull request
+  group: kind-${{ github.ref }}
+  cancel-in-progress: true
 jobs:
   cluster-tests:
     runs-on: ubuntu-latest
