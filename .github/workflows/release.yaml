@@ -146,6 +146,7 @@ jobs:
         run: |
           awk -v name="[$VERSION]" '/^## / { inside = $2 == name; next } inside' CHANGELOG.md > notes.md
           cat >> notes.md << END
+
           Install: \`helm install demo oci://$REGISTRY/charts/rabbitmq-workers --version $VERSION\`
 
           [Signed with cosign]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/guides/chart/verify.md):

@@ -169,7 +169,7 @@ def test_release_notes_are_the_versions_changelog_section(tmp_path: Path) -> Non
     log = "## [Unreleased]\n- next\n## [1.1.0] - 2030-01-02\n### Added\n- new\n## [1.0.0]\n- old\n"
     (tmp_path / "CHANGELOG.md").write_text(log)
     run_step("Write the release notes", tmp_path, VERSION="1.1.0").check_returncode()
-    assert (tmp_path / "notes.md").read_text().startswith("### Added\n- new\nInstall: ")
+    assert (tmp_path / "notes.md").read_text().startswith("### Added\n- new\n\nInstall: ")
 
 
 @pytest.mark.parametrize(
