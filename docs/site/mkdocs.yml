@@ -31,5 +31,8 @@ markdown_extensions:
       permalink: true
       # The same anchors as on GitHub.
       slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+  - admonition
+  - pymdownx.quotes:
+      callouts: true # GitHub's > [!WARNING]
   - pymdownx.highlight
   - pymdownx.superfences

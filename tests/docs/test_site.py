@@ -36,6 +36,9 @@ def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) 
     values_page = (tmp_path / "docs/reference/values.html").read_text("utf-8")
     assert 'href="../../site.css"' in values_page
     assert "<code>broker.<wbr>replicas</code>" in values_page
+    runbooks = (tmp_path / "docs/operations/runbooks.html").read_text("utf-8")
+    assert 'class="admonition warning"' in runbooks
+    assert "[!WARNING]" not in runbooks
 
 
 @pytest.mark.slow
