@@ -14,10 +14,10 @@ import pytest
 from chartproof import yamlio
 from chartproof.shell import run
 from devcluster.host.programs import Program
+from tests.chartproof.ci.release_job import write_script
 from tests.docs.conftest import REPOSITORY
 from tests.support import make as commands
 from tests.support.clones import clone_project
-from tests.support.files import write_script
 from tests.support.wheels import write_wheel
 
 
