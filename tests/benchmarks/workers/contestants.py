@@ -76,7 +76,7 @@ def _async_publishers(callers: int) -> list[Contestant]:
 
 
 WORKLOADS = {
-    "send, 1 plain caller": _plain_publishers(1),
+    "send, 1 regular caller": _plain_publishers(1),
     "send, 1 async caller": _async_publishers(1),
     "send, 32 callers": _plain_publishers(32) + _async_publishers(32),
     f"handle, prefetch {DEFAULT_PREFETCH}": [

@@ -47,7 +47,7 @@ at most {max(spreads):.0%}.
 This table shows how many messages a process sends or handles for each second of CPU time that it
 uses. Higher is better.
 
-A *caller* is a thread or an asyncio task that sends messages. A *plain* caller is one that isn't
+A *caller* is a thread or an asyncio task that sends messages. A *regular* caller is one that isn't
 async. The *prefetch* is how many messages
 the broker gives a worker before the worker has to acknowledge one. In the last row, each handler
 waits 20 ms, as it would for a database.

@@ -14,7 +14,7 @@ PICTURE = Path(__file__).parents[3] / "docs/images/workers.svg"
 PLOTS = {
     f"Handle, with a prefetch of {DEFAULT_PREFETCH}": [f"handle, prefetch {DEFAULT_PREFETCH}"],
     "Send from 32 callers": ["send, 32 callers"],
-    "Send from one caller": ["send, 1 plain caller", "send, 1 async caller"],
+    "Send from one caller": ["send, 1 regular caller", "send, 1 async caller"],
 }
 """The workloads in each plot, by its title."""
 

@@ -10,7 +10,7 @@ from tests.benchmarks.workers.broker import QUEUE
 PREFETCH = 400
 """Our default for an async handler with a concurrency of 100."""
 DEFAULT_PREFETCH = 4
-"""Our default for a plain handler."""
+"""Our default for a regular handler."""
 
 
 @dataclass(frozen=True)
