@@ -105,6 +105,7 @@ def test_make_up_with_python_3_9_says_which_python_it_needs(tmp_path: Path) -> N
 
 
 @pytest.mark.slow
+@pytest.mark.extended
 @pytest.mark.needs("debian")
 def test_user_without_root_or_python3_venv_gets_a_virtual_environment_with_pip(
     tmp_path: Path,
