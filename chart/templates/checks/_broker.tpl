@@ -17,8 +17,15 @@ leave the release without brokers.
 {{- if and (gt .facts.replicas 1) (lt (int $broker.terminationGracePeriodSeconds) 60) }}
 - broker.terminationGracePeriodSeconds is {{ $broker.terminationGracePeriodSeconds }}, with broker.replicas {{ .facts.replicas }}: a clustered broker needs at least 60 seconds to hand over its queues and stop
 {{- end }}
-{{- if and $broker.persistence.existingClaim (gt .facts.replicas 1) }}
-- broker.persistence.existingClaim is set, but broker.replicas is {{ .facts.replicas }}: brokers cannot share a volume; run one broker, or unset existingClaim
+
+{{- with $broker.persistence }}
+{{- if and (not .enabled) (or .existingClaim .restoreFrom) }}
+- broker.persistence.{{ empty .existingClaim | ternary "restoreFrom" "existingClaim" }} is set, but broker.persistence.enabled is false, so the broker would start without those messages. To use them, set broker.persistence.enabled to true
+{{- else if and .existingClaim .restoreFrom }}
+- broker.persistence.existingClaim and broker.persistence.restoreFrom are both set. To keep the messages on {{ .existingClaim }}, remove restoreFrom. To start from the backup without them, remove existingClaim
+{{- else if and .existingClaim (gt $.facts.replicas 1) }}
+- broker.persistence.existingClaim is set, but broker.replicas is {{ $.facts.replicas }}, and brokers cannot share a volume. To keep the messages on {{ .existingClaim }}, set broker.replicas to 1. To start without them, remove existingClaim
+{{- end }}
 {{- end }}
 
 {{- /*

@@ -53,6 +53,19 @@ password and permissions.
 {{- end }}
 {{- end -}}
 
+{{/* Reports a password or cookie that would be ignored, because an existing Secret provides it. */}}
+{{- define "rabbitmq-workers.checks.ignoredPasswords" -}}
+{{- $sections := dict "broker.auth" .Values.broker.auth }}
+{{- range $name, $user := .Values.users }}{{ $_ := set $sections (print "users." $name) $user }}{{ end }}
+{{- range $path, $section := $sections }}
+{{- range $key, $value := pick $section "password" "workerPassword" "scalerPassword" "erlangCookie" }}
+{{- if and $value $section.existingSecret }}
+- {{ $path }}.{{ $key }} and {{ $path }}.existingSecret are both set, but only the Secret would count. Put the value into the Secret {{ $section.existingSecret }} if it isn't there yet, and remove {{ $path }}.{{ $key }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/*
 Reports keys that an existing Secret lacks, since pods would hang waiting for them. Needs access to
 the cluster. If `values` is given, its `secretKeys` translates each of KEYS to the key's name in the

@@ -1,3 +1,21 @@
+{{/* Reports a source of certificates that lacks its settings, or that would ignore those of another source. */}}
+{{- define "rabbitmq-workers.checks.tlsSource" -}}
+{{- $tls := .Values.broker.tls }}
+{{- $issuer := $tls.certManager.issuerRef.name }}
+{{- if not $tls.enabled }}
+{{- /* Nothing to report: a warning says that the other values have no effect. */}}
+{{- else if and (ne $tls.source "existingSecret") (or $tls.existingSecret $tls.existingClientSecret) }}
+{{- $key := empty $tls.existingSecret | ternary "existingClientSecret" "existingSecret" }}
+- broker.tls.{{ $key }} is set, but broker.tls.source is {{ $tls.source }}. To use your Secret, set broker.tls.source to existingSecret. To keep the source {{ $tls.source }}, remove broker.tls.{{ $key }}
+{{- else if and (eq $tls.source "existingSecret") (not $tls.existingSecret) }}
+- broker.tls.source is existingSecret, but broker.tls.existingSecret is empty. Set it to the name of the Secret with the broker's certificate
+{{- else if and (eq $tls.source "certManager") (not $issuer) }}
+- broker.tls.source is certManager, but broker.tls.certManager.issuerRef.name is empty. Set it to the name of the cert-manager issuer that signs the broker's certificate
+{{- else if and (eq $tls.source "generated") $issuer }}
+- broker.tls.certManager.issuerRef.name is set, but broker.tls.source is generated. To use that issuer, set broker.tls.source to certManager
+{{- end }}
+{{- end -}}
+
 {{- define "rabbitmq-workers.checks.tls" -}}
 {{- $tls := .Values.broker.tls }}
 {{- if and $tls.enabled (eq $tls.source "existingSecret") }}
@@ -146,11 +164,16 @@ and a user who obeyed would expose the broker.
 {{- end }}
 {{- end -}}
 
-{{/* Reports pods that would have no DNS server. Kubernetes refuses them too, but without naming the value. */}}
+{{/*
+Reports pods that would have no DNS server, which Kubernetes refuses without naming the value. Also
+reports pods that would use their node's DNS server, which doesn't know the brokers' names.
+*/}}
 {{- define "rabbitmq-workers.checks.dnsPolicy" -}}
 {{- range append .facts.workers (dict "path" "broker" "componentValues" .Values.broker) }}
 {{- if and (eq .componentValues.dnsPolicy "None") (not .componentValues.dnsConfig.nameservers) }}
 - {{ .path }}.dnsPolicy is None, so its pods have no DNS server: set {{ .path }}.dnsConfig.nameservers
+{{- else if and $.Values.broker.enabled .componentValues.extraPodSpec.hostNetwork (has .componentValues.dnsPolicy (list "" "ClusterFirst")) }}
+- {{ .path }}.extraPodSpec.hostNetwork is true, so its pods could not resolve the brokers' names. Set {{ .path }}.dnsPolicy to ClusterFirstWithHostNet
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -20,8 +20,9 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.usernames" . }}
 {{- include "rabbitmq-workers.checks.permissions" . }}
 {{- include "rabbitmq-workers.checks.secrets" . }}
+{{- include "rabbitmq-workers.checks.ignoredPasswords" . }}
 {{- include "rabbitmq-workers.checks.cookie" . }}
-{{- include "rabbitmq-workers.checks.tls" . }}
+{{- or (include "rabbitmq-workers.checks.tlsSource" .) (include "rabbitmq-workers.checks.tls" .) }}
 {{- include "rabbitmq-workers.checks.ports" . }}
 {{- include "rabbitmq-workers.checks.serviceType" . }}
 {{- include "rabbitmq-workers.checks.volumes" . }}

@@ -101,3 +101,50 @@ def test_durable_on_a_queue_is_refused_because_every_queue_is_durable(errors_of:
     errors = errors_of(["queues.orders.durable=true"])
 
     assert "every queue is durable" in errors["queues.orders.durable"]
+
+
+def test_value_of_another_shape_or_place_is_refused_with_a_hint(errors_of: Errors) -> None:
+    hints = {
+        "broker.extraPorts[0].targetPort=1883": "Set `port` to the port that the plugin listens on",
+        "broker.extraPorts[0].containerPort=1883": "Set `port`",
+        "broker.service.loadBalancerIP=10.0.0.1": "To keep the address",
+        "broker.podAntiAffinity=hard": "{preset: hard}",
+        "broker.replicas=0": "kubectl scale",
+        "broker.resources.memory=1Gi": "under `requests` or `limits`",
+        "consumer.resources.cpu=1": "under `requests` or `limits`",
+        "consumer.image.tag=v2": "with its own registry, repository and tag",
+        "producer.role=consumer": "only an entry of `workers` has a role",
+        "queueDefaults.vhost=shop": "each entry of `queues`",
+        "service.type=LoadBalancer": "if it is for RabbitMQ",
+    }
+
+    errors = errors_of(list(hints))
+
+    for expression, hint in hints.items():
+        path = expression.partition("=")[0].replace("[0]", ".0").removesuffix(".tag")
+        assert hint in errors[path.replace("service.type", "service")], expression
+    assert "whenScaled" in errors["broker.replicas"]
+
+
+def test_host_network_is_refused_with_its_dns_policy_and_its_risk(errors_of: Errors) -> None:
+    paths = ["hostNetwork", *(f"{level}.hostNetwork" for level in ("broker", *WORKERS))]
+
+    errors = errors_of([f"{path}=true" for path in paths])
+
+    for path in paths:
+        assert "ClusterFirstWithHostNet" in errors[path]
+        assert "opens the ports of the pod on its node" in errors[path]
+
+
+def test_number_or_boolean_in_place_of_text_is_refused_with_how_to_quote_it(
+    errors_of: Errors,
+) -> None:
+    secrets = ("password", "workerPassword", "scalerPassword", "erlangCookie")
+    paths = [f"broker.auth.{key}" for key in secrets]
+    paths += ["users.shop.password", "broker.image.tag", "commonLabels.year"]
+
+    errors = errors_of([*(f"{path}=8472" for path in paths), "broker.podAnnotations.scrape=true"])
+
+    for path in [*paths, "broker.podAnnotations.scrape"]:
+        assert "--set-string" in errors[path], path
+        assert "8472" not in errors[path]
