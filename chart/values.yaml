@@ -66,7 +66,8 @@ broker:
     registry: docker.io
     # -- The image's repository, without the registry.
     repository: library/rabbitmq
-    # -- The image's tag. If empty, the chart uses the default tag of this chart version.
+    # -- The image's tag. The chart needs RabbitMQ 4.1 or newer. If empty, the chart uses the
+    # default tag of this chart version.
     tag: ""
     # -- A digest (sha256:...) that pins the image.
     digest: ""

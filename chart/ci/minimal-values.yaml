@@ -4,7 +4,7 @@ queueDefaults:
     enabled: false
 broker:
   image:
-    tag: 3.13.7-management
+    tag: 4.1.3-management
   auth:
     password: admin-password
     workerPassword: worker-password

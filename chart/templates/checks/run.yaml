@@ -13,6 +13,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- define "rabbitmq-workers.checks" -}}
 {{- if .Values.broker.enabled }}
 {{- include "rabbitmq-workers.checks.broker" . }}
+{{- include "rabbitmq-workers.checks.version" . }}
 {{- include "rabbitmq-workers.checks.extraConfig" . }}
 {{- include "rabbitmq-workers.checks.brokerEnv" . }}
 {{- include "rabbitmq-workers.checks.memory" . }}

@@ -316,7 +316,7 @@ def test_all_errors_are_shown_at_once(render_with: Render) -> None:
         ["broker.extraConfig=mqtt.listeners.tcp.default = 1883"],
         ["broker.extraConfig=# a comment: yes\n\nheartbeat=20\ntcp_listen_options.backlog = 5"],
         ["broker.extraConfig=channel_max = 2047\nlog.console.level = info"],
-        ["broker.extraConfig=queue_index_max = 1", "broker.image.tag=3.13.7-management"],
+        ["broker.extraConfig=queue_index_max = 1", "broker.image.tag=4.1.3-management"],
         ["broker.extraConfig=disk_free_limit.absolute = 4GB"],
         ["broker.advancedConfig=[{rabbit\\, []}].\n%% The end."],
         ["broker.env.RABBITMQ_NODENAME=rabbit@a", "broker.env.RABBITMQ_USE_LONGNAME=false"],

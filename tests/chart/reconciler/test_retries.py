@@ -97,7 +97,7 @@ def test_retries_backoff_and_recycling_reach_the_consumer_unchanged(
         ({}, "", 5),
         ({}, "nightly", 5),
         ({}, "4.2.10-management", 10),
-        ({}, "3.13.7", 10),
+        ({}, "4.1.3", 10),
         ({"retries": 50}, "", 5),
         ({"deliveryLimit": 2000000}, "", 2000000),
         ({"deliveryLimit": -1}, "", -1),
@@ -172,7 +172,9 @@ def test_consumed_classic_queue_gets_dead_letters_but_no_quorum_keys(render: Ren
 
 
 def test_rabbitmq_3_is_never_given_a_negative_delivery_limit(render: Render) -> None:
-    release = render(consuming({"deliveryLimit": -1}, broker={"image": {"tag": "3.13.7"}}))
+    """Only an external broker can be that old. A custom image's tag sets the same version here."""
+    image = {"repository": "shop/broker", "tag": "3.13.7"}
+    release = render(consuming({"deliveryLimit": -1}, broker={"image": image}))
     assert policy(release, "orders", "delivery-limit") == {}
     assert policy(release, "orders.dead", "delivery-limit") == {}
     assert declared(release, "queues")["orders.dead"]["arguments"] == {"x-queue-type": "quorum"}

@@ -345,7 +345,7 @@ def test_upgrade_from_a_version_that_never_ran_passes_with_the_guard_off_as_advi
     on_call: OnCall,
 ) -> None:
     values = (f"--values={worker_image_values(on_call.cluster)}", "--no-hooks")
-    on_call.client.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.0.66")
+    on_call.client.helm("install", CHART, *values, f"--set={FLOWING},broker.image.tag=4.1.66")
 
     corrected = "broker.image.tag=4.3.8-management"
     assert "set broker.upgradeGuard.enabled to false" in on_call.upgrade(corrected, code=1)

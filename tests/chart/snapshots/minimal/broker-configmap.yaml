@@ -111,4 +111,4 @@ data:
         {verify, verify_peer}
       ]}
     ]}].
-  version: '3.13.7'
+  version: '4.1.3'

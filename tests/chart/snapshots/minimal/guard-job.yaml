@@ -36,7 +36,7 @@ spec:
             - -m
             - admin.guard
             - upgrade
-            - --version=3.13.7
+            - --version=4.1.3
             - --keep-size
           env:
             - name: DEFAULT_ADMINISTRATOR

@@ -34,7 +34,7 @@ spec:
           command:
             - bash
             - /etc/rabbitmq/conf.d/preflight.sh
-          image: docker.io/library/rabbitmq:3.13.7-management
+          image: docker.io/library/rabbitmq:4.1.3-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:

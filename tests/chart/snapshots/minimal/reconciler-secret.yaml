@@ -14,7 +14,7 @@ metadata:
 stringData:
   desired.json: |
     {
-      "version": "3.13.7",
+      "version": "4.1.3",
       "policyPriority": 0,
       "vhosts": ["/"],
       "exchanges": [
@@ -59,7 +59,7 @@ stringData:
       "queues": [
         "test"
       ],
-      "version": "3.13.7",
+      "version": "4.1.3",
       "warnings": [
         "broker.persistence.enabled is false: a broker loses its messages whenever its pod is replaced.",
         "broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.",

@@ -36,7 +36,7 @@ spec:
             - -m
             - admin.guard
             - rollback
-            - --version=3.13.7
+            - --version=4.1.3
             - --replicas=1
             - --first-leaving-host=release-name-rabbitmq-workers-broker-1.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local.
           env:
@@ -90,7 +90,7 @@ spec:
               value: rabbit@release-name-rabbitmq-workers-broker-0.release-name-rabbitmq-workers-broker-nodes.default.svc.cluster.local
             - name: RABBITMQ_USE_LONGNAME
               value: 'true'
-          image: docker.io/library/rabbitmq:3.13.7-management
+          image: docker.io/library/rabbitmq:4.1.3-management
           imagePullPolicy: IfNotPresent
           resources:
             limits:
