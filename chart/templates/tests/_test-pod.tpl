@@ -79,16 +79,18 @@ MQ_HANDLER: ""
 {{- end -}}
 
 {{/*
-The test pod's resources, as YAML: the worker's, with less memory and without devices such as GPUs.
-The pod runs no handler of the user's, but it may have to install the user's packages.
+The test pod's resources, as YAML: the worker's, with less CPU and memory, and without devices such
+as GPUs. The pod runs no handler of the user's, but it may have to install their packages.
 Usage: the worker's RESOURCES
 */}}
 {{- define "rabbitmq-workers.test.resources" -}}
+{{- $caps := dict "requests" (dict "cpu" "250m" "memory" "256Mi") "limits" (dict "cpu" "1" "memory" "1Gi") }}
 {{- range $kind, $quantities := . }}
 {{- $kept := pick $quantities "cpu" "memory" "ephemeral-storage" }}
-{{- $most := eq $kind "requests" | ternary "256Mi" "1Gi" }}
-{{- if gt (include "rabbitmq-workers.bytes" $kept.memory | int64) (include "rabbitmq-workers.bytes" $most | int64) }}
-{{- $_ := set $kept "memory" $most }}
+{{- range $name, $cap := get $caps $kind | default dict }}
+{{- if gt (include "rabbitmq-workers.amount" (get $kept $name) | float64) (include "rabbitmq-workers.amount" $cap | float64) }}
+{{- $_ := set $kept $name $cap }}
+{{- end }}
 {{- end }}
 {{ $kind }}: {{ toJson $kept }}
 {{- end }}

@@ -202,3 +202,18 @@ def test_guides_values_for_a_quota_give_every_container_a_cpu_limit(render: Rend
     release = render(yaml.safe_load(text.split("```")[1].removeprefix("yaml")))
     for name, pod in pod_specs(release):
         assert all("cpu" in each["resources"]["limits"] for each in containers(pod)), name
+
+
+@pytest.mark.parametrize(
+    ("worker", "expected"), [((8, 16), ("250m", "1")), (("100m", "500m"), ("100m", "500m"))]
+)
+def test_test_pod_has_the_workers_cpu_up_to_a_cap(
+    render: Render, worker: tuple[object, object], expected: tuple[str, str]
+) -> None:
+    request, limit = worker
+    resources = {"requests": {"cpu": request}, "limits": {"cpu": limit}}
+
+    release = render({"workerDefaults": {"resources": resources}})
+
+    found = (each["resources"] for each in containers(pod_spec(release, "test")))
+    assert {(each["requests"]["cpu"], each["limits"]["cpu"]) for each in found} == {expected}
