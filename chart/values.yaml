@@ -375,8 +375,9 @@ broker:
   # -- The RuntimeClass of the brokers' pods, such as gvisor.
   runtimeClassName: ""
   # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the brokers' pods
-  # get them. The chart refuses a field that it sets itself or has a value for. If you mistype a
-  # field, Helm 4 refuses it, but Helm 3 drops it with a warning.
+  # get them, except that the reconciler and its hooks also get `hostUsers`. The chart refuses a
+  # field that it sets itself or has a value for. If you mistype a field, Helm 4 refuses it, but
+  # Helm 3 drops it with a warning.
   extraPodSpec: {}
 
 # Defaults for every queue. You can also set `arguments` here, and the same limits as in `queues`,
@@ -732,8 +733,9 @@ workerDefaults:
   # "5"]}}}. The time that preStop takes counts towards terminationGracePeriodSeconds.
   lifecycle: {}
   # -- Any other fields of the pod spec, such as {schedulerName: volcano}. Only the worker's own
-  # pods get them. The chart refuses a field that it sets itself or has a value for. If you mistype
-  # a field, Helm 4 refuses it, but Helm 3 drops it with a warning.
+  # pods get them, except that the pods of schedules, `helm test` and the code check also get
+  # `hostUsers`. The chart refuses a field that it sets itself or has a value for. If you mistype a
+  # field, Helm 4 refuses it, but Helm 3 drops it with a warning.
   extraPodSpec: {}
 
 # The broker to use when broker.enabled is false.

@@ -344,6 +344,7 @@ This step also sets each worker's `connection`.
       "priorityClassName" $broker.priorityClassName
       "podSecurityContext" $broker.podSecurityContext
       "securityContext" $broker.securityContext
+      "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" $broker | fromJson)
       "hostAliases" ($broker.hostAliases | default $worker.hostAliases)
       "dnsConfig" ($broker.dnsConfig | default $worker.dnsConfig)
       "dnsPolicy" ($broker.dnsPolicy | default $worker.dnsPolicy)

@@ -75,6 +75,15 @@ runtimeClassName: {{ quote . }}
 {{- end -}}
 
 {{/*
+Prints, as JSON, the part of extraPodSpec that a pod inherits along with a security context. Without
+`hostUsers: false`, an inherited user 0 would be root on the node.
+Usage: VALUES
+*/}}
+{{- define "rabbitmq-workers.inheritedPodSpec" -}}
+{{- pick (.extraPodSpec | default dict) "hostUsers" | toJson -}}
+{{- end -}}
+
+{{/*
 A pod's labels and annotations. There is no version label, so a chart upgrade alone doesn't restart
 the broker. Each entry of `checksums` becomes an annotation checksum/NAME, so that the pod restarts
 when that content changes.

@@ -21,6 +21,7 @@ keep it from ending.
       "resources" .facts.resources.reconciler
       "securityContext" $worker.componentValues.securityContext
       "podSecurityContext" $worker.componentValues.podSecurityContext
+      "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" $worker.componentValues | fromJson)
       "nodeSelector" $worker.componentValues.nodeSelector
       "tolerations" $worker.componentValues.tolerations
       "affinity" (pick $worker.componentValues.affinity "nodeAffinity")

@@ -7,9 +7,10 @@ Usage: SCOPE
 {{- $env := include "rabbitmq-workers.test.variables" . | fromYaml -}}
 {{- /*
 Drop the worker's spread constraints and anti-affinity: they could keep this pod off the nodes where
-the workers run. Its runtime class and extraPodSpec are only for the worker's own pods.
+the workers run. Its runtime class is only for the worker's own pods.
 */ -}}
 {{- $values := merge (dict "terminationGracePeriodSeconds" 10) (omit .componentValues "topologySpreadConstraints" "affinity" "runtimeClassName" "extraPodSpec") -}}
+{{- $_ := set $values "extraPodSpec" (include "rabbitmq-workers.inheritedPodSpec" .componentValues | fromJson) -}}
 {{- $_ := set $values "affinity" (omit (.componentValues.affinity | default dict) "podAntiAffinity") -}}
 {{- $_ := set $values "resources" (include "rabbitmq-workers.test.resources" .componentValues.resources | fromYaml) -}}
 {{- $scope := merge (dict "env" $env "componentValues" $values) (omit . "componentValues") -}}

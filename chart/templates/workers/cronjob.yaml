@@ -61,6 +61,7 @@ Usage: the consumer's SCOPE
 {{- $shared := omit .componentValues "code" "envFrom" "topologySpreadConstraints" "runtimeClassName" "extraPodSpec" -}}
 {{ omit $shared "affinity" "resources" "serviceAccount" "env" "extraVolumes" "extraVolumeMounts" | toYaml }}
 affinity: {{ pick (.componentValues.affinity | default dict) "nodeAffinity" | toJson }}
+extraPodSpec: {{ include "rabbitmq-workers.inheritedPodSpec" .componentValues }}
 resources: {{ toJson .root.facts.resources.reconciler }}
 serviceAccount:
   {{- $needsToken := eq (include "rabbitmq-workers.vault.isNeededToConnect" .) "true" }}

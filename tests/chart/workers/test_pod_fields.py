@@ -36,12 +36,28 @@ def pods_with(release: Release, field: str) -> list[str]:
 def test_extra_pod_spec_and_runtime_class_reach_only_the_components_own_pods(
     render: Render, component: str
 ) -> None:
-    own = {"extraPodSpec": {"hostUsers": False}, "runtimeClassName": "nvidia"}
+    own = {"extraPodSpec": {"schedulerName": "volcano"}, "runtimeClassName": "nvidia"}
 
     release = render({**EVERY_POD, component: own})
 
-    assert pods_with(release, "hostUsers") == [component]
+    assert pods_with(release, "schedulerName") == [component]
     assert pods_with(release, "runtimeClassName") == [component]
+
+
+@pytest.mark.parametrize("component", ["broker", "consumer"])
+def test_every_pod_that_inherits_root_also_inherits_its_user_namespace(
+    render: Render, component: str
+) -> None:
+    own = {
+        "podSecurityContext": {"runAsUser": 0, "runAsNonRoot": False},
+        "extraPodSpec": {"hostUsers": False, "schedulerName": "volcano"},
+    }
+
+    pods = dict(pod_specs(render({**EVERY_POD, component: own})))
+
+    as_root = {name for name, pod in pods.items() if pod["securityContext"]["runAsUser"] == 0}
+    assert len(as_root) >= 4
+    assert {name for name, pod in pods.items() if pod.get("hostUsers") is False} == as_root
 
 
 @pytest.mark.parametrize("component", ["broker", "consumer", "workerDefaults"])
