@@ -154,7 +154,11 @@ broker:
     # -- Where the certificate comes from: generated (the chart creates it once), certManager or
     # existingSecret.
     source: generated
-    # -- The name of the Secret with the broker's certificate, if `source` is existingSecret.
+    # -- The name of the Secret with the broker's certificate, if `source` is existingSecret. The
+    # certificate must cover `<fullname>-broker`, `<fullname>-broker.<namespace>.svc` and the pods'
+    # names, `*.<fullname>-broker-nodes.<namespace>.svc.<clusterDomain>`. It must allow both server
+    # and client authentication. If you can't get such a certificate, see `serverName` and
+    # docs/guides/chart/broker.md#use-your-own-certificate.
     existingSecret: ""
     # -- The name of the Secret with the workers' client certificate, if `source` is existingSecret
     # and `verifyClients` is true.
@@ -168,10 +172,11 @@ broker:
       # -- The Secret's key that holds the CA certificate. Set this to "" if the CA is publicly
       # trusted.
       ca: ca.crt
-    # -- DNS names and IP addresses to add to the certificate, besides the Service names.
+    # -- DNS names and IP addresses to add to a certificate that the chart or cert-manager issues.
     extraNames: []
-    # -- The name that clients expect in the certificate. Set this if your certificate doesn't cover
-    # the Service names, for example because it comes from a public CA.
+    # -- The name that the release's clients expect in the certificate. Set this if your certificate
+    # doesn't cover the Service names. If it doesn't cover the pods' names either, you must also set
+    # `interNode` to false, which leaves the traffic between brokers unencrypted.
     serverName: ""
     # -- Lifetime of generated certificates in days.
     validityDays: 3650
@@ -194,7 +199,9 @@ broker:
     # -- Require AMQP clients to present a certificate from the broker's CA. The chart gives the
     # workers such a certificate.
     verifyClients: false
-    # -- Also encrypt the traffic between brokers. To change this later, you must stop all brokers.
+    # -- Also encrypt the traffic between brokers. This needs a certificate with the pods' names,
+    # even for a single broker. If several brokers are running, stop them all before you change
+    # this: see docs/operations/runbooks.md#stop-all-brokers.
     interNode: true
     # -- Allowed TLS versions: tlsv1.3, tlsv1.2.
     versions:

@@ -12,7 +12,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
+from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 VALID = timedelta(days=1)
 
@@ -31,12 +31,18 @@ class Authority:
         )
         self.ca.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))
 
-    def issue(self, name: str, *names: str, valid: timedelta = VALID) -> tuple[Path, Path]:
+    def issue(
+        self, name: str, *names: str, valid: timedelta = VALID, for_servers_only: bool = False
+    ) -> tuple[Path, Path]:
         """Issue a certificate for names or IPs, and return the certificate and key files."""
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
         alternatives = x509.SubjectAlternativeName(map(_alternative_name, (name, *names)))
         builder = self._builder(subject, key, valid).add_extension(alternatives, critical=False)
+        if for_servers_only:
+            usage = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH])
+            builder = builder.add_extension(usage, critical=False)
+
         certificate, private = self.folder / f"{name}.crt", self.folder / f"{name}.key"
         certificate.write_bytes(pem(builder.sign(self._key, hashes.SHA256())))
         private.write_bytes(

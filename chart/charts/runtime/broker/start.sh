@@ -29,6 +29,41 @@ END
   done
 }
 
+# Connects to itself with the TLS settings that brokers use between them, and prints any TLS alerts.
+inter_node_tls_alerts() { # host
+  ERL_CRASH_DUMP_SECONDS=0 timeout 60 erl +S 1:1 +Q 1024 -noinput -kernel logger_level none -eval '
+    [File, Host] = init:get_plain_arguments(),
+    {ok, [{server, Server}, {client, Client}]} = file:script(File),
+    {ok, _} = application:ensure_all_started(ssl),
+    {ok, Listener} = ssl:listen(0, [{ip, loopback} | Server]),
+    {ok, {Address, Port}} = ssl:sockname(Listener),
+    Main = self(),
+    spawn(fun() -> {ok, Socket} = ssl:transport_accept(Listener), Main ! {accepted, ssl:handshake(Socket)} end),
+    Connected = ssl:connect(Address, Port, [{server_name_indication, Host} | Client]),
+    Accepted = receive {accepted, Result} -> Result after 10000 -> timeout end,
+    [io:format("  ~s~n", [re:replace(Text, "\\s+", " ", [global])]) || {error, {tls_alert, {_, Text}}} <- [Connected, Accepted]],
+    halt().' -extra "$settings/inter_node_tls.config" "$1" 2>/dev/null | grep '^  TLS '
+}
+
+# With a certificate that its peers would reject, even a single new broker never finishes booting.
+check_certificate() {
+  local host=${RABBITMQ_NODENAME#*@} alerts
+  [[ -f $settings/inter_node_tls.config ]] || return 0
+  alerts=$(inter_node_tls_alerts "$host") || return 0
+  cat >&2 <<END
+start.sh: the certificate doesn't work for TLS between brokers, which even a single broker uses:
+$alerts
+Use a certificate that covers *.${host#*.},
+allows both server and client authentication, and is signed by the CA in its Secret.
+If you can't get one, set broker.tls.interNode to false, and broker.tls.serverName to a name in your
+certificate. The traffic between brokers is then unencrypted. With several brokers, stop them all
+before that upgrade: docs/operations/runbooks.md#stop-all-brokers
+For details, see docs/guides/chart/broker.md#use-your-own-certificate
+END
+  # A single broker with data still serves its clients, although rabbitmqctl can't reach it.
+  has_data && (($(cluster_size) == 1)) || exit 1
+}
+
 # containerd 2 allows 1,024 open files, and each connection takes one. The hard limit may be a
 # billion, and Erlang sizes its tables by the limit, so stop at RabbitMQ's own maximum of ports.
 raise_open_files_limit() {
@@ -78,6 +113,7 @@ rm -f "$HOME/.erlang.cookie"
 install -m 400 "$cookie" "$HOME/.erlang.cookie"
 # Process 1 ignores SIGTERM unless it has a handler, and choose_seed_node may wait for long.
 trap 'exit 0' TERM
+check_certificate
 choose_seed_node
 reconciler_definitions >"$HOME/reconciler.json"
 raise_open_files_limit
