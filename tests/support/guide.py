@@ -1,7 +1,8 @@
 """Follows a page as its reader would: writes its files and types its commands.
 
 A code block after a line such as "`shop.py`:" is a file. In a `console` block, each line that
-starts with `$ ` is a command, and the lines below it must appear in its output.
+starts with `$ ` is a command, and the lines below it must appear in its output. `...` at either end
+of such a line marks a part of the output that the page leaves out.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ _FENCE = re.compile(
     r"^```(?P<kind>\w+)\n(?P<text>.*?)^```$",
     re.M | re.S,
 )
+_CUT = re.compile(r"^\.\.\. ?| ?\.\.\.$")
 
 
 @dataclass(frozen=True)
@@ -133,7 +135,8 @@ def check_page(page: str, folder: Path, path: str = "", venv: Path | None = None
 def _commands(text: str) -> Iterator[Command]:
     for typed in re.split(r"^\$ ", text, flags=re.M)[1:]:
         words, *shows = typed.replace("\\\n", "").splitlines()
-        yield Command(words, tuple(filter(None, shows)))
+        uncut = (_CUT.sub("", line) for line in shows)
+        yield Command(words, tuple(filter(None, uncut)))
 
 
 def _environment(path: str, venv: Path | None) -> Mapping[str, str]:
