@@ -568,8 +568,9 @@ workerDefaults:
   source: sample_workers.producer:greetings
   # -- How many messages each pod publishes per second. 0 means as fast as the broker confirms them.
   rate: 1
-  # -- Deployment or Job. Use Job for a source that ends, such as an import. The Job runs once, and
-  # runs again after each upgrade that changes its pods.
+  # -- Deployment or Job. Use Job for a source that ends, such as an import. A finished Job runs
+  # again after each upgrade or rollback that changes its pods, such as any change of the code. So
+  # disable the worker when its Job is done.
   kind: Deployment
   # -- How many published messages may be waiting for the broker's confirmation at once.
   maxUnconfirmed: 500
