@@ -6,8 +6,10 @@ and matches queues and exchanges alike:
   write    publishes to an exchange; amq.default reaches every queue, also the delay queues
   either   allows a passive declare, with which a worker checks that a queue exists
 
-Removing a binding takes read on its source and write on its destination. To prevent that, no name
-gets both, unless the values have an exchange that is named like a consumer's queue.
+Removing a binding takes read on its source and write on its destination, so we avoid giving a name
+both. Two cases get both: an exchange in the values that is named like a consumer's queue, and
+QUEUE.dead in the recipe for long jobs. That recipe's user may unbind the dead-letter queue, until
+the reconciler restores the binding.
 */}}
 
 {{/*
