@@ -970,7 +970,7 @@ ingress:
   annotations: {}
   # -- Hosts of the management UI. Each is a hostname, or a map such as {host: mq.example.com,
   # paths: [{path: /, pathType: Prefix}]}. The default path is broker.managementPath, where the
-  # broker serves the UI.
+  # broker serves the UI. To use a path such as /rabbitmq, set that value, or the broker answers 404.
   hosts: []
   # -- The certificates of the Ingress, such as [{secretName: mq-tls, hosts: [mq.example.com]}].
   tls: []
