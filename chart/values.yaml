@@ -194,7 +194,8 @@ broker:
       # -- How long before its expiry a certificate is renewed. Brokers and workers load the new
       # certificate automatically.
       renewBefore: 720h
-    # -- Keep the unencrypted ports open beside the TLS ports.
+    # -- Keep the unencrypted ports of AMQP, management and metrics open beside the TLS ports. The
+    # ports of plugins stay open either way: see docs/guides/chart/broker.md#tls-for-plugins.
     plainListeners: false
     # -- Require AMQP clients to present a certificate from the broker's CA. The chart gives the
     # workers such a certificate.
