@@ -39,6 +39,7 @@ TYPO = "consumer.handler=sample_workers.consumer:handle_typo"
 GIVE_UP_SOON = ("--wait", "--timeout=2m")
 CODE = "def handle(body: bytes) -> None:\n    pass\n"
 CONFLICT = 'conflict with "kubectl" with subresource "scale" using apps/v1: .spec.replicas'
+NO_CONFIGMAP = r'no ConfigMap with the name "demo-rabbitmq-workers-worker-code-\w+" found'
 # The kubelet updates a ConfigMap's volume within about 90 seconds.
 VOLUME_UPDATE_SECONDS = 180
 
@@ -168,3 +169,36 @@ def test_command_for_pipelines_undoes_a_failed_rename_and_keeps_the_new_queues_m
 
         maintainer.apply(f"{SMALL},consumer.queues={{test,renamed}}", *WAIT_OPTIONS)
     print(f"{waiting} messages waited in the new queue")
+
+
+def test_runbook_repairs_an_atomic_upgrade_with_a_syntax_error_on_helm_3(
+    cluster: NodeCluster, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    user = replace(reader(cluster, "syntax-error", tmp_path), helm=HELM3)
+    request.addfinalizer(lambda: delete_namespace(user.target))
+    maintainer = Maintainer(user.target, HELM3)
+    sets = f"{SMALL},consumer.handler=shop:handle"
+    maintainer.apply(sets, with_code(CODE), *WAIT_OPTIONS)
+
+    values = load_values([worker_image_values(cluster)], sets=[TRAFFIC, sets])
+    values["workerDefaults"]["code"] = {"files": {"shop.py": "def handle(:\n"}}
+    (tmp_path / "my-values.yaml").write_text(json.dumps(values))
+    pipeline = section(read_page("operations/upgrade.md"), "In a pipeline")
+    [upgrade] = shell_lines(pipeline)
+    runbooks = read_page("operations/runbooks.md")
+    shortcuts = shell_lines(runbooks.partition("\n## ")[0])
+    rollback = shell_lines(section(runbooks, "Rollback"))
+
+    with loses_nothing(user.target) as ledger:
+        error = user.run(upgrade.replace("--rollback-on-failure", "--atomic"), code=1)
+        print(error)
+        assert re.search(NO_CONFIGMAP, error)
+        print(user.run("; ".join([*shortcuts, *rollback])))
+
+    assert re.search(NO_CONFIGMAP, pipeline)
+    assert "STATUS: deployed" in maintainer.helm("status")
+    print(f"{ledger.confirmed()} confirmed")
+
+    user.run_page(section(read_page("getting-started/install.md"), "Remove it"))
+    everything = ("get", "all,configmaps,secrets,pvc", "--selector=app.kubernetes.io/instance=demo")
+    wait_for(lambda: not maintainer.kubectl(*everything, "--output=name"))
