@@ -119,7 +119,7 @@ def test_replaced_pods_handle_messages_after_a_conflict_with_scaling_by_hand(
     (tmp_path / "my-values.yaml").write_text(json.dumps(values))
     page = read_page("operations/upgrade.md")
     upgrade, *_ = shell_lines(page)
-    [repair] = shell_lines(section(page, "After scaling by hand"))
+    [repair] = shell_lines(section(page, "After a change by hand"))
     consumer = maintainer.resource("deployment", "consumer")
     read_code = ("exec", consumer, "--container=consumer", "--", "cat", "/src/shop.py")
 
