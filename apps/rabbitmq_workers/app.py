@@ -308,6 +308,12 @@ class App:
 
         routing_keys = (routing_key,) if isinstance(routing_key, str) else tuple(routing_key)
         _check_binding(exchange, routing_keys)
+        if exchange == queue + DEAD_SUFFIX:
+            raise ConfigError(
+                f"The queue {queue!r} can't be bound to {exchange!r}, because it would get its own"
+                " dead letters, and a failed message would loop forever. Give this handler another"
+                f" queue, such as {queue + '.failures'!r}."
+            )
 
         own_options, queue_options = parse_arguments(options)
         context = self._message_context if message_context is None else message_context

@@ -35,6 +35,7 @@ def test_decorated_function_stays_the_same_function() -> None:
         ({"timeout": "5"}, "timeout='5': it should be a valid number"),
         ({"retries": True}, "retries=True: it should be a valid integer"),
         ({"pool": "gevent"}, "pool='gevent': it should be 'threads' or 'processes'"),
+        ({"exchange": "orders.dead"}, "another queue, such as 'orders.failures'"),
         ({"routing_key": "a"}, "routing_key is set, but exchange is not"),
     ],
 )

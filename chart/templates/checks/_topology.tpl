@@ -123,6 +123,30 @@ x-owner, RabbitMQ 4.3.6 can't list the bindings of that virtual host.
 {{- end }}
 {{- end -}}
 
+{{/* Reports a queue that would get its own dead letters. */}}
+{{- define "rabbitmq-workers.checks.deadLetterLoops" -}}
+{{- range $name, $queue := .facts.queues }}
+{{- if eq (dig "deadLetter" "queue" "" $queue) $name }}
+- queues.{{ $name }}.deadLetter.queue names the queue itself, so {{ $name }} would get its own dead letters, and a failed message would loop forever. Name another queue, or remove deadLetter.queue to use {{ $name }}.dead
+{{- end }}
+{{- end }}
+
+{{- range .facts.bindings }}
+{{- $target := include "rabbitmq-workers.worker.deadLetterTarget" (dict "root" $ "name" .destination) | fromJson }}
+{{- if and (eq .kind "queue") (eq .source ($target.exchange | default "")) }}
+{{- $knownTypes := dict "amq.topic" "topic" "amq.fanout" "fanout" (print .destination ".dead") "fanout" }}
+{{- $type := dig .source "type" (get $knownTypes .source) $.Values.exchanges }}
+{{- /* In a topic binding, * stands for one word and # for any number of words. */}}
+{{- $pattern := print "." .routingKey | regexQuoteMeta }}
+{{- if eq $type "topic" }}{{ $pattern = $pattern | replace `\.\*` `\.[^.]*` | replace `\.#` `(\.[^.]*)*` }}{{ end }}
+{{- /* Without a routing key of its own, a dead letter keeps the key that brought it to the queue. */}}
+{{- if or (eq $type "fanout") (not $target.routingKey) (regexMatch (print "^" $pattern "$") (print "." $target.routingKey)) }}
+- {{ .path }} has {{ .source }}, so {{ .destination }} would get its own dead letters, and a failed message would loop forever. {{ if hasSuffix ".dead" .source }}Move that binding to another queue, such as {{ .destination }}.failures{{ else }}Send the dead letters to an exchange that {{ .destination }} isn't bound to{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/*
 Reports a binding's source, a dead-letter target or an alternate exchange that the release doesn't
 declare. Without it, RabbitMQ would drop messages.

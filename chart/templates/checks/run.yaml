@@ -40,6 +40,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.topologyNames" . }}
 {{- include "rabbitmq-workers.checks.queues" . }}
 {{- include "rabbitmq-workers.checks.bindings" . }}
+{{- include "rabbitmq-workers.checks.deadLetterLoops" . }}
 {{- include "rabbitmq-workers.checks.targets" . }}
 {{- end }}
 {{- include "rabbitmq-workers.checks.units" . }}

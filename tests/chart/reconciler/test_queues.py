@@ -93,6 +93,50 @@ def test_maximum_age_uses_the_largest_whole_unit(render: Render, seconds: int, a
     assert policy_values(release, "max-age") == {"log": age}
 
 
+def dead_lettering_to_shop(kind: str, key: str, bound: str) -> Values:
+    """Return a queue that is bound to the exchange `shop`, and sends its dead letters there."""
+    target = {"exchange": "shop", "routingKey": key} if key else {"exchange": "shop"}
+    queue = {"deadLetter": target, "bindings": {"shop": [bound]}}
+    return {"exchanges": {"shop": {"type": kind}}, "queues": {"test": queue}}
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"queues": {"test": {"bindings": {"test.dead": ["", "twice"]}}}},
+        {"queues": {"test": {"deadLetter": {"queue": "test"}}}},
+        dead_lettering_to_shop("fanout", "failed", bound="placed"),
+        dead_lettering_to_shop("direct", "placed", bound="placed"),
+        dead_lettering_to_shop("direct", "", bound="placed"),
+        dead_lettering_to_shop("topic", "order.failed", bound="order.*"),
+        dead_lettering_to_shop("topic", "order", bound="#.order.#"),
+    ],
+    ids=str,
+)
+def test_queue_that_would_get_its_own_dead_letters_is_refused(
+    render: Render, values: Values
+) -> None:
+    (refusal,) = refusals(render, values)
+    assert refusal.startswith("queues.test.")
+    assert "would get its own dead letters" in refusal
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"queues": {"failures": {"bindings": {"test.dead": [""]}}}},
+        dead_lettering_to_shop("direct", "failed", bound="#"),
+        dead_lettering_to_shop("topic", "failed.order", bound="order.*"),
+        dead_lettering_to_shop("topic", "order.failed.twice", bound="order.*"),
+    ],
+    ids=str,
+)
+def test_binding_that_returns_no_dead_letter_to_its_queue_is_accepted(
+    render: Render, values: Values
+) -> None:
+    assert "test" in queue_types(render(values))
+
+
 def test_default_dead_letter_target_yields_to_a_queues_own_and_never_loops(render: Render) -> None:
     release = render(
         {

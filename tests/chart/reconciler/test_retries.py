@@ -198,10 +198,8 @@ def test_retries_of_a_single_active_queue_wait_in_the_worker(render: Render, typ
     ("queue", "target"),
     [
         ({}, (None, None)),
-        ({"bindings": {"orders.dead": [""]}}, ("orders.dead", None)),
         ({"deadLetter": {"enabled": False}}, (None, None)),
         ({"deadLetter": {"queue": "test.dead"}}, (None, "test.dead")),
-        ({"deadLetter": {"queue": "orders"}}, (None, None)),
         ({"deadLetter": {"exchange": "amq.topic"}}, ("amq.topic", None)),
         ({"deadLetter": {"exchange": "amq.topic", "routingKey": "007"}}, ("amq.topic", "007")),
         (
@@ -222,6 +220,15 @@ def test_a_consumer_dead_letters_to_where_the_broker_would(
     render: Render, queue: Values, target: tuple[str | None, str | None]
 ) -> None:
     assert tuple(map(queue_settings(render(consuming(queue)), "consumer").get, TARGET)) == target
+
+
+def test_a_consumer_uses_the_dead_letter_exchange_if_another_queue_is_bound_to_it(
+    render: Render,
+) -> None:
+    values = consuming({})
+    values["queues"]["failures"] = {"bindings": {"orders.dead": [""]}}
+    settings = queue_settings(render(values), "consumer")
+    assert tuple(map(settings.get, TARGET)) == ("orders.dead", None)
 
 
 def test_a_consumer_of_dead_letters_retries_forever(render: Render) -> None:
