@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Iterator
 from threading import Lock
 from time import monotonic
 
@@ -27,6 +28,9 @@ class Backlog:
 
     def __len__(self) -> int:
         return len(self._ready)
+
+    def __iter__(self) -> Iterator[Delivery]:
+        return iter(self._ready)
 
     @property
     def due_in(self) -> float | None:

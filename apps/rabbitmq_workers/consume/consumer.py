@@ -12,14 +12,16 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
-from rabbitmq_workers.consume.delivery import Delivery, Outcome
+from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.consume.subscription import Subscription, inspect_queue
-from rabbitmq_workers.headers import DELIVERY_COUNT, read_count
+from rabbitmq_workers.dispatch import NO_HANDLER
+from rabbitmq_workers.headers import DEATH, DELIVERY_COUNT, read_count
 from rabbitmq_workers.message import Message, Result
+from rabbitmq_workers.periodic import is_stale
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
@@ -31,6 +33,8 @@ Lost connections raise the count too, so a lower count is normal.
 """
 FREE_NACKS_SINCE = (4, 3)
 """Older brokers count a nack as a failed delivery."""
+OVERLAP_WAIT_SECONDS = 5.0
+"""How long a periodic run waits in a delay queue each time that its handler is still running."""
 CANCELLED = (
     "the broker ended the subscription: the queue is gone, or a message was held for longer than"
     " the queue's consumer timeout"
@@ -76,6 +80,7 @@ class Consumer(SessionListener, ABC):
         self._splits: dict[int, Split] = {}
         """Failed batches that rerun one message at a time, by the running message's tag."""
 
+        self._runs_may_overlap = runner.spec.handlers[0].is_periodic and options["concurrency"] > 1
         self._handled = 0
         self._draining = False
         self._has_handed_over = False
@@ -109,6 +114,8 @@ class Consumer(SessionListener, ABC):
             self._postpone(delivery, attempt)
         elif failure := self._failures.fail_unhandled(delivery, properties.unreadable):
             self._metrics.count(failure.handler, failure.result, 0.0)
+        elif self._runs_may_overlap and self._hold_back_run(delivery):
+            return
         elif not may_be_poison(message):
             self._accept(delivery)
         elif self._subscription.prefetch == 1 and not (self._runner.in_flight or self._backlog):
@@ -122,6 +129,34 @@ class Consumer(SessionListener, ABC):
 
     def _postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         self.scheduler.postpone(delivery, attempt)
+
+    def _hold_back_run(self, delivery: Delivery) -> bool:
+        """Skip a stale periodic run, or postpone one whose handler is busy. Returns True if so.
+
+        A second call of a slow handler would take the slot of another handler. But the run may
+        not be dropped: it may be a redrive, or the redelivery of a call that is about to fail.
+        """
+        message = delivery.message
+        handler = self._dispatcher.find_name(message)
+        if handler == NO_HANDLER:
+            return False
+
+        if is_stale(message):  # In the runner, it would make its handler look busy.
+            skipped = self._dispatcher.reporters[handler].report_skipped(message)
+            self.settle(*to_outcomes([delivery], handler, skipped, seconds=0.0))
+            self._acks.flush()
+            return True
+
+        accepted = [*self._runner.deliveries, *self._backlog]
+        if not any(other.as_received().type == message.type for other in accepted):
+            return False
+
+        level = logging.DEBUG if DEATH in message.headers else logging.INFO  # It has waited before.
+        fields = logs.handler_fields(self.queue, handler) | logs.message_fields(message)
+        detail = "This run waits, because the handler's previous run hasn't ended yet."
+        logs.event("postponed", level, **fields, detail=detail)
+        self._postpone(delivery, ScheduledAttempt(delivery.attempt, time() + OVERLAP_WAIT_SECONDS))
+        return True
 
     def _accept(self, delivery: Delivery) -> None:
         # Run a last attempt outside any batch. Otherwise one message that hangs the handler would
