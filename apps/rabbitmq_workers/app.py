@@ -112,8 +112,9 @@ class ConsumerSpec:
         entry = settings.queues.get(self.queue, {}) if settings else {}
         if "batch" in entry and not self.takes_batches:
             raise ConfigError(
-                f"queue {self.queue!r}: MQ_BATCH={entry['batch']} is set, but its handler takes one"
-                " message; remove it, or annotate the handler's first parameter list[...]"
+                f"MQ_BATCH={entry['batch']} is set for the queue {self.queue!r}, but its handler"
+                " takes one message at a time. Remove the queue's batch setting, or annotate the"
+                " handler's first parameter as a list, such as list[dict]."
             )
 
         resolved = []
@@ -237,9 +238,12 @@ class App:
             ```
         """
         if callable(queue) or not queue:  # Celery users may leave the queue out.
-            raise ConfigError('@app.task has no queue; expected @app.task("mail")')
+            raise ConfigError('@app.task needs the name of a queue, as in @app.task("mail").')
         if options.keys() & {"batch", "batch_wait"}:
-            raise ConfigError("a task gets one message at a time; use @app.consumer for batches")
+            raise ConfigError(
+                "A task gets one message at a time. Remove batch and batch_wait, or use"
+                " @app.consumer for a handler that takes batches."
+            )
         _check_queue(queue)
 
         own_options, queue_options = parse_arguments(options)
@@ -303,7 +307,9 @@ class App:
             ```
         """
         if callable(queue):
-            raise ConfigError('@app.consumer has no queue; expected @app.consumer("orders")')
+            raise ConfigError(
+                '@app.consumer needs the name of a queue, as in @app.consumer("orders").'
+            )
         _check_queue(queue)
 
         routing_keys = (routing_key,) if isinstance(routing_key, str) else tuple(routing_key)
@@ -391,11 +397,17 @@ class App:
         """Add an exchange that the app publishes to, or set the type of one that it binds."""
         _check_binding(name, ())
         if type not in get_args(ExchangeType):
-            raise ConfigError(f"type={type!r}: expected topic, direct or fanout")
+            raise ConfigError(
+                f'The exchange {name!r} can\'t have the type {type!r}. Use "topic", "direct" or'
+                ' "fanout".'
+            )
 
         known = BUILT_IN_EXCHANGES.get(name) or self._exchanges.setdefault(name, type)
         if known != type:
-            raise ConfigError(f"exchange {name!r} already has the type {known}; expected one type")
+            raise ConfigError(
+                f"The exchange {name!r} already has the type {known!r}, so it can't have the type"
+                f" {type!r}. Declare it as {known!r}, or choose another name."
+            )
         self._exchanges[name] = type
 
     @property
@@ -409,7 +421,10 @@ class App:
 
     @message_context.setter
     def message_context(self, _context: MessageContext | None) -> None:
-        raise ConfigError("message_context can't be assigned; pass it as App(message_context=...)")
+        raise ConfigError(
+            "An app's message_context can't be changed later. Pass it when you create the app, as"
+            " in App(message_context=...)."
+        )
 
     @property
     def queues(self) -> list[str]:
@@ -459,38 +474,42 @@ def load_app(variable: str, name: str, queues: Sequence[str] = ()) -> App:
     """
     found = loader.find(variable, name)
     if isinstance(found, App):
-        check_app(found, variable, name)
+        check_app(found)
         return found
 
+    source = f"{variable}={name}" if variable else name
     if not callable(found):
         kind = type(found).__name__
-        raise loader.config_error(
-            variable, name, f"it is of type {kind}; expected an App or a function"
+        raise ConfigError(
+            f"{source} names an object of type {kind}. Name your rabbitmq_workers.App or a handler"
+            " function instead."
         )
     if not queues:
-        reason = "it is a function, so it needs a queue; name one, or set MQ_QUEUE"
-        raise loader.config_error(variable, name, reason)
+        raise ConfigError(
+            f"{source} names a function, so the worker needs to know which queue to consume. Add"
+            " the queue's name to the command, or set MQ_QUEUE."
+        )
 
     app = wrap_functions(dict.fromkeys(queues, found))
-    check_app(app, variable, name)
+    check_app(app)
     return app
 
 
-def check_app(app: App, variable: str = "", name: str = "the app") -> None:
+def check_app(app: App) -> None:
     """Raise ConfigError for an invalid handler, or for handlers that can't share their queue.
 
     The decorator can't do this: an annotation may name a class that is defined further down.
     """
     if not app.consumers:
-        reason = "it has no consumer or task; add one with a decorator, and import its module"
-        raise loader.config_error(variable, name, reason)
+        raise ConfigError(
+            "The app has no handlers. Add one with @app.task or @app.consumer. If your handlers are"
+            " in other modules, write a module that imports the app and those modules, and load the"
+            " app from there."
+        )
 
-    try:
-        for spec in app.consumers.values():
-            _check_consumer(spec)
-        _check_class_names(app)
-    except ConfigError as error:
-        raise loader.config_error(variable, name, str(error)) from None
+    for spec in app.consumers.values():
+        _check_consumer(spec)
+    _check_class_names(app)
 
 
 def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
@@ -498,7 +517,7 @@ def select_consumers(app: App, queues: Sequence[str]) -> list[ConsumerSpec]:
     for queue in queues:
         if queue not in app.consumers:
             hint = suggest(queue, list(app.consumers))
-            raise ConfigError(f"the app has no consumer for the queue {queue!r}; {hint}")
+            raise ConfigError(f"The app has no handler for the queue {queue!r}. {hint}")
 
     return [app.consumers[queue] for queue in dict.fromkeys(queues or app.consumers)]
 
@@ -508,9 +527,10 @@ def _merge(earlier: ConsumerSpec, added: ConsumerSpec) -> ConsumerSpec:
     for name, option in added.options.items():
         if earlier.options.get(name, option) != option:
             raise ConfigError(
-                f"{added.handlers[0].name} sets {name}={option!r}, but the queue {added.queue!r}"
-                f" already has {name}={earlier.options.get(name)!r}; its handlers share that"
-                " option, so set it once, or use another queue"
+                f"The handler {added.handlers[0]} sets {name}={option!r}, but the queue"
+                f" {added.queue!r} already has {name}={earlier.options.get(name)!r}. All handlers"
+                " of a queue share this option. Set it on only one of them, or give this handler"
+                " its own queue."
             )
 
     options = earlier.options | added.options
@@ -521,17 +541,14 @@ def _check_consumer(spec: ConsumerSpec) -> None:
     for handler in spec.handlers:
         handler.check()
 
-    try:
-        spec.create_table()
-    except ConfigError as error:
-        raise ConfigError(f"queue {spec.queue!r}: {error}") from None
+    spec.create_table()
 
     given = sorted(spec.options.keys() & {"batch", "batch_wait"})
     if given and not spec.takes_batches:
-        handler = spec.handlers[0]
         raise ConfigError(
-            f"{handler.name}: {given[0]} is set, but it takes one message; annotate its parameter"
-            f" list[...]{loader.defined_at(handler.function)}"
+            f"The option {given[0]} is set, but the handler {spec.handlers[0]} takes one message at"
+            " a time. Remove the option, or annotate the handler's first parameter as a list, such"
+            " as list[dict]."
         )
 
 
@@ -539,7 +556,8 @@ def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
     """Raise ConfigError unless the name is valid and unique as part of a CronJob's name."""
     if not (isinstance(name, str) and re.fullmatch(r"[-_]*[A-Za-z0-9][-\w]*", name, re.ASCII)):
         raise ConfigError(
-            f"periodic handler {name!r}: expected ASCII letters, digits, _ and -; pass such a name="
+            f"A periodic handler can't be named {name!r}. Give it a name of ASCII letters, digits,"
+            ' _ and -, as in @app.periodic(..., name="send_digest").'
         )
 
     def simplify(text: str) -> str:
@@ -548,8 +566,9 @@ def _check_periodic_name(name: object, taken: Mapping[str, Periodic]) -> None:
     for other, periodic in taken.items():
         if simplify(other) == simplify(name):
             raise ConfigError(
-                f"periodic handler {name!r}: {other}{loader.defined_at(periodic.function)} has"
-                " that name too; pass another name="
+                f"The name of the periodic handler {name!r} is already taken by"
+                f" {other!r}{loader.defined_at(periodic.function)}. Pass another name to"
+                " @app.periodic with name=."
             )
 
 
@@ -581,19 +600,28 @@ def _parse_types(given: str | Sequence[str]) -> tuple[str, ...]:
 def _check_queue(name: str) -> None:
     _check_text("queue name", name)
     if name.startswith("amq."):
-        raise ConfigError(f"queue {name!r}: RabbitMQ reserves names that begin with amq.")
+        raise ConfigError(
+            f"A queue can't be named {name!r}, because RabbitMQ reserves names that begin with"
+            " 'amq.'. Choose another name."
+        )
 
 
 def _check_binding(exchange: str | None, routing_keys: Sequence[str]) -> None:
     if exchange is None:
         if routing_keys:
-            raise ConfigError("routing_key is set, but exchange is not; set both, or neither")
+            raise ConfigError(
+                "The handler has a routing_key but no exchange. Add exchange= with the name of the"
+                " exchange to bind the queue to, or remove routing_key."
+            )
         return
 
     _check_text("exchange name", exchange)
     if exchange.startswith("amq.") and exchange not in BUILT_IN_EXCHANGES:
         known = ", ".join(BUILT_IN_EXCHANGES)
-        raise ConfigError(f"exchange {exchange!r}: expected a name without amq., or one of {known}")
+        raise ConfigError(
+            f"An exchange can't be named {exchange!r}, because RabbitMQ reserves names that begin"
+            f" with 'amq.'. Choose another name, or use one of {known}."
+        )
 
     for key in routing_keys:
         _check_text("routing key", key, least=0)

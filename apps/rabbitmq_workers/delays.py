@@ -90,9 +90,9 @@ def to_seconds(delay: object) -> float:
         delay = delay.total_seconds()
 
     if isinstance(delay, bool) or not isinstance(delay, int | float):
-        raise ValueError("expected seconds or a timedelta")
+        raise ValueError("Give a number of seconds or a timedelta.")
     if not 0 <= delay <= LONGEST_DELAY.total_seconds():
-        raise ValueError(f"expected a delay from 0 seconds to {LONGEST_DELAY.days} days")
+        raise ValueError(f"A delay must be between 0 seconds and {LONGEST_DELAY.days} days.")
     return float(delay)
 
 

@@ -20,14 +20,12 @@ from rabbitmq_workers import payloads
 from rabbitmq_workers.errors import ConfigError, UnknownTypeError
 from rabbitmq_workers.handlers import HandlerSpec, is_async
 from rabbitmq_workers.message import Message, decode_short_string
-from rabbitmq_workers.runtime import loader
 
 ANY_TYPE = "*"
 NO_HANDLER = ""
 """Stands in for the handler's name when no handler takes a message."""
 MAX_LISTED = 5
 """The most names that an error message lists."""
-OWN_QUEUE = "give one of them its own queue"
 
 
 @dataclass(frozen=True)
@@ -92,7 +90,7 @@ class Handler:
         return not self.keys or not message.original_exchange or self.keys.match(message)
 
     def __str__(self) -> str:
-        return f"{self.spec.name}{loader.defined_at(self.spec.function)}"
+        return str(self.spec)
 
 
 class HandlerTable:
@@ -146,7 +144,8 @@ class HandlerTable:
         """Return the error for a message that has no handler."""
         if self.handlers[0].spec.is_periodic and message.type:
             return UnknownTypeError(
-                f"no periodic handler is named {message.type!r}; deploy it, or remove its schedule"
+                f"This worker has no periodic handler named {message.type!r}. Deploy that handler,"
+                " or remove its schedule."
             )
 
         found = payloads.describe_type(message)
@@ -154,8 +153,8 @@ class HandlerTable:
             found += f" and {_describe_key(message)}"
 
         return UnknownTypeError(
-            f"the message has {found}, which selects no single handler;"
-            f" expected {self._describe_expected(message)}. {self._advise(message)}"
+            f"The message has {found}, so the worker can't choose a handler. The queue's handlers"
+            f" take {self._describe_expected(message)}. {self._advise(message)}"
         )
 
     def _find_by_key(self, message: Message) -> Handler | None:
@@ -181,15 +180,23 @@ class HandlerTable:
             nearest = difflib.get_close_matches(message.type or "", known, len(known), cutoff=0)
             expected.append(f"the type {_list(nearest)}")
         if keys := [str(each.keys) for each in self.handlers if each.keys]:
-            expected.append(f"one of the keys {_list(keys)}")
+            expected.append(f"the routing keys {_list(keys)}")
         return ", or ".join(expected)
 
     def _advise(self, message: Message) -> str:
         if not message.type:
-            return 'Publish it with a type, or give a handler its routing_key=, or type="*"'
+            return (
+                'Publish the message with a type, or add a handler with type="*" to take the'
+                " messages that no other handler takes."
+            )
         if message.type in self._by_type:
-            return "Several handlers share that type, so publish it with the key of one"
-        return 'Deploy its handler, or list it in a handler\'s type=, where "*" takes any'
+            return (
+                "Several handlers share that type, so publish the message with the routing key of"
+                " one of them."
+            )
+        return (
+            "Deploy a handler for that type, or add the type to the type= of an existing handler."
+        )
 
 
 def key_matches(exchange_type: str, pattern: str, routing_key: str) -> bool:
@@ -235,20 +242,28 @@ def _check_sibling(one: Handler, other: Handler) -> None:
     if one.spec.is_periodic != other.spec.is_periodic:
         periodic, ordinary = (one, other) if one.spec.is_periodic else (other, one)
         raise ConfigError(
-            f"{periodic} is periodic, and a backlog of {ordinary} would make it miss its runs;"
-            ' give periodic handlers their own queue, such as queue="periodic"'
+            f"The periodic handler {periodic} can't share a queue with the handler {ordinary},"
+            " because a backlog would make it miss its runs. Give your periodic handlers their own"
+            ' queue, such as queue="periodic".'
         )
     if one.spec.signature.takes_batches:
-        raise ConfigError(f"{one} takes batches, so {other} can't share its queue; {OWN_QUEUE}")
+        raise ConfigError(
+            f"The handler {one} takes batches, so it can't share a queue with the handler {other}."
+            " Give one of them its own queue."
+        )
     if is_async(one.spec.function) and not is_async(other.spec.function):
-        raise ConfigError(f"{one} is async, but {other} is not; make them alike, or {OWN_QUEUE}")
+        raise ConfigError(
+            f"The async handler {one} can't share a queue with the regular function {other}. Make"
+            " both async or both regular, or give one of them its own queue."
+        )
 
     # A handler without a type or key takes every message once it is alone. If the other handler
     # were removed, this one would get the messages still queued for it.
     if not (one.types or one.keys):
         raise ConfigError(
-            f"{one} has no type or key that tells it from {other}; annotate it with a model or"
-            " dataclass, or set type=, or exchange= and routing_key="
+            f"The handlers {one} and {other} would get the same messages. Give one of them its own"
+            f" queue. To share the queue, give {one.spec.name!r} a message type with type=, or bind"
+            " it with exchange= and routing_key=."
         )
 
 
@@ -258,16 +273,17 @@ def _check_distinct(first: Handler, second: Handler) -> None:
     if first.keys and second.keys:
         if first.keys.cover(second.keys) or second.keys.cover(first.keys):
             raise ConfigError(
-                f"no type tells {first} from {second}, and their keys {first.keys} and"
-                f" {second.keys} overlap; give each its own type= or routing_key="
+                f"The handlers {first} and {second} would get the same messages, because their"
+                f" routing keys {first.keys} and {second.keys} overlap. Give each handler a"
+                " different routing_key= or type=, or its own queue."
             )
         return
 
     is_one_for_the_rest = shared == [ANY_TYPE] and (first.keys or second.keys)
     if not is_one_for_the_rest:
         raise ConfigError(
-            f"{first} and {second} both take the type {shared[0]!r}; give each its own type=,"
-            " or its own exchange= and routing_key="
+            f"The handlers {first} and {second} would get the same messages, because both take the"
+            f" type {shared[0]!r}. Give each handler a different type=, or its own queue."
         )
 
 
@@ -277,8 +293,11 @@ def _only(handlers: list[Handler]) -> Handler | None:
 
 def _describe_key(message: Message) -> str:
     if not message.original_exchange:
-        return "no key"
-    return f"the key {message.original_routing_key!r} on {message.original_exchange!r}"
+        return "no routing key"
+    return (
+        f"the routing key {message.original_routing_key!r} on the exchange"
+        f" {message.original_exchange!r}"
+    )
 
 
 def _list(names: list[str]) -> str:

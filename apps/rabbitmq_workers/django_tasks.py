@@ -29,7 +29,7 @@ CANCEL_SECONDS = 5
 """How long an async task has to end after its timeout, before the worker interrupts its thread."""
 MAX_WORKER_IDS = 100_000
 """A publisher can forge a message's attempt, which must not fill the memory."""
-IS_GENERATOR = "it is a generator, so its body would never run; remove its yield"
+IS_GENERATOR = "is a generator, so its code would never run. Remove its yield."
 
 _registered: set[tuple[App, str, str]] = set()
 """Each handler's app, queue and task. Django validates a task again for each `using()`."""
@@ -58,11 +58,11 @@ class RabbitMQBackend(BaseTaskBackend):
         """Register a task. Raises InvalidTask, ImproperlyConfigured or ConfigError."""
         super().validate_task(task)
         if inspect.isgeneratorfunction(task.func) or inspect.isasyncgenfunction(task.func):
-            raise InvalidTask(f"{task.name}: {IS_GENERATOR}{defined_at(task.func)}")
+            raise InvalidTask(f"The task {task.name!r}{defined_at(task.func)} {IS_GENERATOR}")
         if not (self.queues and "app" in self.options):
             raise ImproperlyConfigured(
-                f'TASKS["{self.alias}"] names no queue or no app; expected "QUEUES": ["default"]'
-                ' and "OPTIONS": {"app": "jobs.app"}'
+                f'TASKS["{self.alias}"] needs at least one queue and the dotted path of your App.'
+                ' For example, set "QUEUES": ["default"] and "OPTIONS": {"app": "jobs.app"}.'
             )
 
         options = dict(self.options)
@@ -131,7 +131,7 @@ class RabbitMQBackend(BaseTaskBackend):
         context = [TaskContext(task_result=result)] if task.takes_context else []
         returned = task.func(*context, *result.args, **result.kwargs)
         if inspect.isgenerator(returned) or inspect.isasyncgen(returned):  # A decorator hid it.
-            raise TypeError(f"{task.name}: {IS_GENERATOR}")
+            raise TypeError(f"The task {task.name!r} {IS_GENERATOR}")
         if inspect.isawaitable(returned):
             # The worker's own timeout interrupts this thread, but can't cancel a coroutine.
             async_to_sync(asyncio.wait_for)(returned, self.options.get("timeout"))

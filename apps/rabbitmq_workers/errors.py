@@ -90,17 +90,20 @@ class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
     """
 
     def __init__(
-        self, reason: str = "the handler asked for a retry", *, after: Duration | None = None
+        self, reason: str = "The handler asked for a retry.", *, after: Duration | None = None
     ) -> None:
         if not isinstance(reason, str):
-            raise TypeError(f"Retry({reason!r}): expected a reason, or Retry(after={reason!r})")
+            raise TypeError(
+                f"The first argument of Retry is a reason, but it got {reason!r}. To set the delay,"
+                f" write Retry(after={reason!r})."
+            )
         super().__init__(reason)
 
         try:
             self.after = None if after is None else seconds_left(after)
             """Seconds to wait before the retry, or None to use the handler's `backoff`."""
         except ValueError as error:
-            raise ValueError(f"Retry(after={after!r}): {error}") from None
+            raise ValueError(f"Retry(after={after!r}) is invalid. {error}") from None
 
 
 class InvalidPayloadError(WorkersError):

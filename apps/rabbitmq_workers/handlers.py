@@ -31,8 +31,8 @@ Lifespan: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _Manag
 MessageContext: TypeAlias = Callable[[], _ManagerOrGenerator] | Callable[[Any], _ManagerOrGenerator]
 
 VARIABLE = "MQ_HANDLER"
-SHAPE = "expected a payload, and optionally message: Message"
-TYPES = "expected a pydantic model, dataclass, dict, str, bytes or Message, or a list of them"
+TYPES = "a pydantic model, a dataclass, dict, str, bytes or Message, or a list such as list[dict]"
+USE_WRAPS = "If the function is a decorator's wrapper, put @functools.wraps on it."
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 
 
@@ -58,7 +58,7 @@ class Signature:
 
     @classmethod
     def from_handler(cls, handler: Callable[..., Any]) -> Signature:
-        """Read a handler's signature. Raises ConfigError, to which `check` adds file and line."""
+        """Read a handler's signature. Raises ConfigError."""
         parameters = loader.parameters(handler) or []
         positional = [parameter for parameter in parameters if parameter.kind in POSITIONAL]
         annotation = resolve_annotation(handler, positional[0]) if positional else Message
@@ -66,18 +66,27 @@ class Signature:
         takes_message = len(positional) > 1 and _is_for_message(handler, positional[1], is_batch)
 
         if mismatch := loader.describe_mismatch(handler, arguments=2 if takes_message else 1):
-            raise ConfigError(f"it {mismatch}; {SHAPE}")
+            raise ConfigError(
+                f"The handler {describe(handler)} {mismatch}, but a worker passes only the"
+                " message's body, and optionally the Message. Write its parameters like (body:"
+                " dict) or (body: dict, message: Message)."
+            )
 
         try:
             [payload] = get_args(annotation) if is_batch else [annotation]
             return cls(payload, payloads.create_decoder(payload), is_batch, takes_message)
+        except ConfigError as error:
+            reason = f"which is ambiguous. {error}"
         except PydanticUndefinedAnnotation as error:
-            reason = f"in which {error.name!r} is not defined; import it in that class's module"
+            reason = (
+                f"which uses the undefined name {error.name!r}. Import that name in the module of"
+                " the class that uses it."
+            )
         except (PydanticUserError, TypeError, ValueError):
-            reason = f"which can't be read from a body; {TYPES}"
+            reason = f"which a worker can't read from a message's body. Use {TYPES}."
 
-        name = positional[0].name
-        raise ConfigError(f"its parameter {name!r} is annotated {type_name(annotation)}, {reason}")
+        subject = describe_parameter(handler, positional[0])
+        raise ConfigError(f"{subject} has the annotation {type_name(annotation)}, {reason}")
 
 
 @dataclass(frozen=True)
@@ -98,6 +107,9 @@ class HandlerSpec:
     """Empty for the exchange's default key."""
     is_periodic: bool = False
 
+    def __str__(self) -> str:
+        return describe(self.function)
+
     @property
     def name(self) -> str:
         """The function's name."""
@@ -105,7 +117,7 @@ class HandlerSpec:
 
     @cached_property
     def signature(self) -> Signature:
-        """The function's arguments. Raises ConfigError, to which `check` adds file and line."""
+        """The function's arguments. Raises ConfigError."""
         has_no_parameter = self.types and loader.parameters(self.function) == []
         if has_no_parameter or (self.is_periodic and _needs_no_argument(self.function)):
             return Signature(takes_nothing=True)
@@ -119,16 +131,13 @@ class HandlerSpec:
 
     def check(self) -> None:
         """Raise ConfigError, with its name and location, if the function can't be a handler."""
-        try:
-            _check_callable(self.function)
-            if self.is_periodic:
-                _check_periodic_parameters(self.function)
-            if not (self.signature.takes_nothing or self.signature.takes_arguments):
-                _check_annotated(self.function)
-            if self.context is not None:
-                _check_context(self.function, self.context)
-        except ConfigError as error:
-            raise type(error)(f"{self.name}: {error}{loader.defined_at(self.function)}") from None
+        _check_callable(self.function)
+        if self.is_periodic:
+            _check_periodic_parameters(self.function)
+        if not (self.signature.takes_nothing or self.signature.takes_arguments):
+            _check_annotated(self.function)
+        if self.context is not None:
+            _check_context(self.function, self.context)
 
 
 class ManagerFactory:
@@ -152,9 +161,29 @@ class ManagerFactory:
         if inspect.iscoroutine(returned):
             returned.close()
         raise TypeError(
-            f"{loader.name(self._function)} returned {type(returned).__name__}; expected a context"
-            f" manager, or a function that yields once{loader.defined_at(self._function)}"
+            f"The function {describe(self._function)} returned {type(returned).__name__}, which is"
+            " not a context manager. Return a context manager, or put a yield between the"
+            " function's setup and its cleanup."
         )
+
+
+def describe(function: Callable[..., Any]) -> str:
+    """Return a function's name and place for an error, such as `'book' (shop.py:12)`."""
+    return f"{loader.name(function)!r}{loader.defined_at(function)}"
+
+
+def describe_parameter(handler: Callable[..., Any], parameter: Parameter) -> str:
+    """Return the subject of an error about a parameter."""
+    return f"The parameter {parameter.name!r} of the handler {describe(handler)}"
+
+
+def describe_unnamed(handler: Callable[..., Any], parameter: Parameter) -> str:
+    """Return the error for `*args` or `**kwargs`, which often belong to a decorator's wrapper."""
+    stars = "*" if parameter.kind is Parameter.VAR_POSITIONAL else "**"
+    return (
+        f"The handler {describe(handler)} takes {stars}{parameter.name}, so a worker can't tell"
+        f" what to pass. Give each parameter a name and a type annotation. {USE_WRAPS}"
+    )
 
 
 def is_async(handler: Callable[..., Any]) -> bool:
@@ -181,13 +210,16 @@ def _needs_no_argument(function: Callable[..., Any]) -> bool:
 
 def _check_callable(handler: Callable[..., Any]) -> None:
     if inspect.isclass(handler):
-        raise ConfigError("it is a class; expected a function")
+        raise ConfigError(f"The handler {describe(handler)} is a class. Use a function instead.")
 
     function = loader.unwrap_callable(handler)
     # Calling a generator function runs none of its code, so messages would be acknowledged
     # unhandled.
     if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        raise ConfigError("it is a generator, so its body would never run")
+        raise ConfigError(
+            f"The handler {describe(handler)} is a generator, so its code would never run. Remove"
+            " its yield."
+        )
 
 
 def _check_periodic_parameters(handler: Callable[..., Any]) -> None:
@@ -198,10 +230,11 @@ def _check_periodic_parameters(handler: Callable[..., Any]) -> None:
     if resolve_annotation(handler, parameters[0]) in (Message, Message | None):
         return
 
-    names = ", ".join(repr(parameter.name) for parameter in parameters)
+    names = ", ".join(parameter.name for parameter in parameters)
     raise ConfigError(
-        f"it is periodic, but takes {names}; expected only parameters with defaults, or"
-        " message: Message"
+        f"The periodic handler {describe(handler)} takes ({names}), but a scheduled run has no"
+        " arguments. Remove the parameters, or give each a default. The handler may also take"
+        " message: Message."
     )
 
 
@@ -218,17 +251,23 @@ def _check_annotated(handler: Callable[..., Any]) -> None:
     is_annotated = first.kind in POSITIONAL and first.annotation is not first.empty
     annotation = resolve_annotation(handler, first) if is_annotated else Any
     if annotation in (Any, object) or isinstance(annotation, TypeVar):
+        if first.kind is Parameter.VAR_POSITIONAL:
+            raise ConfigError(describe_unnamed(handler, first))
+
+        is_top_level = getattr(handler, "__qualname__", "").isidentifier()
+        advice = "" if is_top_level else f" {USE_WRAPS}"
         raise ConfigError(
-            f"its parameter {first.name!r} doesn't say what it takes; {TYPES}. Annotate it, or"
-            " put @functools.wraps on a decorator's wrapper"
+            f"{describe_parameter(handler, first)} needs a type annotation, such as dict for a JSON"
+            f" body, or str for text.{advice}"
         )
 
 
 def _check_context(handler: Callable[..., Any], context: MessageContext) -> None:
     if _is_async_only(context) and not is_async(handler):
         raise ConfigError(
-            f"it is not async, but the message context {loader.name(context)} is; make it and"
-            " its decorators async, or give it a message_context of its own"
+            f"The handler {describe(handler)} is a regular function, but its message context"
+            f" {loader.name(context)!r} is async. Make the handler and its decorators async, or"
+            " pass the handler a regular message_context of its own."
         )
 
 
@@ -246,10 +285,11 @@ def _is_for_message(handler: Callable[..., Any], second: Parameter, is_batch: bo
 
     annotation = resolve_annotation(handler, second)
     if second.annotation is not second.empty and (get_origin(annotation) is list) != is_batch:
-        expected = "list[Message], like the batch" if is_batch else "Message"
+        expected = "list[Message], because the handler takes a batch" if is_batch else "Message"
         found = type_name(annotation)
         raise ConfigError(
-            f"its parameter {second.name!r} is annotated {found}; expected {expected}"
+            f"{describe_parameter(handler, second)} has the annotation {found}. Change the"
+            f" annotation to {expected}."
         )
     return True
 
@@ -264,6 +304,7 @@ def resolve_annotation(handler: Callable[..., Any], parameter: Parameter) -> Any
     except Exception as error:
         written = getattr(parameter.annotation, "__forward_arg__", parameter.annotation)
         raise UndefinedNameError(
-            f"its parameter {parameter.name!r} is annotated {written}, but {error};"
-            " define or import it at the top of the module, outside of TYPE_CHECKING"
+            f"{describe_parameter(handler, parameter)} has the annotation {written}, which can't be"
+            f" evaluated: {error}. Define or import the name at the top level of the module, and"
+            " not under `if TYPE_CHECKING`."
         ) from None

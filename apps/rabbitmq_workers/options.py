@@ -40,11 +40,13 @@ def parse_backoff(given: object) -> tuple[float, ...]:
         try:
             given = [float(part) for part in given.split(",")]
         except ValueError:
-            raise ValueError("expected seconds with commas between them, such as 5,5,60") from None
+            raise ValueError(
+                "Give the delays in seconds, with commas between them, such as 5,5,60."
+            ) from None
 
     delays = given if isinstance(given, list | tuple) else [given]
     if not delays:
-        raise ValueError("expected at least one delay")
+        raise ValueError("Give at least one delay.")
     return tuple(map(to_seconds, delays))
 
 
@@ -120,17 +122,17 @@ def parse_arguments(arguments: Mapping[str, Any]) -> tuple[QueueOptions, QueueOp
     """Return a decorator's options for its handler, and for its queue. Raises ConfigError."""
     known = ConsumerOptions.__annotations__
     if unknown := sorted(arguments.keys() - known.keys()):
-        raise ConfigError(f"{unknown[0]}: there is no such option; {suggest(unknown[0], [*known])}")
+        raise ConfigError(f"There is no option {unknown[0]!r}. {suggest(unknown[0], [*known])}")
 
     given = {name: value for name, value in arguments.items() if value is not None}
     try:
         options = parse_options(given, strict=True)
     except ValidationError as error:
         problems = [
-            f"{details['loc'][0]}={details['input']!r}: {explain(details)}"
+            f"The option {details['loc'][0]}={details['input']!r} is invalid. {explain(details)}"
             for details in error.errors()
         ]
-        raise ConfigError("; ".join(problems)) from None
+        raise ConfigError(" ".join(problems)) from None
 
     own = {name: value for name, value in options.items() if name in HandlerOptions.__annotations__}
     shared = {name: value for name, value in options.items() if name not in own}
@@ -158,17 +160,20 @@ def check_conflicts(queue: str, options: QueueOptions) -> None:
     batch, prefetch = options["batch"], options["prefetch"]
     if batch > prefetch:
         raise ConfigError(
-            f"queue {queue!r}: batch={batch} could never fill with prefetch={prefetch}; lower it,"
-            " or raise the prefetch"
+            f"The queue {queue!r} has batch={batch}, but a batch can never fill with"
+            f" prefetch={prefetch}. Lower batch to {prefetch}, or raise prefetch to {batch}."
         )
 
     if options["pool"] == "processes" and not hasattr(os, "fork"):
-        raise ConfigError(f"queue {queue!r}: Windows has no pool of processes; expected threads")
+        raise ConfigError(
+            f'The queue {queue!r} has pool="processes", which Windows doesn\'t support. Use'
+            ' pool="threads" instead.'
+        )
 
     if options["dead_letter_routing_key"] == queue and not options["dead_letter_exchange"]:
         raise ConfigError(
-            f"MQ_DEAD_LETTER_ROUTING_KEY={queue}: the worker consumes that queue; expected its"
-            " dead-letter queue"
+            f"MQ_DEAD_LETTER_ROUTING_KEY={queue} would send dead letters back to the queue that"
+            f" they failed in. Remove the setting, so that they go to {queue}.dead."
         )
 
 
@@ -209,14 +214,16 @@ def consumer_timeout(options: QueueOptions, longest_timeout: float | None) -> in
 
 
 def explain(details: ErrorDetails) -> str:
-    """Say what one of pydantic's errors expects."""
-    return details["msg"].removeprefix("Value error, ").replace("Input should", "it should")
+    """Return a sentence that says what one of pydantic's errors expects."""
+    if details["type"] == "value_error":  # Our own validators write full sentences.
+        return details["msg"].removeprefix("Value error, ")
+    return details["msg"].replace("Input should", "It should") + "."
 
 
 def suggest(name: str, known: Sequence[str]) -> str:
-    """Return a hint for an unknown name: the closest known name, or else all of them."""
+    """Return a sentence for an unknown name: the closest known name, or else all of them."""
     nearest = difflib.get_close_matches(name, known, n=1)
-    return f"did you mean {nearest[0]}?" if nearest else f"choose from {', '.join(known)}"
+    return f"Did you mean {nearest[0]}?" if nearest else f"Choose from {', '.join(known)}."
 
 
 @cache

@@ -53,13 +53,14 @@ def message_type(name: str) -> Callable[[Class], Class]:
         ```
     """
     if isinstance(name, type):
-        raise ConfigError('@message_type has no name; expected @message_type("user.welcome")')
+        raise ConfigError('@message_type needs a name, as in @message_type("user.welcome").')
     check_type(name)
 
     def set_type(record: Class) -> Class:
         if not is_record(record):
             raise ConfigError(
-                f"@message_type({name!r}): expected a pydantic model or a dataclass below it"
+                f"@message_type({name!r}) needs a pydantic model or a dataclass. If the class has"
+                " @dataclass, put @message_type above it."
             )
         setattr(record, TYPE_ATTRIBUTE, name)
         return record
@@ -71,7 +72,10 @@ def check_type(name: object) -> None:
     """Raise ConfigError unless a message can have this type."""
     size = len(name.encode()) if isinstance(name, str) and name.isprintable() else 0
     if not 0 < size <= LONGEST_SHORT_STRING:
-        raise ConfigError(f"the type {name!r}: expected text of 1 to {LONGEST_SHORT_STRING} bytes")
+        raise ConfigError(
+            f"A message's type can't be {name!r}. Use a printable str of 1 to"
+            f" {LONGEST_SHORT_STRING} bytes."
+        )
 
 
 def type_of(record: type) -> str:
@@ -108,7 +112,9 @@ def create_decoder(annotation: Any) -> Decoder | None:
 
     members = _find_members(annotation)
     if len(members) > 1 and (str in members or bytes in members):
-        raise TypeError("only the annotation says whether a body is JSON")
+        raise TypeError(
+            "A union can't include str or bytes, because a body may or may not be JSON."
+        )
 
     if find_types(annotation) and _needs_type(members):
         return _UnionDecoder(annotation)
@@ -132,7 +138,10 @@ def find_types(annotation: Any) -> dict[str, type]:
 def describe_name_clash(name: str, *records: type) -> str:
     """Return the error message for classes that have the same message type."""
     classes = " and ".join(f"{record.__module__}.{record.__qualname__}" for record in records)
-    return f"{classes} both have the type {name!r}; rename one, or name it with @message_type"
+    return (
+        f"The classes {classes} both have the message type {name!r}. Rename one of them, or give it"
+        ' another type with @message_type("NAME").'
+    )
 
 
 def describe_type(message: Message) -> str:
@@ -189,7 +198,9 @@ class JsonDecoder:
         except ValidationError as error:
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
             # Drop pydantic's error as the cause: it quotes the body, which may be secret.
-            raise kind(f"the body is not {self._name}: {_format_errors(error)}") from None
+            raise kind(
+                f"The message's body doesn't match {self._name}. {_format_errors(error)}"
+            ) from None
 
 
 class _UnionDecoder:
@@ -207,8 +218,9 @@ class _UnionDecoder:
             return decode(message)
 
         raise UnknownTypeError(
-            f"the message has {describe_type(message)}; expected {' or '.join(self._by_type)}."
-            " Publish it with such a type, or give the union a pydantic discriminator"
+            f"The message has {describe_type(message)}, but the handler takes"
+            f" {' or '.join(self._by_type)}. Publish the message with one of those types, or give"
+            " the handler's union a pydantic discriminator."
         )
 
 
@@ -225,7 +237,10 @@ def _decode_text(message: Message) -> str:
     try:
         return message.body.decode()
     except UnicodeDecodeError as error:
-        reason = f"the body is not str: byte {error.start} is not UTF-8"
+        reason = (
+            f"The message's body is not text, because byte {error.start} is not valid UTF-8. To"
+            " accept any body, annotate the handler's parameter as bytes."
+        )
         raise MalformedPayloadError(reason) from None
 
 
@@ -239,18 +254,19 @@ def _is_malformed(error: ValidationError) -> bool:
 
 
 def _format_errors(error: ValidationError) -> str:
-    """Format pydantic's errors as `items.0.price: Field required`."""
+    """Format pydantic's errors as `items.0.price: Field required.`"""
     if error.error_count() > MAX_ERRORS:
-        return f"it has {error.error_count()} errors"
+        return f"It has {error.error_count()} errors."
 
     lines = []
     for details in error.errors(include_input=False)[:MAX_FIELDS]:
         path = ".".join(map(str, details["loc"]))
-        lines.append(f"{path}: {details['msg']}" if path else details["msg"])
+        sentence = details["msg"].removesuffix(".") + "."
+        lines.append(f"{path}: {sentence}" if path else sentence)
 
     if error.error_count() > MAX_FIELDS:
-        lines.append(f"and {error.error_count() - MAX_FIELDS} more")
-    return "; ".join(lines)
+        lines.append(f"It has {error.error_count()} errors in all.")
+    return " ".join(lines)
 
 
 def _is_union(annotation: Any) -> bool:

@@ -58,8 +58,10 @@ class Field(NamedTuple):
             items = []
 
         if not items:
-            expected = f"{self.low} to {self.high}, as in *, */2, 1-5 or 1,3"
-            raise ValueError(f"the {self.name} is {text!r}; expected {expected}")
+            raise ValueError(
+                f"The {self.name} can't be {text!r}. Use numbers from {self.low} to {self.high}, as"
+                " in *, */2, 1-5 or 1,3."
+            )
 
         numbers = frozenset(number for item in items for number in item.numbers)
         return Allowed(numbers, any(item.has_star for item in items))
@@ -119,11 +121,14 @@ class Schedule:
         try:
             fields = _parse_fields(text)
         except ValueError as error:
-            raise ConfigError(f"schedule {text!r}: {error}") from None
+            raise ConfigError(f"The schedule {text!r} is invalid. {error}") from None
 
         schedule = cls(" ".join(text.split()), time_zone, zone, *fields)
         if not schedule._has_a_day():
-            raise ConfigError(f"schedule {text!r}: it would never run; expected a date that exists")
+            raise ConfigError(
+                f"The schedule {text!r} would never run, because its months have no such day."
+                " Choose a date that exists."
+            )
         return schedule
 
     def next_after(self, moment: datetime) -> datetime | None:
@@ -186,17 +191,25 @@ def is_stale(message: Message) -> bool:
 
 def _parse_fields(text: object) -> list[Allowed]:
     if not isinstance(text, str):
-        raise ValueError('expected a cron expression, such as "*/5 * * * *"')
+        raise ValueError(
+            'Pass a cron expression, as in @app.periodic("*/5 * * * *", queue="periodic").'
+        )
     if "TZ" in text:
-        raise ValueError("it names a time zone; pass that as time_zone")
+        raise ValueError(
+            "Remove the time zone from the schedule, and pass it separately, as in"
+            ' time_zone="Europe/Berlin".'
+        )
     if text.startswith("@every"):
-        raise ValueError('@every has no fixed times; expected five fields, such as "*/5 * * * *"')
+        raise ValueError(
+            '@every is not supported. Write five cron fields, such as "*/5 * * * *" for every five'
+            " minutes."
+        )
 
     parts = MACROS.get(text, text).split()
     if len(parts) != len(FIELDS):
         raise ValueError(
-            'expected minute, hour, day of the month, month and day of the week, as in "0 3 * * *",'
-            " or a macro such as @daily"
+            "Write five fields (minute, hour, day of the month, month and day of the week), such as"
+            ' "0 3 * * *", or a macro such as @daily.'
         )
     return [field.parse(part) for field, part in zip(FIELDS, parts, strict=True)]
 
@@ -219,5 +232,6 @@ def _load_zone(name: object) -> tzinfo:
             pass
 
     raise ConfigError(
-        f"time_zone={name!r}: expected a name such as Europe/Berlin; if it is one, install tzdata"
+        f"The time zone {name!r} is unknown. Use a name such as Europe/Berlin. If the name is"
+        " correct, install the Python package tzdata."
     )

@@ -121,7 +121,10 @@ class Publisher:
             ```
         """
         if isinstance(messages, ITERABLE_PAYLOADS):
-            raise TypeError("expected an iterable of messages; use publish() for a single one")
+            raise TypeError(
+                "publish_many() takes a list of messages, but it got a single"
+                f" {type(messages).__name__}. To send one message, use publish()."
+            )
 
         self._publish(list(messages), routing_key, exchange, mandatory, timeout)
 
@@ -218,7 +221,8 @@ class Publisher:
         for message in messages:
             if exchange and isinstance(message, Publishing) and message.delay is not None:
                 raise BadMessageError(
-                    f"a delay needs a queue, not the exchange {exchange!r}; publish to each queue"
+                    f"A message to the exchange {exchange!r} can't have a delay. Remove the delay,"
+                    " or publish the message directly to each queue."
                 )
 
             outgoing = self._encode_message(message, app_id)
@@ -277,7 +281,9 @@ class Publisher:
             raise copy.copy(confirm.error)
 
     def _timeout_error(self, timeout: float | None) -> UnconfirmedError:
-        return UnconfirmedError(f"no confirm in {timeout:g} s: {self._sender.stall_reason}")
+        return UnconfirmedError(
+            f"{self._sender.stall_reason} The message was not confirmed within {timeout:g} s."
+        )
 
 
 def _with_properties(body: Payload, properties: Properties) -> Body:

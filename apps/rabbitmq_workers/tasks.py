@@ -29,7 +29,14 @@ from typing_extensions import TypedDict  # pydantic needs this one before Python
 from rabbitmq_workers import payloads
 from rabbitmq_workers.amqp.encoding import JSON, check_no_form, encode_json
 from rabbitmq_workers.errors import BadMessageError, ConfigError, InvalidPayloadError
-from rabbitmq_workers.handlers import HandlerSpec, Signature, UndefinedNameError, resolve_annotation
+from rabbitmq_workers.handlers import (
+    HandlerSpec,
+    Signature,
+    UndefinedNameError,
+    describe_parameter,
+    describe_unnamed,
+    resolve_annotation,
+)
 from rabbitmq_workers.message import Message, Properties
 from rabbitmq_workers.options import suggest
 from rabbitmq_workers.publishing import publish, publish_async
@@ -39,7 +46,6 @@ Sent = ParamSpec("Sent")
 Called = ParamSpec("Called")
 Returned = TypeVar("Returned")
 
-NAMED = (Parameter.POSITIONAL_OR_KEYWORD, Parameter.KEYWORD_ONLY)
 SIMPLE_TYPES = (bool, int, float, str)
 """A task's parameter needs no annotation if its default has one of these types."""
 
@@ -55,7 +61,7 @@ class TaskSpec(HandlerSpec):
 
     @cached_property
     def signature(self) -> Signature:
-        """The function's arguments. Raises ConfigError, to which `check` adds file and line."""
+        """The function's arguments. Raises ConfigError."""
         fields = {}
         for parameter in self.sent.parameters.values():
             annotation = _find_type(self.function, parameter)
@@ -63,7 +69,7 @@ class TaskSpec(HandlerSpec):
             fields[parameter.name] = NotRequired[annotation] if is_optional else annotation
 
         # mypy accepts only literal fields, and these are known only at run time.
-        arguments = TypedDict(f"a call of {self.name}", fields)  # type: ignore[misc]
+        arguments = TypedDict(f"the parameters of {self.name}", fields)  # type: ignore[misc]
         decode = partial(_decode_arguments, self.name, payloads.JsonDecoder(arguments))
         return Signature(dict, decode, takes_message=self._takes_message, takes_arguments=True)
 
@@ -81,8 +87,8 @@ class TaskSpec(HandlerSpec):
         innermost = inspect.unwrap(in_module, stop=lambda each: each is self.function)
         if innermost is self.function and in_module is not self.function:
             raise ConfigError(
-                f"{self.name}: a worker would skip the decorator above @app.task; put @app.task on"
-                f" top{loader.defined_at(self.function)}"
+                f"The task {self} has a decorator above @app.task, which a worker would skip. Move"
+                " @app.task above the other decorators."
             )
 
     @property
@@ -124,7 +130,7 @@ class TaskSender(Generic[Sent]):
         """
         known = list(SendOptions.__annotations__)
         if unknown := [name for name in options if name not in known]:
-            raise TypeError(f"using() has no option {unknown[0]!r}; {suggest(unknown[0], known)}")
+            raise TypeError(f"using() has no option {unknown[0]!r}. {suggest(unknown[0], known)}")
 
         return TaskSender(self._queue, self._spec, self._options | options)
 
@@ -135,14 +141,14 @@ class TaskSender(Generic[Sent]):
             arguments = self._spec.sent.bind(*args, **kwargs).arguments
         except TypeError as error:
             expected = ", ".join(self._spec.sent.parameters)
-            raise TypeError(f"can't send {name}({expected}): {error}") from None
+            raise TypeError(f"Can't send the task {name}({expected}): {error}.") from None
 
         decode: Any = self._spec.signature.decode
         try:
             body = _encode_arguments(arguments)
             decode(Message(body))  # Fail now, instead of in every retry on the worker.
         except (BadMessageError, InvalidPayloadError) as error:
-            raise TypeError(f"can't send {name}: {error}") from None
+            raise TypeError(f"Can't send the task {name!r}. {error}") from None
         return body
 
 
@@ -172,9 +178,14 @@ def attach_sender(queue: str, spec: TaskSpec) -> None:
     A wrapper object would hide from asyncio and from frameworks that the function is async.
     """
     if inspect.ismethod(spec.function):
-        raise ConfigError(f"{spec.name}: it is a method; expected a function")
+        raise ConfigError(
+            f"The task {spec} is a method. Use a function instead, and let it call the method."
+        )
     if "send_async" in vars(spec.function):
-        raise ConfigError(f"{spec.name}: it is already a task, and `send` can have only one queue")
+        raise ConfigError(
+            f"The function {spec} is already a task, and a task has only one queue. For another"
+            " queue, write a second task that calls this function."
+        )
 
     # An annotation may name a class that is defined further down. `check_app` tries again.
     with suppress(UndefinedNameError):
@@ -186,37 +197,44 @@ def attach_sender(queue: str, spec: TaskSpec) -> None:
 
 def _find_type(function: Callable[..., Any], parameter: Parameter) -> Any:
     """Return the type of a task's parameter. Raises ConfigError if no message could fill it."""
-    subject = f"its parameter {parameter.name!r}"
-    if parameter.kind not in NAMED:
-        raise ConfigError(
-            f"{subject} is {parameter.kind.description}, but a message has its arguments by name;"
-            " name each one, or put @functools.wraps on a decorator's wrapper"
-        )
+    if parameter.kind in (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD):
+        raise ConfigError(describe_unnamed(function, parameter))
+
+    def refuse(problem: str, kind: type[ConfigError] = ConfigError) -> ConfigError:
+        return kind(f"{describe_parameter(function, parameter)} {problem}")
+
+    if parameter.kind is Parameter.POSITIONAL_ONLY:
+        raise refuse("is positional-only, but a task gets its arguments by name. Remove the /.")
 
     if parameter.annotation is parameter.empty:
         if parameter.name == "self":
-            raise ConfigError("it is no method; in place of Celery's self, take message: Message")
+            raise refuse(
+                "gets no value, because a task is not a method. Remove it, or replace Celery's self"
+                " with message: Message."
+            )
         if type(parameter.default) in SIMPLE_TYPES:
             return type(parameter.default)
-        raise ConfigError(f"{subject} has no annotation; add one, such as {parameter.name}: int")
+        raise refuse(f"needs a type annotation, such as {parameter.name}: int.")
 
     annotation = resolve_annotation(function, parameter)
-    subject += f" is annotated {payloads.type_name(annotation)}"
+    found = f"has the annotation {payloads.type_name(annotation)}"
     if annotation is Message:
-        raise ConfigError(f"{subject}; expected that as the first parameter")
+        raise refuse(f"{found}, so it must come first. Move it before the other parameters.")
     if _has_table_model(annotation):
-        raise ConfigError(f"{subject}, a database row, which can't be sent; pass its id")
+        raise refuse(f"{found}, but a database row can't be sent. Take the row's id instead.")
 
     try:
         payloads.JsonDecoder(annotation)
     except PydanticUndefinedAnnotation as error:
-        raise UndefinedNameError(
-            f"{subject}, in which {error.name!r} is not defined; import it in that class's module"
-        ) from None
+        problem = (
+            f"{found}, which uses the undefined name {error.name!r}. Import that name in the module"
+            " of the class that uses it."
+        )
+        raise refuse(problem, UndefinedNameError) from None
     except (PydanticUserError, TypeError, ValueError):
-        raise ConfigError(
-            f"{subject}, which can't be read from JSON; expected a type that pydantic knows."
-            " For a database row, pass its id"
+        raise refuse(
+            f"{found}, which can't be read from JSON. Use a type that pydantic supports, such as"
+            " int, str or a dataclass. For a database row, take its id."
         ) from None
     return annotation
 
@@ -248,6 +266,7 @@ def _decode_arguments(task: str, decode: payloads.Decoder, message: Message) -> 
     sent = from_json(message.body.removeprefix(BOM_UTF8))
     if unknown := [name for name in sent if name not in arguments]:
         raise InvalidPayloadError(
-            f"{task} has no parameter {unknown[0]!r}; deploy a worker whose task has it"
+            f"The message has the argument {unknown[0]!r}, but this worker's task {task!r} has no"
+            " such parameter. Deploy a version of the task that has the parameter."
         )
     return arguments

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-_PLACE = re.compile(r"\((/[^()]+?)(?::(\d+))?\)$", re.M)
+_PLACE = re.compile(r"\((/[^()]+?)(?::(\d+))?\)")
 
 
 def with_source_line(error: object) -> str:

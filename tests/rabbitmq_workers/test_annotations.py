@@ -93,7 +93,7 @@ def with_own_parser(function: Function) -> Function:
 def test_decorator_without_wraps_is_refused_at_start_up(decorator: Function) -> None:
     def book(_order: Order) -> None: ...
 
-    error = r"put @functools\.wraps on a decorator's wrapper.*test_annotations\.py:\d+"
+    error = r"test_annotations\.py:\d+.* decorator's wrapper, put @functools\.wraps on it"
     with pytest.raises(ConfigError, match=error):
         consume(decorator(book), [])
     with pytest.raises(ConfigError, match=error):
@@ -163,5 +163,5 @@ def test_only_the_payloads_annotation_must_exist_at_run_time(
 
     assert "booked Order(id=7) test-1" in capsys.readouterr().out
     assert list(open_source("shop:feed")) == ["one"]
-    with pytest.raises(ConfigError, match="'amount' is annotated Decimal, but name 'Decimal' is"):
+    with pytest.raises(ConfigError, match=r"'amount' .* annotation Decimal, .* name 'Decimal' is"):
         MemoryBroker({"payments": shop.pay})

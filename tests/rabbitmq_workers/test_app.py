@@ -12,7 +12,6 @@ from typing import Any
 import pytest
 
 from rabbitmq_workers import App, ConfigError, Message, Reject
-from rabbitmq_workers.handlers import TYPES
 from rabbitmq_workers.testing import MemoryBroker
 from tests.support import program
 
@@ -28,15 +27,15 @@ def test_decorated_function_stays_the_same_function() -> None:
 @pytest.mark.parametrize(
     ("options", "error"),
     [
-        ({"queue": book}, '@app.consumer has no queue; expected @app.consumer("orders")'),
-        ({"queue": ""}, "the queue name takes 0 bytes"),
+        ({"queue": book}, '@app.consumer needs the name of a queue, as in @app.consumer("orders")'),
+        ({"queue": ""}, "The queue name is empty"),
         ({"queue": "amq.x"}, "RabbitMQ reserves"),
-        ({"concurrency": 0}, "concurrency=0: it should be greater than or equal to 1"),
-        ({"timeout": "5"}, "timeout='5': it should be a valid number"),
-        ({"retries": True}, "retries=True: it should be a valid integer"),
-        ({"pool": "gevent"}, "pool='gevent': it should be 'threads' or 'processes'"),
         ({"exchange": "orders.dead"}, "another queue, such as 'orders.failures'"),
-        ({"routing_key": "a"}, "routing_key is set, but exchange is not"),
+        ({"concurrency": 0}, "concurrency=0 is invalid. It should be greater than or equal to 1"),
+        ({"timeout": "5"}, "timeout='5' is invalid. It should be a valid number"),
+        ({"retries": True}, "retries=True is invalid. It should be a valid integer"),
+        ({"pool": "gevent"}, "pool='gevent' is invalid. It should be 'threads' or 'processes'"),
+        ({"routing_key": "a"}, "has a routing_key but no exchange"),
     ],
 )
 def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str) -> None:
@@ -50,20 +49,27 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
     [
         (
             "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
-            "queue 'a': one (shop.py:3) has no type or key that tells it from two (shop.py:5);"
-            " annotate it with a model or dataclass, or set type=, or exchange= and routing_key=",
+            "The handlers 'one' (shop.py:3) and 'two' (shop.py:5) would get the same messages. Give"
+            " one of them its own queue. To share the queue, give 'one' a message type with type=,"
+            " or bind it with exchange= and routing_key=.",
         ),
         (
             "@app.consumer('a', batch=5)\ndef one(body: str): ...",
-            "one: batch is set, but it takes one message; annotate its parameter list[...]"
-            " (shop.py:3)",
+            "The option batch is set, but the handler 'one' (shop.py:3) takes one message at a"
+            " time. Remove the option, or annotate the handler's first parameter as a list, such as"
+            " list[dict].",
         ),
         (
             "@app.consumer('a')\ndef one(order): ...",
-            f"one: its parameter 'order' doesn't say what it takes; {TYPES}. Annotate it, or put"
-            " @functools.wraps on a decorator's wrapper (shop.py:3)",
+            "The parameter 'order' of the handler 'one' (shop.py:3) needs a type annotation, such"
+            " as dict for a JSON body, or str for text.",
         ),
-        ("", "it has no consumer or task; add one with a decorator, and import its module"),
+        (
+            "",
+            "The app has no handlers. Add one with @app.task or @app.consumer. If your handlers are"
+            " in other modules, write a module that imports the app and those modules, and load the"
+            " app from there.",
+        ),
     ],
 )
 def test_invalid_app_is_one_line_and_exits_with_2(tmp_path: Path, source: str, error: str) -> None:
@@ -71,7 +77,7 @@ def test_invalid_app_is_one_line_and_exits_with_2(tmp_path: Path, source: str, e
         f"import rabbitmq_workers\napp = rabbitmq_workers.App()\n{source}"
     )
     done = program.run("run", "shop:app", PYTHONPATH=tmp_path, MQ_URL="amqp://u:p@h")
-    assert done.stderr.replace(f"{tmp_path}/", "") == f"shop:app: {error}\n"
+    assert done.stderr.replace(f"{tmp_path}/", "") == f"{error}\n"
     assert done.returncode == 2
 
 
@@ -180,7 +186,7 @@ def test_message_context_cannot_suppress_a_failure() -> None:
 
 def test_assigning_a_message_context_fails_instead_of_doing_nothing() -> None:
     app = App()
-    with pytest.raises(ConfigError, match=r"pass it as App\(message_context=...\)"):
+    with pytest.raises(ConfigError, match=r"Pass it .* as in App\(message_context=...\)"):
         app.message_context = nullcontext
 
 
@@ -189,5 +195,7 @@ def test_sync_handler_with_async_message_context_is_refused() -> None:
     app.consumer("fine", message_context=nullcontext)(book)
     MemoryBroker(app)
     app.consumer("orders")(book)
-    with pytest.raises(ConfigError, match="book: it is not async, but the message context"):
+    with pytest.raises(
+        ConfigError, match=r"'book' .* is a regular function, but its message context"
+    ):
         MemoryBroker(app)

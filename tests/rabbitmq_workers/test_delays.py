@@ -32,7 +32,7 @@ def test_next_hop_is_the_longest_delay_queue_that_fits(seconds: float, hop: Hop)
 
 @pytest.mark.parametrize("delay", [float("nan"), float("inf"), True, "soon", 1.8e9])
 def test_invalid_delay_is_refused_everywhere(delay: Any) -> None:
-    with MemoryBroker(), pytest.raises(BadMessageError, match="the delay is"):
+    with MemoryBroker(), pytest.raises(BadMessageError, match="The delay can't be"):
         publish("job", "q", delay=delay)
     with pytest.raises(ValueError, match=r"Retry\(after="):
         Retry(after=delay)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, make_dataclass
 from datetime import UTC, datetime, timedelta
 from functools import partial
@@ -163,8 +164,8 @@ def test_unknown_type_has_the_queues_retries_and_not_a_handlers() -> None:
 
     assert (letter["x-attempts"], letter["x-failed-handler"]) == (11, "")
     assert letter["x-exception-message"].startswith(
-        "the message has the type 'DeleteAccount', which selects no single handler; expected the"
-        " type Welcome. Deploy its handler"
+        "The message has the type 'DeleteAccount', so the worker can't choose a handler. The"
+        " queue's handlers take the type Welcome. Deploy a handler"
     )
 
 
@@ -255,7 +256,7 @@ def test_message_without_type_and_key_fails_although_its_body_fits_only_one_sibl
     [letter] = mail.deliver({"user": 1})
 
     assert not mail.got
-    assert letter["x-exception-message"].startswith("the message has no type, which selects no")
+    assert letter["x-exception-message"].startswith("The message has no type, so the worker can't")
 
 
 @pytest.mark.parametrize("rest", [None, "rest"])
@@ -376,7 +377,7 @@ def test_handlers_of_one_name_and_type_are_told_apart_by_their_keys() -> None:
 @pytest.mark.parametrize("annotation", [dict, str, bytes, Message])
 def test_sibling_without_type_and_key_is_refused(annotation: Any) -> None:
     refusal = Mail(ship=annotation, cancel=DeleteAccount).refusal()
-    assert "has no type or key that tells it from cancel" in refusal
+    assert re.search(r"and 'cancel' .* would get the same messages\. .* give 'ship' a", refusal)
 
 
 @pytest.mark.parametrize("annotation", [dict, Welcome])
@@ -388,14 +389,14 @@ def test_siblings_of_the_same_type_or_none_are_refused_if_their_keys_overlap(
     mail.add("one", annotation, exchange="users", routing_key="user.new")
     mail.add("other", annotation, exchange="users", routing_key=key)
 
-    assert "overlap; give each its own type= or routing_key=" in mail.refusal()
+    assert "overlap. Give each handler a different routing_key= or type=" in mail.refusal()
 
 
 def test_schedule_on_the_queue_of_an_ordinary_handler_is_refused() -> None:
     mail = Mail(welcome=Welcome)
     mail.app.periodic("@daily", queue="mail", name="digest")(lambda: None)
 
-    assert "give periodic handlers their own queue" in mail.refusal()
+    assert "Give your periodic handlers their own queue" in mail.refusal()
 
 
 def test_lone_periodic_handler_runs_neither_on_another_run_nor_on_a_stray_message() -> None:
@@ -404,8 +405,8 @@ def test_lone_periodic_handler_runs_neither_on_another_run_nor_on_a_stray_messag
 
     run, stray = mail.deliver(create_manual_run("digest"), {})
 
-    assert "no periodic handler is named 'digest'" in run["x-exception-message"]
-    assert "the message has no type" in stray["x-exception-message"]
+    assert "no periodic handler named 'digest'" in run["x-exception-message"]
+    assert "The message has no type" in stray["x-exception-message"]
 
 
 def test_only_handler_of_messages_gets_stale_runs_as_a_reader_of_dead_letters_must() -> None:
@@ -483,7 +484,7 @@ def test_handlers_that_disagree_on_an_option_of_the_queue_are_refused(
     mail = Mail()
     mail.add("welcome", Welcome, **{option: first})
 
-    expected = f"remind sets {option}={second!r}, but the queue 'mail' already has {option}="
+    expected = f"'remind' .* sets {option}={second!r}, but the queue 'mail' already has {option}="
     with pytest.raises(ConfigError, match=expected):
         mail.add("remind", Remind, **{option: second})
 
@@ -494,10 +495,10 @@ def test_handlers_that_disagree_on_an_option_of_the_queue_are_refused(
         ({"a": Welcome, "b": Welcome | Remind}, "both take the type 'Welcome'"),
         ({"a": Welcome, "b": OtherWelcome}, "both take the type 'Welcome'"),
         ({"a": Remind, "b": ViewOfRemind}, "both take the type 'user.remind'"),
-        ({"a": Welcome | OtherWelcome}, "both have the type 'Welcome'; rename one"),
-        ({"a": list[Welcome], "b": Remind}, "takes batches, so b ("),
-        ({"a": Remind, "b": list[Welcome]}, "takes batches, so a ("),
-        ({"a": Welcome, "b": Message}, "no type or key that tells it from a ("),
+        ({"a": Welcome | OtherWelcome}, "both have the message type 'Welcome'. Rename one"),
+        ({"a": list[Welcome], "b": Remind}, "can't share a queue with the handler 'b' ("),
+        ({"a": Remind, "b": list[Welcome]}, "can't share a queue with the handler 'a' ("),
+        ({"a": Welcome, "b": Message}, "To share the queue, give 'b' a message type"),
     ],
 )
 def test_handlers_that_cannot_share_a_queue_are_refused_with_their_place(
@@ -514,13 +515,13 @@ def test_sync_handler_beside_an_async_one_is_refused() -> None:
     @mail.app.consumer("mail")
     async def remind(_job: Remind) -> None: ...
 
-    assert "is async, but welcome (" in mail.refusal()
+    assert "can't share a queue with the regular function 'welcome' (" in mail.refusal()
 
 
 def test_two_classes_of_one_name_are_refused_on_different_queues_unless_both_are_named() -> None:
     mail = Mail(welcome=Welcome)
     mail.add("other", OtherWelcome, queue="billing")
-    assert "both have the type 'Welcome'" in mail.refusal()
+    assert "both have the message type 'Welcome'" in mail.refusal()
 
     mail = Mail(remind=Remind)
     mail.add("view", ViewOfRemind, queue="billing")
@@ -530,11 +531,11 @@ def test_two_classes_of_one_name_are_refused_on_different_queues_unless_both_are
 @pytest.mark.parametrize(
     ("name", "target", "error"),
     [
-        (Welcome, Welcome, "@message_type has no name"),
-        ("", Welcome, "the type '': expected text of 1 to 255 bytes"),
-        ("é" * 128, Welcome, "expected text of 1 to 255 bytes"),
-        (["a"], Welcome, "expected text of 1 to 255 bytes"),
-        ("a", Mail, "expected a pydantic model or a dataclass below it"),
+        (Welcome, Welcome, "@message_type needs a name"),
+        ("", Welcome, "type can't be ''. Use a printable str of 1 to 255 bytes"),
+        ("é" * 128, Welcome, "a printable str of 1 to 255 bytes"),
+        (["a"], Welcome, "a printable str of 1 to 255 bytes"),
+        ("a", Mail, "needs a pydantic model or a dataclass"),
     ],
 )
 def test_invalid_message_type_is_refused(name: Any, target: type, error: str) -> None:

@@ -16,7 +16,6 @@ from sample_workers import consumer
 from tests.rabbitmq_workers.places import with_source_line
 
 INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
-SHAPE = "expected a payload, and optionally message: Message"
 
 
 def load(name: str) -> object:
@@ -39,7 +38,6 @@ def test_handler_is_loaded_by_module_and_name() -> None:
         ("trial.deep:nothing", f"there is no module 'trial.deep'; {INSTALLED}"),
         ("trial:nothin", "module 'trial' has no 'nothin'; did you mean 'nothing'? (trial.py)"),
         ("trial:zzz", "module 'trial' has no 'zzz' (trial.py)"),
-        ("trial:NOT_A_FUNCTION", "it is of type int; expected an App or a function"),
         (
             "needs_more:f",
             "its module imports 'not_installed_anywhere', which is not installed"
@@ -50,41 +48,45 @@ def test_handler_is_loaded_by_module_and_name() -> None:
             "its module raised RuntimeError: no database"
             ' (breaks.py: raise RuntimeError("no database"))',
         ),
-        (
-            "trial:generated",
-            "generated: it is a generator, so its body would never run"
-            " (trial.py: def generated(_message: Message) -> Iterator[None]:)",
-        ),
-        (
-            "trial:Shop",
-            "Shop: it is a class; expected a function (trial.py: class Shop:)",
-        ),
-        (
-            "trial:takes_nothing",
-            f"takes_nothing: it takes (); {SHAPE} (trial.py: def takes_nothing() -> None:)",
-        ),
-        (
-            "trial:two_of_them",
-            f"two_of_them: it takes (message, count); {SHAPE}"
-            " (trial.py: def two_of_them(message: Message, count: int) -> None:)",
-        ),
-        (
-            "trial:named_only",
-            f"named_only: it takes (message); {SHAPE}"
-            " (trial.py: def named_only(*, message: Message) -> None:)",
-        ),
-        (
-            "trial:takes_a_tuple",
-            "takes_a_tuple: its parameter 'messages' is annotated tuple[Message, ...], which"
-            f" can't be read from a body; {handlers.TYPES}"
-            " (trial.py: def takes_a_tuple(messages: tuple[Message, ...]) -> None:)",
-        ),
     ],
 )
 def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
         load(spec)
     assert with_source_line(caught.value) == f"MQ_HANDLER={spec}: {problem}"
+
+
+@pytest.mark.parametrize(
+    ("name", "source_line", "problem"),
+    [
+        ("generated", "def generated(_message: Message) -> Iterator[None]:", "is a generator"),
+        ("Shop", "class Shop:", "is a class. Use a function"),
+        ("takes_nothing", "def takes_nothing() -> None:", "takes (), but"),
+        (
+            "two_of_them",
+            "def two_of_them(message: Message, count: int) -> None:",
+            "takes (message, count), but",
+        ),
+        ("named_only", "def named_only(*, message: Message) -> None:", "takes (message), but"),
+        (
+            "takes_a_tuple",
+            "def takes_a_tuple(messages: tuple[Message, ...]) -> None:",
+            "has the annotation tuple[Message, ...], which a worker can't read from a message's"
+            f" body. Use {handlers.TYPES}.",
+        ),
+    ],
+)
+def test_invalid_function_error_gives_cause_and_location(
+    name: str, source_line: str, problem: str
+) -> None:
+    with pytest.raises(ConfigError) as caught:
+        load(f"trial:{name}")
+    assert f"handler {name!r} (trial.py: {source_line}) {problem}" in with_source_line(caught.value)
+
+
+def test_object_that_is_no_app_or_function_is_refused_with_its_type() -> None:
+    with pytest.raises(ConfigError, match=r"^MQ_HANDLER=trial:NOT_A_FUNCTION names .* type int\."):
+        load("trial:NOT_A_FUNCTION")
 
 
 def test_unannotated_function_is_refused_alike_with_and_without_an_app(
@@ -99,7 +101,7 @@ def test_unannotated_function_is_refused_alike_with_and_without_an_app(
     monkeypatch.syspath_prepend(tmp_path)
 
     for name in ("unannotated:book", "unannotated:app"):
-        with pytest.raises(ConfigError, match="book: its parameter 'order' doesn't say what"):
+        with pytest.raises(ConfigError, match=r"'order' of the handler 'book' .* needs a type"):
             load(name)
 
 

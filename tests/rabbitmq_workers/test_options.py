@@ -112,13 +112,13 @@ def test_periodic_handlers_get_a_slot_each_and_a_consumer_timeout_that_outlasts_
     ("handler", "given", "error"),
     [
         (plain, {"batch": 5}, "^MQ_BATCH=5: unused"),
-        (plain, {"queues": entry(MQ_BATCH=5)}, "^queue 'jobs': MQ_BATCH=5 is set, but"),
-        (batched, {"batch": 11, "prefetch": 10}, "batch=11 could never fill with prefetch=10"),
-        (plain, {"dead_letter_routing_key": "jobs"}, "^MQ_DEAD_LETTER_ROUTING_KEY=jobs: "),
-        (plain, {"queues": entry(MQ_PREFETCH=0)}, "^queue 'jobs': MQ_PREFETCH=0: it should be"),
-        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES=.*: .*did you mean MQ_RETRIES"),
+        (plain, {"queues": entry(MQ_BATCH=5)}, "^MQ_BATCH=5 is set for the queue 'jobs', but"),
+        (batched, {"batch": 11, "prefetch": 10}, "batch=11, .* never fill with prefetch=10"),
+        (plain, {"dead_letter_routing_key": "jobs"}, "^MQ_DEAD_LETTER_ROUTING_KEY=jobs would "),
+        (plain, {"queues": entry(MQ_PREFETCH=0)}, "^queue 'jobs': MQ_PREFETCH=0: It should be"),
+        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES=.*: .*Did you mean MQ_RETRIES"),
         (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES=.*: expected {"orders"'),
-        (plain, {"decorator": {"retrys": 1}}, "^retrys: .*did you mean retries"),
+        (plain, {"decorator": {"retrys": 1}}, "no option 'retrys'. Did you mean retries"),
     ],
 )
 def test_option_that_cannot_work_is_refused(
@@ -137,7 +137,7 @@ def test_unknown_hints_of_a_newer_chart_are_ignored() -> None:
 def test_process_pool_is_refused_on_windows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(os, "fork")
 
-    with pytest.raises(ConfigError, match="Windows has no pool of processes"):
+    with pytest.raises(ConfigError, match="which Windows doesn't support"):
         resolved(plain, pool="processes")
 
 

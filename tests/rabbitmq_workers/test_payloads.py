@@ -133,22 +133,30 @@ def test_json_may_begin_with_a_byte_order_mark(
         (
             Order,
             '{"id": 1, "items": [{}]}',
-            "the body is not Order: items.0.unitPrice: Field required",
+            "The message's body doesn't match Order. items.0.unitPrice: Field required",
         ),
-        (Order, "three", "the body is not Order: Invalid JSON: "),
-        (Placed, '{"id": "s3cret"}', "the body is not Placed: id: Input should be a valid integer"),
+        (Order, "three", "The message's body doesn't match Order. Invalid JSON: "),
+        (
+            Placed,
+            '{"id": "s3cret"}',
+            "The message's body doesn't match Placed. id: Input should be a valid integer",
+        ),
         (
             Placed | Shipped,
             Cancelled(1),
-            "the message has the type 'Cancelled', which selects no single handler; expected the",
+            "The message has the type 'Cancelled', so the worker can't choose a handler.",
         ),
-        (dict, "[]", "the body is not dict: Input should be an object"),
-        (str, b"a\xff", "the body is not str: byte 1 is not UTF-8"),
-        (Placed | Shipped, '{"id": 1}', "the message has no type; expected Placed or Shipped."),
+        (dict, "[]", "The message's body doesn't match dict. Input should be an object"),
+        (str, b"a\xff", "The message's body is not text, because byte 1 is not valid UTF-8"),
+        (
+            Placed | Shipped,
+            '{"id": 1}',
+            "The message has no type, but the handler takes Placed or Shipped.",
+        ),
         (
             Placed | Shipped,
             Publishing('{"id": 1}', type="Shipped"),
-            "the body is not Shipped: kind",
+            "The message's body doesn't match Shipped. kind",
         ),
     ],
 )
@@ -220,13 +228,16 @@ def half_batch(_orders: list[Order], _message: Message) -> None: ...
 @pytest.mark.parametrize(
     ("handler", "error"),
     [
-        (unknown, "annotated Fraction, but name 'Fraction' is not defined; define or import it"),
-        (opaque, "annotated Connection, which can't be read from a body; expected a pydantic"),
-        (bare_list, "annotated list, which can't be read from a body"),
-        (mixed, "annotated Order | Message, which can't be read from a body"),
-        (text_or_json, "annotated Order | str, which can't be read from a body"),
-        (swapped, "it takes (_message, _order); expected a payload, and optionally message"),
-        (half_batch, "annotated Message; expected list[Message], like the batch"),
+        (unknown, "Fraction, which can't be evaluated: name 'Fraction' is not defined. Define"),
+        (
+            opaque,
+            "annotation Connection, which a worker can't read from a message's body. Use a",
+        ),
+        (bare_list, "annotation list, which a worker can't read from a message's body"),
+        (mixed, "annotation Order | Message, which a worker can't read from a message's body"),
+        (text_or_json, "annotation Order | str, which a worker can't read from a message's body"),
+        (swapped, "takes (_message, _order), but a worker passes only the message's body"),
+        (half_batch, "annotation Message. Change the annotation to list[Message]"),
     ],
 )
 def test_wrong_annotation_is_one_line_with_its_place(handler: Any, error: str) -> None:
@@ -276,7 +287,7 @@ def test_body_with_thousands_of_errors_is_refused_without_listing_them() -> None
 
     tracemalloc.start()
     try:
-        with pytest.raises(InvalidPayloadError, match="is not Order: it has 5000 errors"):
+        with pytest.raises(InvalidPayloadError, match=r"doesn't match Order\. It has 5000 errors"):
             decode(message)
         _, peak = tracemalloc.get_traced_memory()
     finally:

@@ -32,7 +32,9 @@ def test_valid_schedule_has_a_next_run(text: str) -> None:
 
 @pytest.mark.parametrize("text", [*REFUSED, *USELESS, 300, None, timedelta(hours=1)], ids=repr)
 def test_invalid_schedule_is_refused_in_one_line(text: str) -> None:
-    with pytest.raises(ConfigError, match=r"\Aschedule .+: .+\Z"):
+    with pytest.raises(
+        ConfigError, match=r"\AThe schedule .+ (is invalid\.|would never run,) .+\.\Z"
+    ):
         Schedule.parse(text)
 
 

@@ -133,13 +133,13 @@ def test_failed_publish_raises_immediately_without_affecting_others(
     harness: WorkerHarness, publisher: Publisher
 ) -> None:
     """The error types prove that there was no wait: a timeout would raise UnconfirmedError."""
-    with pytest.raises(rabbitmq_workers.UnroutableError, match="there is no queue 'nowhere'"):
+    with pytest.raises(rabbitmq_workers.UnroutableError, match="queue 'nowhere' doesn't exist"):
         publisher.publish("lost", "nowhere")
     with pytest.raises(
-        rabbitmq_workers.UnroutableError, match=r"exchange 'amq\.direct' has no queue for"
+        rabbitmq_workers.UnroutableError, match=r"No queue is bound to the exchange 'amq\.direct'"
     ):
         publisher.publish("lost", "nowhere", "amq.direct")
-    with pytest.raises(ValueError, match="int is not a message"):
+    with pytest.raises(ValueError, match="body can't be of type int"):
         publisher.publish(3, harness.queue)  # type: ignore[arg-type]
     with ThreadPoolExecutor(8) as threads:
         good = [threads.submit(publisher.publish, f"{n}", harness.queue) for n in range(50)]
@@ -174,7 +174,7 @@ def test_unroutable_message_is_dropped_if_not_mandatory(publisher: Publisher) ->
 
 
 def test_routing_key_none_is_refused_before_it_is_sent(publisher: Publisher) -> None:
-    with pytest.raises(rabbitmq_workers.BadMessageError, match="is None; expected str"):
+    with pytest.raises(rabbitmq_workers.BadMessageError, match="is None, but it must be a str"):
         publisher.publish("reply", None)  # type: ignore[arg-type]
 
 
@@ -251,7 +251,8 @@ def test_publishing_from_log_handler_raises_instead_of_deadlocking(
 
     monkeypatch.setattr(logs, "event", publish)
     publisher.publish("hello", harness.queue)
-    assert refused == ["a logging handler can't publish the publisher's own log records"]
+    [error] = refused
+    assert error.startswith("A logging handler can't publish the publisher's own log records.")
 
 
 def test_wrong_password_raises_refused_error_immediately(harness: WorkerHarness) -> None:
@@ -346,7 +347,7 @@ def test_unreachable_broker_raises_unconfirmed_error_after_timeout() -> None:
     publisher = Publisher("amqp://guest:guest@127.0.0.1:1/")
     with pytest.raises(
         rabbitmq_workers.UnconfirmedError,
-        match=r"no confirm in 0\.5 s: 127\.0\.0\.1:1/: unreachable: ",
+        match=r"^Can't reach the broker at 127\.0\.0\.1:1: connection refused\. .* within 0\.5 s",
     ):
         publisher.publish("hello", "orders", timeout=0.5)
     with pytest.raises(TimeoutError):

@@ -42,26 +42,26 @@ def load() -> ConnectionSettings:
 
 
 INVALID_VALUES = [
-    ("MQ_RATE", "fast", "it should be a valid number, unable to parse string as a number"),
-    ("MQ_RATE", "-1", "it should be greater than or equal to 0"),
-    ("MQ_RATE", "nan", "it should be a finite number"),
-    ("MQ_PREFETCH", "0", "it should be greater than or equal to 1"),
-    ("MQ_HEALTH_PORT", "80800", "it should be less than or equal to 65535"),
-    ("MQ_AUDIT", "maybe", "it should be a valid boolean, unable to interpret input"),
-    ("MQ_POOL", "fork", "it should be 'threads' or 'processes'"),
-    ("MQ_BATCH", "0", "it should be greater than or equal to 1"),
+    ("MQ_RATE", "fast", "It should be a valid number, unable to parse string as a number."),
+    ("MQ_RATE", "-1", "It should be greater than or equal to 0."),
+    ("MQ_RATE", "nan", "It should be a finite number."),
+    ("MQ_PREFETCH", "0", "It should be greater than or equal to 1."),
+    ("MQ_HEALTH_PORT", "80800", "It should be less than or equal to 65535."),
+    ("MQ_AUDIT", "maybe", "It should be a valid boolean, unable to interpret input."),
+    ("MQ_POOL", "fork", "It should be 'threads' or 'processes'."),
+    ("MQ_BATCH", "0", "It should be greater than or equal to 1."),
     ("MQ_CH", "other", "it contradicts MQ_QUEUE=test; set only MQ_QUEUE"),
-    ("MQ_BATCH_WAIT", "0", "it should be greater than 0"),
-    ("MQ_TIMEOUT", "0", "it should be greater than 0"),
-    ("MQ_CONNECT_TIMEOUT", "0", "it should be greater than 0"),
-    ("MQ_RECONNECT_WAIT", "inf", "it should be a finite number"),
-    ("MQ_RETRIES", "-2", "it should be greater than or equal to -1"),
+    ("MQ_BATCH_WAIT", "0", "It should be greater than 0."),
+    ("MQ_TIMEOUT", "0", "It should be greater than 0."),
+    ("MQ_CONNECT_TIMEOUT", "0", "It should be greater than 0."),
+    ("MQ_RECONNECT_WAIT", "inf", "It should be a finite number."),
+    ("MQ_RETRIES", "-2", "It should be greater than or equal to -1."),
     (
         "MQ_BACKOFF",
         "5 60",
-        "expected seconds with commas between them, such as 5,5,60",
+        "Give the delays in seconds, with commas between them, such as 5,5,60.",
     ),
-    ("MQ_LOG_LEVEL", "inof", "it should be 'debug', 'info', 'warning' or 'error'"),
+    ("MQ_LOG_LEVEL", "inof", "It should be 'debug', 'info', 'warning' or 'error'."),
 ]
 ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
 INVALID_URLS = [
@@ -93,7 +93,7 @@ INVALID_URLS = [
 INVALID_NAMES = [
     ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
     ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
-    ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; did you mean MQ_PREFETCH?"),
+    ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; Did you mean MQ_PREFETCH?"),
 ]
 LINES = [
     *((name, value, f"{name}={value}: {problem}") for name, value, problem in INVALID_VALUES),
@@ -127,7 +127,7 @@ def test_unknown_variable_without_close_match_lists_valid_names(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_ZZZ", "1")
-    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*choose from MQ_URL, .*MQ_AUDIT"):
+    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*Choose from MQ_URL, .*MQ_AUDIT"):
         load()
 
 

@@ -222,8 +222,8 @@ def test_argument_arrives_as_its_annotated_type(annotation: Any, argument: objec
         (lambda task: task.send(), r"welcome\(user, lang, dry_run\): missing .* 'user'"),
         (lambda task: task.send(7, "de", True), "too many positional arguments"),
         (lambda task: task.send(7, language="de"), "unexpected keyword argument 'language'"),
-        (lambda task: task.send(None), "welcome: .*user: Input should be a valid integer"),
-        (lambda task: task.using(countdown=60), "no option 'countdown'; choose from .*delay"),
+        (lambda task: task.send(None), "'welcome'. .*user: Input should be a valid integer"),
+        (lambda task: task.using(countdown=60), "no option 'countdown'. Choose from .*delay"),
         (lambda task: asyncio.run(task.send_async()), "missing a required argument"),
     ],
 )
@@ -238,9 +238,9 @@ def test_wrong_call_raises_and_sends_nothing(call: Callable[[Any], None], error:
     [
         (
             object(),
-            "can't send draw: extra can't be written as JSON: .* For a database row, pass its id",
+            "'draw'. A value in extra can't be written as JSON .* For a database row, send its id",
         ),
-        (SecretStr("hunter2"), "can't send draw: extra is a secret"),
+        (SecretStr("hunter2"), "'draw'. The message has a secret in extra"),
     ],
 )
 def test_argument_without_a_json_form_raises_and_sends_nothing(argument: Any, error: str) -> None:
@@ -257,7 +257,10 @@ def test_send_to_a_missing_queue_raises() -> None:
 @pytest.mark.parametrize(
     ("body", "error"),
     [
-        ({"user": 7, "test": True}, "welcome has no parameter 'test'"),
+        (
+            {"user": 7, "test": True},
+            "'test', but this worker's task 'welcome' has no such parameter",
+        ),
         ({"user": "seven"}, "user: Input should be a valid integer"),
         ({}, "user: Field required"),
         ([7], "Input should be an object"),
@@ -309,7 +312,9 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
     with MemoryBroker() as broker, jobs.Session(engine) as session:
         session.add(hero := jobs.Hero())
         session.commit()
-        with pytest.raises(BadMessageError, match=r"Hero has no value for id; .* send its id"):
+        with pytest.raises(
+            BadMessageError, match=r"Hero has no value for id\. .* send the row's id"
+        ):
             publish(hero, "jobs")
         with pytest.raises(TypeError, match="Hero has no value for id"):
             jobs.greet.send(hero)
@@ -323,37 +328,37 @@ def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
 @pytest.mark.parametrize(
     ("prelude", "definition", "reason"),
     [
-        ("", "def job(user): ...", "'user' has no annotation; add one, such as user: int"),
-        ("", "def job(user=None): ...", "'user' has no annotation"),
-        ("", "def job(self, user: int): ...", "in place of Celery's self, take message: Message"),
-        ("", "def job(*users: int): ...", "'users' is variadic positional"),
-        ("", "def job(**options: int): ...", "'options' is variadic keyword"),
-        ("", "def job(user: int, /): ...", "'user' is positional-only"),
-        ("", "def job(user: int, message: Message): ...", "expected that as the first parameter"),
-        ("", "def job(user: int): yield", "it is a generator"),
+        ("", "def job(user): ...", "'user' .* needs a type annotation, such as user: int"),
+        ("", "def job(user=None): ...", "'user' .* needs a type annotation"),
+        ("", "def job(self, user: int): ...", "replace Celery's self with message: Message"),
+        ("", "def job(*users: int): ...", r"takes \*users"),
+        ("", "def job(**options: int): ...", r"takes \*\*options"),
+        ("", "def job(user: int, /): ...", "'user' .* is positional-only"),
+        ("", "def job(user: int, message: Message): ...", "so it must come first"),
+        ("", "def job(user: int): yield", "is a generator"),
         ("class User: ...", "def job(user: User): ...", "User, which can't be read from JSON"),
-        (SQLMODEL, "def job(hero: Hero): ...", "Hero, a database row"),
+        (SQLMODEL, "def job(hero: Hero): ...", "Hero, but a database row"),
         (SQLMODEL, "def job(heroes: list[Hero] | None): ...", "a database row"),
     ],
 )
 def test_signature_that_no_message_can_fill_is_refused_at_import(
     load: Callable[[str], Any], prelude: str, definition: str, reason: str
 ) -> None:
-    with pytest.raises(ConfigError, match=r"job: .* \(.*jobs.py:\d+\)") as raised:
+    with pytest.raises(ConfigError, match=r"'job' \(.*jobs.py:\d+\)") as raised:
         load(f"{prelude}\n@app.task('jobs')\n{definition}")
-    assert reason in str(raised.value)
+    assert raised.match(reason)
 
 
 @pytest.mark.parametrize(
     ("source", "reason"),
     [
-        ("@app.task\ndef job(): ...", r'has no queue; expected @app.task\("mail"\)'),
-        ("@app.task()\ndef job(): ...", r'has no queue; expected @app.task\("mail"\)'),
-        ("@app.task(bind=True)\ndef job(): ...", "has no queue"),
-        ("@app.task('jobs', batch=5)\ndef job(): ...", "use @app.consumer for batches"),
+        ("@app.task\ndef job(): ...", r'name of a queue, as in @app.task\("mail"\)'),
+        ("@app.task()\ndef job(): ...", r'name of a queue, as in @app.task\("mail"\)'),
+        ("@app.task(bind=True)\ndef job(): ...", "needs the name of a queue"),
+        ("@app.task('jobs', batch=5)\ndef job(): ...", "use @app.consumer for a handler that"),
         ("@app.task('jobs', max_retries=5)\ndef job(): ...", "retries"),
         ("@app.task('a')\n@app.task('b')\ndef job(): ...", "already a task"),
-        ("class A:\n    def job(self): ...\napp.task('jobs')(A().job)", "it is a method"),
+        ("class A:\n    def job(self): ...\napp.task('jobs')(A().job)", "is a method"),
     ],
 )
 def test_wrong_use_of_the_decorator_is_refused(
@@ -413,7 +418,7 @@ def test_decorator_that_the_worker_would_skip_is_refused(load: Callable[[str], A
     """
 
     check_app(load(source.format("@app.task('jobs')", "@atomic()")).app)
-    with pytest.raises(ConfigError, match=r"job: .* put @app.task on top"):
+    with pytest.raises(ConfigError, match=r"'job' .* Move @app.task above"):
         check_app(load(source.format("@atomic()", "@app.task('jobs')")).app)
 
 
@@ -430,9 +435,9 @@ def test_tasks_with_the_same_name_are_refused_on_one_queue_but_not_on_two(
 @pytest.mark.parametrize(
     ("fields", "advice"),
     [
-        (MultiValueDict({"email": ["a@b"]}), "fields is a MultiValueDict, whose values would"),
+        (MultiValueDict({"email": ["a@b"]}), "fields is a MultiValueDict, whose fields would"),
         ({"forms": [MultiDict({"email": "a@b"})]}, "fields.forms.0 is a MultiDict"),
-        ({"subject": lazystr("Welcome")}, "For a lazy string, call str"),
+        ({"subject": lazystr("Welcome")}, "Call str.. on the lazy string"),
     ],
 )
 def test_form_or_lazy_string_is_refused_with_advice(fields: dict[str, Any], advice: str) -> None:
@@ -452,7 +457,7 @@ def test_form_as_a_body_is_refused() -> None:
 def test_send_without_a_broker_gives_up_after_its_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     with Publisher("amqp://guest:guest@127.0.0.1:1") as publisher:
         monkeypatch.setattr("rabbitmq_workers.tasks.publish", publisher.publish)
-        with pytest.raises(UnconfirmedError, match=r"no confirm in 0\.01 s"):
+        with pytest.raises(UnconfirmedError, match=r"not confirmed within 0\.01 s"):
             welcome.using(timeout=0.01).using(priority=1).send(7)
 
 

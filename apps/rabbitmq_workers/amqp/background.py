@@ -13,7 +13,7 @@ from contextlib import suppress
 
 from rabbitmq_workers.amqp import failures
 from rabbitmq_workers.amqp.connection import Disconnect, reconnect
-from rabbitmq_workers.amqp.failures import Reconnect
+from rabbitmq_workers.amqp.failures import Reconnect, name_broker
 from rabbitmq_workers.amqp.loop import Forked
 from rabbitmq_workers.amqp.publisher import ConfirmingPublisher, Publication
 from rabbitmq_workers.amqp.session import CLOSE_WITHIN, Session, SessionListener
@@ -27,15 +27,16 @@ MAX_BACKOFF = 2.0
 MAX_UNCONFIRMED = 500
 MESSAGE_REASONS = {reason for reason, _ in failures.CHANNEL_REASONS.values()}
 """Failures caused by one message. Only its caller gets the error; other messages are resent."""
-SILENT = "the broker is not responding"
-BLOCKED = "the broker is low on memory or disk and is blocking publishers"
+SILENT = "is not responding."
+BLOCKED = "is low on memory or disk space, so it is blocking publishers."
+NOT_CONNECTED = f"The broker {SILENT}"
 
 
 class PublishingListener(SessionListener):
     """Takes messages from any thread, and publishes them whenever it has a session."""
 
     def __init__(self, max_unconfirmed: int, metrics: PublishMetrics | None) -> None:
-        self.stall_reason = SILENT
+        self.stall_reason = NOT_CONNECTED
         """Why confirms may be late."""
         self._publisher = ConfirmingPublisher(self._on_answered, max_unconfirmed, metrics)
         self._session: Session | None = None
@@ -86,7 +87,9 @@ class PublishingListener(SessionListener):
         if session is None or not session.open:
             return
 
-        self.stall_reason = f"{session.broker}: {BLOCKED if session.blocked else SILENT}"
+        self.stall_reason = (
+            f"{name_broker(session.broker)} {BLOCKED if session.blocked else SILENT}"
+        )
         if session.blocked:
             self._drop_abandoned()
         else:
@@ -137,7 +140,10 @@ class BackgroundPublisher(PublishingListener):
 
     def _enqueue(self, publications: list[Publication]) -> None:
         if threading.current_thread() is self._thread:  # It would deadlock.
-            raise PublishError("a logging handler can't publish the publisher's own log records")
+            raise PublishError(
+                "A logging handler can't publish the publisher's own log records. Exclude the"
+                " loggers 'rabbitmq_workers' and 'pika' from that handler."
+            )
 
         with self._lock:
             super()._enqueue(publications)
@@ -150,8 +156,9 @@ class BackgroundPublisher(PublishingListener):
             try:
                 self._stay_connected()
             except Exception as error:  # If this thread died silently, callers would hang.
+                text = f"The publisher's thread failed with {type(error).__name__}: {error}"
                 with self._lock:
-                    self._fail_waiting(PublishError(f"{type(error).__name__}: {error}"))
+                    self._fail_waiting(PublishError(text))
                     self._thread = None
 
     def _stay_connected(self) -> None:
@@ -170,8 +177,8 @@ class BackgroundPublisher(PublishingListener):
 
     def _on_tick(self, session: Session) -> None:
         # Name the broker now: a caller may time out before any disconnect sets a reason.
-        if self.stall_reason == SILENT:
-            self.stall_reason = f"{session.broker}: {SILENT}"
+        if self.stall_reason == NOT_CONNECTED:
+            self.stall_reason = f"{name_broker(session.broker)} {SILENT}"
         self.tick()
 
     def _on_disconnect(self, disconnect: Disconnect) -> float:
@@ -185,9 +192,9 @@ class BackgroundPublisher(PublishingListener):
             self._fail_waiting(ConfigError(failure.text))
             return disconnect.delay
 
-        self.stall_reason = f"{disconnect.broker}: {failure.reason}: {failure.text}"
+        self.stall_reason = failure.text
         if not was_connected and failure.reconnect is not Reconnect.ALWAYS:
-            self._fail_waiting(RefusedError(f"{disconnect.broker}: {failure.text}"))
+            self._fail_waiting(RefusedError(failure.text))
         return disconnect.delay
 
     def _fail_waiting(self, error: Exception) -> None:

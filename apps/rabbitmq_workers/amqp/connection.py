@@ -110,7 +110,7 @@ def reconnect(
             hosts.reset()  # No other host can help, so back off now.
             failure = ConnectionFailure(failures.MISCONFIGURED, str(error), Reconnect.FOR_A_WHILE)
         except OSError as error:
-            failure = failures.classify(error)
+            failure = failures.classify(error, broker or "")
         else:
             started = monotonic()
             failure = session.run(on_tick)

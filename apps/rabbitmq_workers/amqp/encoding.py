@@ -91,12 +91,17 @@ def _encode_headers(message: Publishing) -> dict[str, Any] | None:
     try:
         seconds = seconds_left(message.delay)
     except ValueError as error:
-        raise BadMessageError(f"the delay is {message.delay!r}; {error}") from None
+        raise BadMessageError(f"The delay can't be {message.delay!r}. {error}") from None
 
     if message.expiration is not None:
-        raise BadMessageError("a message can't have both a delay and an expiration; remove one")
+        raise BadMessageError(
+            "A message can't have both a delay and an expiration. Remove one of them."
+        )
     if headers.keys() & {"CC", "BCC"}:
-        raise BadMessageError("a delay can't apply to the header CC or BCC; publish to each queue")
+        raise BadMessageError(
+            "A message with the header CC or BCC can't have a delay. Remove the header, and publish"
+            " the message directly to each queue."
+        )
 
     if not seconds:
         return headers or None
@@ -117,7 +122,10 @@ class _Encoded(NamedTuple):
 
 def _encode_payload(payload: object) -> _Encoded:
     if isinstance(payload, Publishing):
-        raise BadMessageError("the body is a Publishing; pass it to publish_many()")
+        raise BadMessageError(
+            "A Publishing can't be the body of a message. Pass it in a list to publish_many(), or"
+            " pass its fields to publish() as arguments."
+        )
     if isinstance(payload, str):
         return _Encoded(_encode_text("body", payload), TEXT)
     if isinstance(payload, BINARY_PAYLOADS):
@@ -138,7 +146,8 @@ def _encode_payload(payload: object) -> _Encoded:
 
     kind = type(payload).__name__
     raise BadMessageError(
-        f"{kind} is not a message; expected a pydantic model, dataclass, dict, list, str or bytes"
+        f"A message's body can't be of type {kind}. Publish a pydantic model, a dataclass, a dict,"
+        " a list, str or bytes."
     )
 
 
@@ -149,8 +158,9 @@ def _is_model(payload: object) -> bool:
 def _check_list(items: list[object]) -> None:
     if items and _is_model(items[0]):
         raise BadMessageError(
-            f"a list has no type, so its {type(items[0]).__name__} could reach another class's"
-            " handler; use publish_many() for a message each, or put the list in a class"
+            f"A list of {type(items[0]).__name__} can't be one message, because the message would"
+            " have no type and could reach the wrong handler. Use publish_many() to send one"
+            " message for each item, or wrap the list in a dataclass."
         )
 
 
@@ -165,8 +175,8 @@ def _check_complete(payload: object) -> None:
     model = type(payload)
     if missing := model.model_fields.keys() - vars(payload).keys():
         raise BadMessageError(
-            f"{model.__name__} has no value for {', '.join(sorted(missing))}; if it is a database"
-            " row that a commit has expired, send its id, or refresh it first"
+            f"The {model.__name__} has no value for {', '.join(sorted(missing))}. If it is a"
+            " database row that expired at a commit, send the row's id, or refresh the row first."
         )
 
 
@@ -181,13 +191,17 @@ def encode_json(payload: object, name: str) -> bytes:
         values = TypeAdapter(object).dump_python(payload, by_alias=True)
     except (TypeError, ValueError) as error:
         is_lazy = "__proxy__" in str(error)  # The class of Django's gettext_lazy().
-        advice = "For a lazy string, call str()" if is_lazy else "For a database row, pass its id"
-        raise BadMessageError(f"{name} can't be written as JSON: {error}. {advice}") from None
+        advice = "Convert it to a type such as str or dict. For a database row, send its id."
+        if is_lazy:
+            advice = "Call str() on the lazy string."
+        raise BadMessageError(
+            f"A value in {name} can't be written as JSON ({error}). {advice}"
+        ) from None
 
     if path := next(_find_masked(values, from_json(body), name), None):
         raise BadMessageError(
-            f"{path} is a secret, and would arrive as asterisks; publish an id to look it up,"
-            " or a str"
+            f"The message has a secret in {path}, which would arrive as asterisks. Send an id with"
+            " which the handler can look up the secret."
         )
     return body
 
@@ -196,8 +210,8 @@ def check_no_form(value: object, path: str) -> None:
     """Raise BadMessageError if a value holds Django's `request.POST`, or Flask's `request.form`."""
     if isinstance(value, dict) and hasattr(value, "getlist"):
         raise BadMessageError(
-            f"{path} is a {type(value).__name__}, whose values would arrive as lists; pass"
-            " dict(form.items()), or dict(form.lists()) to keep repeated fields"
+            f"The value of {path} is a {type(value).__name__}, whose fields would arrive as lists."
+            " Send dict(form.items()) instead, or dict(form.lists()) to keep repeated fields."
         )
 
     for key, item in _items(value):
@@ -241,11 +255,13 @@ def _check_properties(message: Publishing) -> None:
 def _check_headers(headers: object) -> None:
     if not isinstance(headers, Mapping):
         kind = type(headers).__name__
-        raise BadMessageError(f"the headers are of type {kind}; expected a dict with str keys")
+        raise BadMessageError(f"The headers are of type {kind}. Pass a dict with str keys.")
 
     for name in headers:
         if not isinstance(name, str):
-            raise BadMessageError(f"the header {name!r} is not a str")
+            raise BadMessageError(
+                f"The header name {name!r} is of type {type(name).__name__}. Use a str."
+            )
         check_text("header name", name)
 
     try:
@@ -253,14 +269,18 @@ def _check_headers(headers: object) -> None:
     except UnsupportedAMQPFieldException as error:
         value = error.args[-1]
         raise BadMessageError(
-            f"AMQP can't encode a header of type {type(value).__name__}: {value!r}"
+            f"The header value {value!r} is of type {type(value).__name__}, which AMQP can't"
+            " encode. Convert it to a str."
         ) from None
     except Exception as error:
-        raise BadMessageError(f"the headers cannot be encoded: {error}") from None
+        raise BadMessageError(
+            f"The headers can't be encoded ({error}). Convert their values to str."
+        ) from None
 
     if size > MAX_HEADERS_BYTES:
         raise BadMessageError(
-            f"the headers take {size} bytes; expected at most {MAX_HEADERS_BYTES}"
+            f"The headers take {size} bytes, but the limit is {MAX_HEADERS_BYTES}. Move large"
+            " values into the message's body."
         )
 
 
@@ -268,24 +288,33 @@ def _check_number(what: str, number: Any, kind: Any, highest: int) -> None:
     if number is None:
         return
     if not (isinstance(number, kind) and 0 <= number <= highest):
-        raise BadMessageError(f"the {what} is {number!r}; expected a number from 0 to {highest}")
+        expected = "a whole number" if kind is int else "a number of seconds"
+        raise BadMessageError(
+            f"The {what} can't be {number!r}. Use {expected} from 0 to {highest}."
+        )
 
 
 def check_text(what: str, text: object, least: int = 1) -> None:
     """Raise BadMessageError unless `text` is an AMQP short string of at least `least` bytes."""
     if text is None:  # such as a missing reply_to
-        raise BadMessageError(f"the {what} is None; expected str")
+        raise BadMessageError(f"The {what} is None, but it must be a str.")
     if not isinstance(text, str):
-        raise BadMessageError(f"the {what} is of type {type(text).__name__}; expected str")
+        raise BadMessageError(f"The {what} is of type {type(text).__name__}, but it must be a str.")
 
     size = len(text) if text.isascii() else len(_encode_text(what, text))
-    if not least <= size <= LONGEST_SHORT_STRING:
-        expected = f"expected {least} to {LONGEST_SHORT_STRING}"
-        raise BadMessageError(f"the {what} takes {size} bytes; {expected}: {text[:40]!r}")
+    if size < least:
+        raise BadMessageError(f"The {what} is empty, but it needs at least one character.")
+    if size > LONGEST_SHORT_STRING:
+        raise BadMessageError(
+            f"The {what} that starts with {text[:40]!r} takes {size} bytes. Shorten it to at most"
+            f" {LONGEST_SHORT_STRING} bytes."
+        )
 
 
 def _encode_text(what: str, text: str) -> bytes:
     try:
         return text.encode()
     except UnicodeEncodeError as error:
-        raise BadMessageError(f"the {what} is not valid text: {error}") from None
+        raise BadMessageError(
+            f"The {what} can't be encoded as UTF-8 ({error}). Remove the invalid character."
+        ) from None

@@ -29,6 +29,7 @@ class ConnectionFailure:
     reason: str
     """A fixed word, safe as a metric label."""
     text: str
+    """Full sentences for the user."""
     reconnect: Reconnect = Reconnect.ALWAYS
 
 
@@ -47,56 +48,90 @@ REASONS: tuple[tuple[type[BaseException], str, Reconnect], ...] = (
     (exceptions.AMQPHeartbeatTimeout, "heartbeat", Reconnect.ALWAYS),
     (exceptions.StreamLostError, "connection_lost", Reconnect.ALWAYS),
     (exceptions.FrameTooLargeError, "protocol", Reconnect.ALWAYS),
+    (exceptions.ProbableAuthenticationError, "connection_lost", Reconnect.ALWAYS),
+    (exceptions.ProbableAccessDeniedError, "connection_lost", Reconnect.ALWAYS),
 )
+EXPLANATIONS = {
+    "unreachable": (
+        "Can't reach the broker at {broker}: {cause}. Check that the broker is running, and that"
+        " its URL is correct."
+    ),
+    "untrusted": (
+        "Can't verify the certificate of the broker at {broker}: {cause}. Check that"
+        " MQ_TLS_CA has the broker's CA, and that the certificate is valid for this host."
+    ),
+    "closed_by_broker": "The broker at {broker} closed the connection: {cause}.",
+    "heartbeat": "The broker at {broker} stopped sending heartbeats: {cause}.",
+    "connection_lost": "The connection to the broker at {broker} was lost: {cause}.",
+    "protocol": (
+        "The server at {broker} doesn't answer in AMQP: {cause}. Check the port, which is usually"
+        " 5672 for amqp:// and 5671 for amqps://."
+    ),
+}
 
 LOGIN_ERRORS = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
 """pika raises these for any connection that drops during the login."""
-REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\)")
-"""Matches a refused login (403) or virtual host (530)."""
+REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\) .(.*).")
+"""Matches the code and the text of a refused login (403) or virtual host (530)."""
+BAD_CREDENTIALS = "refused the credentials (ACCESS_REFUSED)"
 
 TIMED_OUT = "timed out"
 """Tells a consumer timeout from other precondition errors (before 4.3): reconnecting may work."""
 
 
-def classify(error: BaseException) -> ConnectionFailure:
-    """Classify a pika exception."""
+def classify(error: BaseException, broker: str = "") -> ConnectionFailure:
+    """Classify a pika exception of the connection to `broker`, which is host:port/vhost."""
     cause = _unwrap(error)
-    text = _describe(cause)
+    text = _describe(cause).removesuffix(".")
 
     if isinstance(cause, exceptions.ChannelClosedByBroker):
+        text = f"{name_broker(broker)} answered: {text}."
         if TIMED_OUT in cause.reply_text:
             return ConnectionFailure("ack_timeout", text)
         unknown = ("channel_closed", Reconnect.ALWAYS)
         reason, reconnect = CHANNEL_REASONS.get(cause.reply_code, unknown)
         return ConnectionFailure(reason, text, reconnect)
 
-    if isinstance(cause, LOGIN_ERRORS):
-        if REFUSAL.search(text):
-            return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
-        return ConnectionFailure("connection_lost", text)
+    if isinstance(cause, LOGIN_ERRORS) and (refusal := REFUSAL.search(text)):
+        code, reply = refusal.groups()
+        text = f"{name_broker(broker)} {BAD_CREDENTIALS}. Check the username and the password."
+        if code == "530":
+            text = (
+                f"{name_broker(broker)} refused the connection: {reply}. Check the virtual host in"
+                " the broker's URL, and that the user has permissions on it."
+            )
+        return ConnectionFailure("refused", text, Reconnect.FOR_A_WHILE)
 
-    for kind, reason, reconnect in REASONS:
-        if isinstance(cause, kind):
-            return ConnectionFailure(reason, text, reconnect)
-    return ConnectionFailure("unreachable", text)
+    reason, reconnect = next(
+        ((reason, reconnect) for kind, reason, reconnect in REASONS if isinstance(cause, kind)),
+        ("unreachable", Reconnect.ALWAYS),
+    )
+    text = EXPLANATIONS[reason].format(broker=broker.removesuffix("/"), cause=text)
+    return ConnectionFailure(reason, text, reconnect)
+
+
+def name_broker(broker: str) -> str:
+    """Return the subject of a sentence about host:port/vhost, without the default virtual host."""
+    return f"The broker at {broker.removesuffix('/')}" if broker else "The broker"
 
 
 def explain_login(failure: ConnectionFailure, address: Address) -> ConnectionFailure:
     """Add a hint if a refused username or password has stray whitespace, such as from `echo`."""
-    if failure.reason != "refused" or "(403)" not in failure.text:
+    if BAD_CREDENTIALS not in failure.text:
         return failure
 
     hints = []
     for name, text in (("username", address.username), ("password", address.password)):
         if problem := _find_whitespace(text or ""):
-            hints.append(f"the {name} {problem}")
+            hints.append(f"The {name} {problem}.")
     if not hints:
         return failure
 
     advice = (
-        "remove it from the Secret, file or variable; `echo` adds a newline, `printf %s` doesn't"
+        "Remove the whitespace from the Secret, file or variable. Write the value with `printf %s`,"
+        " because `echo` adds a newline."
     )
-    return replace(failure, text=f"{failure.text}; {' and '.join(hints)}: {advice}")
+    return replace(failure, text=" ".join([failure.text, *hints, advice]))
 
 
 def _find_whitespace(text: str) -> str | None:
@@ -134,7 +169,9 @@ def _unwrap(error: BaseException) -> BaseException:
 def _describe(error: BaseException) -> str:
     """Return the most specific message of an error."""
     if isinstance(error, ssl.SSLCertVerificationError):
-        return f"the broker's certificate: {error.verify_message}"
+        return error.verify_message
+    if isinstance(error, ConnectionError) and error.strerror:
+        return error.strerror.lower()
     if isinstance(error, exceptions.ConnectionClosed | exceptions.ChannelClosed):
         return error.reply_text
     if isinstance(error, exceptions.FrameTooLargeError):

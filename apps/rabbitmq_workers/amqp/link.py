@@ -30,8 +30,8 @@ IDLE_SECONDS = 2.0
 class LinkError(WorkersError):
     """A connection can't be used any longer."""
 
-    def __init__(self, broker: str, failure: ConnectionFailure) -> None:
-        super().__init__(f"{broker}: {failure.text}")
+    def __init__(self, failure: ConnectionFailure) -> None:
+        super().__init__(failure.text)
         self.failure = failure
 
 
@@ -126,9 +126,9 @@ class Link:
         """Like `wait`, but raise LinkError after MQ_CONFIRM_TIMEOUT."""
         seconds = self.timeout
         if not self.wait(condition, seconds):
-            raise LinkError(
-                self.session.broker, ConnectionFailure("timeout", f"no answer in {seconds:g} s")
-            )
+            broker = failures.name_broker(self.session.broker)
+            text = f"{broker} didn't answer within {seconds:g} s. Try again later."
+            raise LinkError(ConnectionFailure("timeout", text))
 
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         """Run the loop until the condition holds, and return False if it times out.
@@ -161,12 +161,13 @@ class Link:
             self._loop.poll()
             self._loop.process_timeouts()
         except ValueError as error:
-            self.session.failure = failures.classify(failures.unwrap_network_error(error))
+            cause = failures.unwrap_network_error(error)
+            self.session.failure = failures.classify(cause, self.session.broker)
         self._loop.remove_timeout(timer)
 
     def _raise_if_failed(self) -> None:
         if self.session.failure:
-            raise LinkError(self.session.broker, self.session.failure)
+            raise LinkError(self.session.failure)
 
         refusal, self._refusal = self._refusal, None
         if refusal:

@@ -25,6 +25,11 @@ from rabbitmq_workers.telemetry.metrics import PublishMetrics
 
 Item = TypeVar("Item")
 
+DECLARE = (
+    "Check the {0}'s name. To create the {0}s that your app's handlers use, or that it names in"
+    " app.declare_{0}(), deploy the app or run `workers dev`."
+)
+
 
 class Confirm:
     """The broker's answer to one publish: like `concurrent.futures.Future`, but much cheaper.
@@ -216,7 +221,10 @@ class ConfirmingPublisher:
     def _on_confirm(self, frame: Any) -> None:
         answered = self.unconfirmed.settle(frame.method)
         if isinstance(frame.method, Basic.Nack):
-            reason = "the broker refused the message: its queue is full or has lost its quorum"
+            reason = (
+                "The broker refused the message, because its queue is full or has lost its quorum."
+                " Publish the message again when the queue has room and its brokers are up."
+            )
             for publication in answered:
                 publication.error = RefusedError(reason)
 
@@ -246,7 +254,7 @@ class ConfirmingPublisher:
         for publication in sent:
             publication.error = None
             if len(sent) == 1 or _matches_error(publication, error.reply_text):
-                publication.error = RefusedError(_explain_refusal(error.reply_text))
+                publication.error = RefusedError(explain_refusal(error.reply_text))
 
         refused = [publication for publication in sent if publication.error]
         self.resend(publication for publication in sent if not publication.error)
@@ -273,18 +281,28 @@ def _count_answers(metrics: PublishMetrics, answered: list[Publication]) -> None
 def describe_unroutable(exchange: str, routing_key: str) -> str:
     """Return why a message reached no queue."""
     if exchange:
-        return f"exchange {exchange!r} has no queue for the key {routing_key!r}"
+        return (
+            f"No queue is bound to the exchange {exchange!r} with the routing key {routing_key!r}."
+            " Check the routing key, or bind a queue with that key."
+        )
 
-    reason = f"there is no queue {routing_key!r}"
     if owner := delays.find_owner(routing_key):
-        reason += f", so messages for {owner!r} can't be delayed"
-    return reason
+        return (
+            f"A message for {owner!r} can't be delayed, because the delay queue {routing_key!r}"
+            " doesn't exist. Check the queue's name. Only a queue that workers consume has delay"
+            " queues."
+        )
+    return f"The queue {routing_key!r} doesn't exist. {DECLARE.format('queue')}"
 
 
-def _explain_refusal(reply: str) -> str:
+def explain_refusal(reply: str) -> str:
+    """Return the error for a message that made the broker close the channel with this reply."""
+    text = f"The broker refused the message: {reply}."
     if "access to exchange 'amq.default'" in reply:
-        return f"{reply}; to publish to a queue, a user needs write permission on amq.default"
-    return reply
+        return f"{text} To publish to a queue, the user needs write permission on amq.default."
+    if "no exchange" in reply:
+        return f"{text} {DECLARE.format('exchange')}"
+    return text
 
 
 def _matches_error(publication: Publication, reply: str) -> bool:

@@ -134,7 +134,7 @@ class Session:
         try:
             self._loop.start()
         except ValueError as error:
-            self.failure = failures.classify(failures.unwrap_network_error(error))
+            self.failure = failures.classify(failures.unwrap_network_error(error), self.broker)
         finally:
             self._listener.end()
             self._loop.close()
@@ -155,7 +155,11 @@ class Session:
     def _on_connect_timeout(self) -> None:
         """Give up on a host that exceeds the connect timeout."""
         if not self.begun:
-            text = f"no answer to {self._stage} in {self._connect_timeout:g} s"
+            text = (
+                f"{failures.name_broker(self.broker)} didn't answer {self._stage} within"
+                f" {self._connect_timeout:g} s. Check that the broker is running, and that no"
+                " firewall blocks the connection."
+            )
             self.close(ConnectionFailure("connect_timeout", text), within=0.0)
 
     def _on_open(self, connection: Any) -> None:
@@ -194,11 +198,12 @@ class Session:
         self._listener.tick()
 
     def _on_channel_closed(self, _channel: Channel, error: Exception) -> None:
-        self.close(failures.classify(error))
+        self.close(failures.classify(error, self.broker))
 
     def _on_closed(self, _connection: object, error: BaseException) -> None:
         if not self._closing:
-            self.failure = failures.explain_login(failures.classify(error), self._address)
+            failure = failures.classify(error, self.broker)
+            self.failure = failures.explain_login(failure, self._address)
         self._loop.stop()
 
     def close(self, failure: ConnectionFailure | None = None, within: float = CLOSE_WITHIN) -> None:

@@ -23,7 +23,7 @@ def inspect_app(name: str) -> App:
         if not isinstance(app, App):
             why = f"it is of type {type(app).__name__}; expected an App, which names its queues"
             raise loader.config_error("", name, why)
-        check_app(app, "", name)
+        check_app(app)
 
     return app
 

@@ -36,8 +36,8 @@ FREE_NACKS_SINCE = (4, 3)
 OVERLAP_WAIT_SECONDS = 5.0
 """How long a periodic run waits in a delay queue each time that its handler is still running."""
 CANCELLED = (
-    "the broker ended the subscription: the queue is gone, or a message was held for longer than"
-    " the queue's consumer timeout"
+    "The broker ended the subscription. Either the queue was deleted, or a message was held for"
+    " longer than the queue's consumer timeout."
 )
 
 
@@ -182,8 +182,9 @@ class Consumer(SessionListener, ABC):
         """Run a possible poison message alone. Log its id first, since a crash leaves no trace."""
         count = read_count(delivery.message.headers, DELIVERY_COUNT)
         detail = (
-            f"workers have ended or lost their connection {count} times while they held it, so it"
-            " runs alone; if the worker dies now, this message is the likely cause"
+            f"Workers have ended or lost their connection {count} times while they held this"
+            " message, so it now runs alone. If this worker dies too, the message is the likely"
+            " cause."
         )
         fields = logs.handler_fields(self.queue, self._dispatcher.find_name(delivery.message))
         fields |= logs.message_fields(delivery.message)

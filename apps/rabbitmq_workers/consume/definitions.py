@@ -63,11 +63,14 @@ def gets_dead_letters(app: App, queue: str) -> bool:
 def _add_delay_queues(found: Definitions, app: App, queue: str) -> None:
     for name, arguments in delay_queues(queue).items():
         if name in app.queues:
-            raise ConfigError(f"queue {name!r} is a delay queue of {queue!r}; rename it")
+            raise ConfigError(
+                f"A queue can't be named {name!r}, because the queue {queue!r} needs that name for"
+                " a delay queue. Choose another name."
+            )
         if len(name.encode()) > LONGEST_SHORT_STRING:
             raise ConfigError(
-                f"queue {queue!r}: its delay queues' names would exceed {LONGEST_SHORT_STRING}"
-                " bytes; shorten it"
+                f"The name of the queue {queue!r} is too long, because the names of its delay"
+                f" queues would exceed {LONGEST_SHORT_STRING} bytes. Choose a shorter name."
             )
         found["queues"].append(_queue(name, arguments))
 

@@ -181,9 +181,16 @@ class ConsumerProcess:
                 exit_code = Exit.FAILED
             except TimeoutError:
                 timeout = self._settings.shutdown_timeout
-                detail = f"the lifespan did not end within MQ_SHUTDOWN_TIMEOUT, {timeout:g} s"
+                detail = (
+                    f"The lifespan didn't end within {timeout:g} s. Make its cleanup faster, or"
+                    " raise MQ_SHUTDOWN_TIMEOUT (in the chart, the worker's"
+                    " terminationGracePeriodSeconds)."
+                )
                 if self._restart_plan.stuck_queues:
-                    detail = f"the lifespan did not end within {seconds:.0f} s of a stuck handler"
+                    detail = (
+                        f"The lifespan didn't end within {seconds:.0f} s. It may be waiting for"
+                        " something that the stuck handler holds."
+                    )
                 logs.event("undrained", logging.ERROR, detail=detail)
                 exit_code = Exit.UNDRAINED
 

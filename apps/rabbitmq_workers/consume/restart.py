@@ -56,7 +56,9 @@ class RestartPlan:
         slow = {queue: runner for queue, runner in self._runners.items() if runner.has_long_job}
         for queue, runner in slow.items():
             if self.is_due and not runner.is_restarting:
-                detail = "the restart waits for this queue's running handlers"
+                detail = (
+                    "The worker restarts once the running handlers of this queue have finished."
+                )
                 logs.event("restart_postponed", logging.WARNING, queue=queue, detail=detail)
             runner.is_restarting = True
         if slow:

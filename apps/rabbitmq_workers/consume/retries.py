@@ -54,7 +54,7 @@ class RetryPolicy:
         text = f"{attempt} of {self._retries} {when}"
         later = self._total_after(attempt)
         if later and requested is None:
-            text += f"; the last in {_format_duration(delay + later)}"
+            text += f", the last in {_format_duration(delay + later)}"
         return text
 
     def _total_after(self, attempt: int) -> float:
@@ -106,7 +106,7 @@ class Split:
         failed = [outcome for outcome in self.waiting if not is_final(outcome, self._policy)]
         self.waiting = deque(outcome for outcome in self.waiting if is_final(outcome, self._policy))
         if failed:
-            detail = "the rest of a failed batch waits for its retry"
+            detail = "The remaining messages of a failed batch wait for their retry."
             logs.event(
                 "batch_postponed",
                 logging.WARNING,

@@ -140,7 +140,10 @@ class RetryScheduler:
 
         self._has_new_stalls = True
         if not was_stalled:
-            detail = f"messages wait in this worker meanwhile: {self._sender.stall_reason}"
+            detail = (
+                "Delayed messages wait in this worker until the broker confirms their copies."
+                f" {self._sender.stall_reason}"
+            )
             logs.event("delays_stalled", logging.WARNING, queue=self._queue, detail=detail)
 
     def needs_resubscribe(self) -> bool:
@@ -188,9 +191,9 @@ class RetryScheduler:
         if not self._has_warned:
             self._has_warned = True
             detail = (
-                f"failed messages wait in this worker, so good ones may wait too: {error};"
-                " the worker needs the delay queues that `workers definitions` prints, and write"
-                " permission on the default exchange"
+                "Failed messages wait in this worker, where they may hold up other messages."
+                f" {error} The worker needs the delay queues that `workers definitions` prints, and"
+                " write permission on amq.default."
             )
             logs.event("no_delay_queues", logging.WARNING, queue=self._queue, detail=detail)
         self._wait(delivery, attempt, may_copy=True)
@@ -260,10 +263,10 @@ class Copies:
         """Publish a delivery's body with these properties, as mandatory."""
         session = self._acks.last_session
         if room_in_frame(session.frame_max, copy) < 0:
-            then("its copy's headers would not fit into a frame")
+            then("The message's headers are too large to be copied.")
             return
         if len(key.encode()) > LONGEST_SHORT_STRING:
-            then(f"the name {key!r} is too long for a queue")
+            then(f"The name {key!r} is too long for a queue.")
             return
 
         publication = Publication(Outgoing(delivery.body, copy), key, exchange)

@@ -142,10 +142,10 @@ class Prefetch:
         self._has_warned = True
 
         detail = (
-            f"messages of {self._average_size / MIB:.2g} MiB: the worker takes {prefetch} at a time"
-            f" instead of {self._limit}, to hold at most {self._max_bytes / MIB:.3g} MiB. If it"
-            " runs out of memory, lower `prefetch` and `concurrency`; if it has more to spare,"
-            " raise MQ_PREFETCH_BYTES"
+            f"The messages average {self._average_size / MIB:.2g} MiB, so the worker takes"
+            f" {prefetch} at a time instead of {self._limit}, to hold at most"
+            f" {self._max_bytes / MIB:.3g} MiB. If the worker runs out of memory, lower `prefetch`"
+            " and `concurrency`. If it has memory to spare, raise MQ_PREFETCH_BYTES."
         )
         logs.event("large_messages", logging.WARNING, queue=queue, prefetch=prefetch, detail=detail)
 
@@ -172,12 +172,15 @@ def inspect_queue(session: Session) -> None:
         current = CURRENT_ARGUMENT.search(reply)
 
         if "current is 'stream'" in reply:
-            reason = f"{queue!r} is a stream, which workers can't consume; expected a quorum queue"
+            reason = (
+                f"The queue {queue!r} is a stream, which workers can't consume. Use a quorum queue"
+                " instead."
+            )
             session.close(ConnectionFailure("stream", reason, Reconnect.NEVER))
         elif "'auto_delete'" in reply:
             detail = (
-                f"queue {queue!r} and its messages are deleted with its last consumer: declare it"
-                " without auto_delete"
+                f"RabbitMQ deletes the queue {queue!r} and its messages when its last consumer"
+                " leaves. To keep the messages, use a queue that is declared without auto_delete."
             )
             logs.event("auto_delete", logging.WARNING, queue=queue, detail=detail)
         elif DEAD_LETTER_KEY in reply and "current is none" in reply:
@@ -185,15 +188,19 @@ def inspect_queue(session: Session) -> None:
             # see. So only check that this queue exists.
             name = queue + DEAD_SUFFIX
             reason = (
-                f"it has no x-dead-letter-exchange, and {name!r} doesn't exist. Import the"
-                " output of `workers definitions`; ignore this if a policy names another target"
+                f"The queue has no x-dead-letter-exchange, and {name!r} doesn't exist. Import the"
+                " output of `workers definitions` to create it. If a policy sends the dead letters"
+                " elsewhere, ignore this warning."
             )
             _check_target(session, DEAD_LETTER_KEY, name, reason)
         elif current and current[1] == DEAD_LETTER_EXCHANGE and not current[2]:
             probe(DEAD_LETTER_EXCHANGE, "")
         elif current:
             argument, name = current.groups()
-            reason = f"its {argument} names {name!r}, which doesn't exist. Declare it"
+            reason = (
+                f"The queue's {argument} names {name!r}, which doesn't exist. Create {name!r} on"
+                " the broker."
+            )
             _check_target(session, argument, name, reason)
 
     probe(DEAD_LETTER_KEY, queue)
@@ -212,7 +219,7 @@ def _check_target(session: Session, argument: str, name: str, reason: str) -> No
     def on_close(_channel: Channel, error: Any) -> None:
         keeps_failed_messages = session.queue.endswith(DEAD_SUFFIX)
         if "NOT_FOUND" in str(error) and not keeps_failed_messages:
-            detail = f"dead letters of queue {session.queue!r} are dropped: {reason}"
+            detail = f"The dead letters of the queue {session.queue!r} are dropped. {reason}"
             logs.event("no_dead_letters", logging.WARNING, queue=session.queue, detail=detail)
 
     session.open_channel(declare_passively)

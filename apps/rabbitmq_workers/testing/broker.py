@@ -40,8 +40,8 @@ MAX_ROUNDS = 1000
 """How many rounds of handlers publishing to each other count as an endless cycle."""
 POLL_SECONDS = 0.005
 NEEDS_ASYNC = (
-    "in async code, use `async with MemoryBroker(app) as broker:` on the same event loop, and await"
-    " its methods that end in _async, such as join_async(), before you look at the results"
+    "In async code, use `async with MemoryBroker(app) as broker:` on the same event loop. Await the"
+    " methods that end in _async, such as join_async(), before you look at the results."
 )
 
 
@@ -275,7 +275,9 @@ class MemoryBroker:
 
     def _open(self, loop: EventLoop) -> None:
         if self._stack:
-            raise RuntimeError("the broker is already running")
+            raise RuntimeError(
+                "This MemoryBroker is already running. Use it in only one `with` block at a time."
+            )
 
         self._loop = loop
         self._context = self._capture.create_context()
@@ -290,7 +292,10 @@ class MemoryBroker:
             if not lifespan.wait_until_started(self._timeout):
                 with suppress(TimeoutError):
                     lifespan.stop(0)  # If it opens later, it then closes at once.
-                raise LifespanError(f"the lifespan did not start in {self._timeout:g} s")
+                raise LifespanError(
+                    f"The lifespan didn't start within {self._timeout:g} s. If it needs longer,"
+                    " pass a higher timeout to MemoryBroker."
+                )
             stack.callback(lifespan.stop, self._timeout)
 
             self._stack = stack.pop_all()
@@ -308,21 +313,25 @@ class MemoryBroker:
     def _require_running(self) -> ExitStack:
         if self._stack is None:
             raise RuntimeError(
-                "the broker is not running; use it as `with MemoryBroker(app) as b:`"
+                "This MemoryBroker is not running. Use it inside `with MemoryBroker(app) as"
+                " broker:`."
             )
         return self._stack
 
     def _require_consumer(self, queue: str) -> None:
         if queue not in self._results:
+            known = ", ".join(self._results) or "none"
             raise KeyError(
-                f"no consumer for {queue!r}; the app consumes {', '.join(self._results)}"
+                f"The app has no handler for the queue {queue!r}. Its queues are: {known}."
             )
 
     def _create_run(self, name: str) -> tuple[str, list[Body]]:
         """Return a periodic handler's queue, and its message."""
         if name not in self._app.schedules:
             known = ", ".join(self._app.schedules) or "none"
-            raise KeyError(f"no periodic handler {name!r}; the app has {known}")
+            raise KeyError(
+                f"The app has no periodic handler {name!r}. Its periodic handlers are: {known}."
+            )
 
         run = create_manual_run(name)
         return self._app.schedules[name].queue, [run]
@@ -403,7 +412,10 @@ class MemoryBroker:
 
     def _create_caller(self) -> Caller:
         if is_in_handler.get():
-            raise RuntimeError("a handler can't wait for other handlers; let it call publish()")
+            raise RuntimeError(
+                "A handler can't call MemoryBroker's methods, because they wait for the handlers."
+                " In a handler, call rabbitmq_workers.publish() instead."
+            )
         return Caller(self._loop, self._context, self._timeout, raise_errors=self._raise_errors)
 
     def _run_exclusively(self, work: Work, caller: Caller) -> None:
@@ -453,7 +465,8 @@ class MemoryBroker:
                 rounds += 1
             if rounds > MAX_ROUNDS:
                 raise TimeoutError(
-                    f"handlers still publish to each other after {MAX_ROUNDS} rounds"
+                    f"The handlers still publish to each other after {MAX_ROUNDS} rounds. Check"
+                    " them for an endless cycle."
                 )
 
     def _accept_published(self) -> bool:
@@ -500,8 +513,9 @@ def _as_app(app: App | Mapping[str, Callable[..., object]] | None) -> App:
 
     if not (isinstance(app, Mapping) and app and all(map(callable, app.values()))):
         raise ConfigError(
-            f'MemoryBroker got {app!r}; expected an App, or functions by queue: {{"orders": book}}'
+            f"MemoryBroker can't run {app!r}. Pass an App, or a handler for each queue, as in"
+            f' MemoryBroker({{"orders": book}}).'
         )
     functions = wrap_functions(app)
-    check_app(functions, name="MemoryBroker")
+    check_app(functions)
     return functions

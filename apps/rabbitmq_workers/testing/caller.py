@@ -147,8 +147,8 @@ class Caller:
 
     def _timeout_error(self, invocation: Invocation) -> TimeoutError:
         return TimeoutError(
-            f"{invocation.name} has not returned for {self._timeout:g} s; if it needs longer, pass"
-            " a timeout to MemoryBroker"
+            f"The handler {invocation.name!r} didn't return within {self._timeout:g} s. If it needs"
+            " longer, pass a higher timeout to MemoryBroker."
         )
 
 

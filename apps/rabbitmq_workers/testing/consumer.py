@@ -202,7 +202,10 @@ class MemoryConsumer:
             return None
 
         if policy.has_no_limit and delivery.attempt >= MAX_ATTEMPTS:
-            reason = f"a message has failed {MAX_ATTEMPTS} times: {failure.detail}"
+            reason = (
+                f"A message has failed {MAX_ATTEMPTS} times, and its retries have no limit. The"
+                f" last error was {failure.detail}"
+            )
             raise RuntimeError(reason) from error
 
         retry = copy_for_attempt(delivery, ScheduledAttempt(delivery.attempt + 1, due_at=0.0))

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import TypeAlias
 
 from rabbitmq_workers import delays
-from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable
+from rabbitmq_workers.amqp.publisher import Publication, describe_unroutable, explain_refusal
 from rabbitmq_workers.app import BUILT_IN_EXCHANGES, App, Binding
 from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.dispatch import key_matches
@@ -47,14 +47,13 @@ class Topology:
         """Return the queues that get a message. Raises PublishError as a publisher would."""
         exchange = publication.exchange
         if exchange and exchange not in self._exchanges:
-            raise self._add_hint(RefusedError(f"NOT_FOUND - no exchange '{exchange}' in vhost '/'"))
+            reply = f"NOT_FOUND - no exchange '{exchange}' in vhost '/'"
+            raise self._add_hint(RefusedError(explain_refusal(reply)))
 
         size = len(publication.message.body)
         if size > MAX_BODY_BYTES:
-            raise RefusedError(
-                f"PRECONDITION_FAILED - message size {size} is larger than configured max size"
-                f" {MAX_BODY_BYTES}"
-            )
+            reply = f"message size {size} is larger than configured max size {MAX_BODY_BYTES}"
+            raise RefusedError(explain_refusal(f"PRECONDITION_FAILED - {reply}"))
 
         keys = _read_keys(publication)
         queues = [queue for key in keys for queue in self.find_queues(exchange, key)]
@@ -84,7 +83,7 @@ class Topology:
     def _add_hint(self, error: PublishError) -> PublishError:
         error.add_note(
             f"MemoryBroker has the queues {', '.join(self._named)}. If another service has the"
-            ' queue or the binding, pass queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}'
+            ' queue or the binding, pass queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}.'
         )
         error.add_note(IMPORT_FIRST)
         return error
@@ -92,8 +91,8 @@ class Topology:
 
 def _read_bindings(others: OtherQueues) -> dict[str, list[Binding]]:
     """Return the bindings of each queue. Raises ConfigError."""
-    expected = 'expected ["NAME"] or {"NAME": {"EXCHANGE": ["KEY"]}}'
-    error = ConfigError(f"MemoryBroker got queues={others!r}; {expected}")
+    expected = 'Pass queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}.'
+    error = ConfigError(f"MemoryBroker can't use queues={others!r}. {expected}")
     if isinstance(others, str):
         raise error
     if not isinstance(others, Mapping):
@@ -119,6 +118,7 @@ def _read_keys(publication: Publication) -> list[str]:
     for name in ("CC", "BCC"):
         more = headers.get(name, [])
         if not isinstance(more, list):
-            raise RefusedError(f"PRECONDITION_FAILED - invalid message: {name} is not a list")
+            reply = f"PRECONDITION_FAILED - invalid message: {name} is not a list"
+            raise RefusedError(explain_refusal(reply))
         keys += [key for key in more if isinstance(key, str)]
     return keys

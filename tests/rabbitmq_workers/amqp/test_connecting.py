@@ -101,16 +101,20 @@ def test_connect_times_out_at_any_handshake_step(
 ) -> None:
     with FakeBroker(stopping(script)) as fake_broker:
         failure = session(fake_broker.url, TIMEOUT)
-    assert failure == ConnectionFailure("connect_timeout", f"no answer to {unanswered} in 0.5 s")
+    assert_timed_out(failure, unanswered)
     assert max(timers) == TIMEOUT
+
+
+def assert_timed_out(failure: ConnectionFailure | None, unanswered: str) -> None:
+    assert failure
+    assert (failure.reason, failure.reconnect) == ("connect_timeout", Reconnect.ALWAYS)
+    assert f"didn't answer {unanswered} within 0.5 s." in failure.text
 
 
 def test_connect_times_out_over_tls(timers: list[float]) -> None:
     with FakeBroker(stopping(silent)) as fake_broker:
         failure = session(fake_broker.url.replace("amqp:", "amqps:"), TIMEOUT)
-        assert failure == ConnectionFailure(
-            "connect_timeout", "no answer to the connection in 0.5 s"
-        )
+        assert_timed_out(failure, "the connection")
         assert max(timers) == TIMEOUT
 
 

@@ -88,20 +88,20 @@ def sent_and_read(payload: Any, annotation: Any = None) -> Any:
 @pytest.mark.parametrize(
     ("payload", "error"),
     [
-        (job(SecretStr, SECRET), "Job.value is a secret, and would arrive as asterisks"),
-        (job(SecretBytes, SECRET), "Job.value is a secret"),
-        (job(dict[str, list[SecretStr]], {"a": [SECRET]}), "Job.value.a.0 is a secret"),
-        ({"login": job(SecretStr, SECRET)}, "dict.login.value is a secret"),
-        (job(list[SecretStr], [SECRET]), "Job.value.0 is a secret"),
-        (job(set[SecretStr], {SECRET}), "Job.value.0 is a secret"),
-        (job(dict[SecretStr, int], {SECRET: 1}), "a key of Job.value is a secret"),
-        (job(Secret[int], 7), "Job.value is a secret"),
-        (job(tuple[Revealed, SecretStr], (SECRET, SECRET)), "Job.value.1 is a secret"),
-        (job(SecretStr, SECRET).model_dump(), "dict.value is a secret"),
-        ({1: SecretStr(SECRET)}, "dict.1 is a secret"),
-        (Open.model_validate({"key": SecretStr(SECRET)}), "Open.key is a secret"),
-        (Placed(SecretStr(SECRET)), "Placed.id is a secret"),  # type: ignore[arg-type]
-        ([Placed(1), Placed(2)], "a list has no type, so its Placed could reach another class's"),
+        (job(SecretStr, SECRET), "a secret in Job.value, which would arrive as asterisks"),
+        (job(SecretBytes, SECRET), "a secret in Job.value,"),
+        (job(dict[str, list[SecretStr]], {"a": [SECRET]}), "a secret in Job.value.a.0,"),
+        ({"login": job(SecretStr, SECRET)}, "a secret in dict.login.value,"),
+        (job(list[SecretStr], [SECRET]), "a secret in Job.value.0,"),
+        (job(set[SecretStr], {SECRET}), "a secret in Job.value.0,"),
+        (job(dict[SecretStr, int], {SECRET: 1}), "a secret in a key of Job.value,"),
+        (job(Secret[int], 7), "a secret in Job.value,"),
+        (job(tuple[Revealed, SecretStr], (SECRET, SECRET)), "a secret in Job.value.1,"),
+        (job(SecretStr, SECRET).model_dump(), "a secret in dict.value,"),
+        ({1: SecretStr(SECRET)}, "a secret in dict.1,"),
+        (Open.model_validate({"key": SecretStr(SECRET)}), "a secret in Open.key,"),
+        (Placed(SecretStr(SECRET)), "a secret in Placed.id,"),  # type: ignore[arg-type]
+        ([Placed(1), Placed(2)], "A list of Placed can't be one message"),
     ],
 )
 def test_secret_or_list_of_models_is_refused_without_quoting_it(payload: Any, error: str) -> None:
@@ -171,23 +171,29 @@ def test_payload_is_sent_as_pydantic_writes_it(payload: Any, written: object) ->
 @pytest.mark.parametrize(
     ("given", "detail"),
     [
-        (3, "int is not a message; expected a pydantic model"),
-        (None, "NoneType is not a message; expected a pydantic model"),
-        (Publishing(3), "int is not a message; expected a pydantic model"),  # type: ignore[arg-type]
+        (3, "A message's body can't be of type int. Publish a"),
+        (None, "A message's body can't be of type NoneType. Publish a"),
+        (Publishing(3), "A message's body can't be of type int. Publish a"),  # type: ignore[arg-type]
         (
             "\ud800",
-            "the body is not valid text: 'utf-8' codec can't encode character '\\ud800' in ",
+            "The body can't be encoded as UTF-8 ('utf-8' codec can't encode character '\\ud800'",
         ),
-        (Publishing("", ""), "the id takes 0 bytes; expected 1 to 255: ''"),
-        (Publishing("", "\u00e9" * 128), "the id takes 256 bytes; expected 1 to 255: '\u00e9"),
-        (Publishing("", 7), "the id is of type int; expected str"),  # type: ignore[arg-type]
-        (Publishing("", content_type=""), "the content_type takes 0 bytes; expected 1 to 255"),
-        (Publishing("", headers=[1]), "the headers are of type list; expected a dict"),  # type: ignore[arg-type]
-        (Publishing("", headers={1: 2}), "the header 1 is not a str"),  # type: ignore[dict-item]
-        (Publishing("", headers={"n" * 256: 2}), "the header name takes 256 bytes"),
-        (Publishing("", headers={"n": {1}}), "AMQP can't encode a header of type set: {1}"),
-        (Publishing("", headers={"n": 1 << 70}), "the headers cannot be encoded: "),
-        (Publishing("", headers={"n": "x" * 140_000}), "the headers take 140"),
+        (Publishing("", ""), "The id is empty"),
+        (
+            Publishing("", "\u00e9" * 128),
+            f"The id that starts with '{'é' * 40}' takes 256 bytes. Shorten it to at most 255",
+        ),
+        (Publishing("", 7), "The id is of type int, but it must be a str"),  # type: ignore[arg-type]
+        (Publishing("", content_type=""), "The content_type is empty"),
+        (Publishing("", headers=[1]), "The headers are of type list. Pass a dict"),  # type: ignore[arg-type]
+        (Publishing("", headers={1: 2}), "The header name 1 is of type int"),  # type: ignore[dict-item]
+        (
+            Publishing("", headers={"n" * 256: 2}),
+            f"The header name that starts with '{'n' * 40}' takes 256 bytes",
+        ),
+        (Publishing("", headers={"n": {1}}), "The header value {1} is of type set, which AMQP"),
+        (Publishing("", headers={"n": 1 << 70}), "The headers can't be encoded ("),
+        (Publishing("", headers={"n": "x" * 140_000}), "The headers take 140"),
     ],
 )
 def test_invalid_message_is_refused_with_its_whole_list(given: Any, detail: str) -> None:

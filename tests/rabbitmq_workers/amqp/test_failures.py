@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from pika import exceptions
 from pika.adapters.utils import connection_workflow as workflow
@@ -56,11 +58,13 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
         (WEB_SERVER, ConnectionFailure("protocol", repr(WEB_SERVER))),
         (
             exceptions.ProbableAuthenticationError(LOGIN),
-            ConnectionFailure("refused", LOGIN, Reconnect.FOR_A_WHILE),
+            ConnectionFailure("refused", "refused the credentials", Reconnect.FOR_A_WHILE),
         ),
         (
             exceptions.ProbableAccessDeniedError(VHOST),
-            ConnectionFailure("refused", VHOST, Reconnect.FOR_A_WHILE),
+            ConnectionFailure(
+                "refused", ": NOT_ALLOWED - vhost shop not found. ", Reconnect.FOR_A_WHILE
+            ),
         ),
         (
             exceptions.ProbableAuthenticationError(LOST),
@@ -73,13 +77,21 @@ LOST = repr(exceptions.StreamLostError("Stream connection lost: reset by peer"))
         (TimeoutError(), ConnectionFailure("unreachable", "TimeoutError")),
     ],
 )
-def test_error_is_classified_by_reason_and_retryability(
+def test_error_is_classified_by_reason_and_retryability_and_names_the_broker(
     error: Exception, failure: ConnectionFailure
 ) -> None:
-    assert classify(error) == failure
+    found = classify(error, "rabbit:5672/")
+
+    assert (found.reason, found.reconnect) == (failure.reason, failure.reconnect)
+    assert failure.text in found.text
+    assert re.fullmatch(r"[A-Z].* at rabbit:5672[ :].*\.", found.text)
 
 
 def test_pika_wrapper_exceptions_are_unwrapped() -> None:
     inner = workflow.AMQPConnectorSocketConnectError(ConnectionRefusedError("no one listens"))
     wrapped = exceptions.AMQPConnectionError(workflow.AMQPConnectionWorkflowFailed([inner]))
-    assert classify(wrapped) == ConnectionFailure("unreachable", "no one listens")
+
+    failure = classify(wrapped, "rabbit:5672/shop")
+
+    assert failure.reason == "unreachable"
+    assert failure.text.startswith("Can't reach the broker at rabbit:5672/shop: no one listens. ")

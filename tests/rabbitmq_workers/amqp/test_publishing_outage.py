@@ -56,7 +56,7 @@ def test_refused_connection_is_in_the_exception_and_not_in_the_log(
     proxy: FaultProxy, send: Send, caplog: pytest.LogCaptureFixture
 ) -> None:
     proxy.down()
-    with pytest.raises(PublishError, match=rf"127\.0\.0\.1:{proxy.port}/: .*Connection refused"):
+    with pytest.raises(PublishError, match=rf"127\.0\.0\.1:{proxy.port}: connection refused"):
         send(0.5)
     assert not caplog.records
 
@@ -65,7 +65,7 @@ def test_wrong_password_is_in_the_exception_and_not_in_the_log(
     proxy: FaultProxy, send: Send, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("MQ_URL", proxy.url.replace(":guest@", ":hunter2@"))
-    with pytest.raises(PublishError, match=rf"127\.0\.0\.1:{proxy.port}/: .*ACCESS_REF") as raised:
+    with pytest.raises(PublishError, match=rf"127\.0\.0\.1:{proxy.port} .*ACCESS_REF") as raised:
         send(60)
     assert "hunter2" not in str(raised.value)
     assert not caplog.records
@@ -78,7 +78,7 @@ def test_connection_lost_midway_is_in_the_exception_and_not_in_the_log(
     proxy.silence()
     Timer(0.05, proxy.down).start()
 
-    cause = rf"127\.0\.0\.1:{proxy.port}/: (connection_lost|unreachable): "
+    cause = rf"(connection to|Can't reach) the broker at 127\.0\.0\.1:{proxy.port}\b"
     with pytest.raises(PublishError, match=cause):
         send(0.6)
     assert not caplog.records
@@ -92,7 +92,7 @@ def test_silent_broker_is_named_in_the_exception(
     if was_connected:
         send(60)
 
-    cause = rf"127\.0\.0\.1:{proxy.port}/: the broker is not responding"
+    cause = rf"127\.0\.0\.1:{proxy.port} is not responding"
     with proxy.black_hole(proxy.from_broker), pytest.raises(PublishError, match=cause):
         send(0.5)
 

@@ -71,7 +71,7 @@ def test_invalid_settings_print_only_config_errors() -> None:
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stdout == ""
     assert result.stderr.splitlines() == [
-        f"MQ_ZZZ: there is no such variable; choose from {', '.join(variables())}",
+        f"MQ_ZZZ: there is no such variable; Choose from {', '.join(variables())}.",
         "MQ_QUEUE is not set; expected the queue's name",
     ]
 

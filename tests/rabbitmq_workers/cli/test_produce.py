@@ -80,7 +80,7 @@ def test_source_sees_all_confirms_before_producer_exits(
     [
         ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
         ("exits", 1, "the source raised SystemExit: row 2 is spoilt ("),
-        ("yields_a_number", 1, "int is not a message; expected a pydantic model"),
+        ("yields_a_number", 1, "A message's body can't be of type int. Publish a pydantic model"),
         ("large", 1, "the body has 17000000 bytes; expected at most 16777216 (MQ_MAX_BODY)"),
     ],
 )

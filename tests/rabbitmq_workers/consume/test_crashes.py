@@ -186,4 +186,4 @@ def test_process_killed_by_a_signal_without_a_name_is_replaced(shop: AppHarness)
     worker.until(lambda: worker.find("good") or len(worker.find("failed")) > 1, "the end")
 
     [failed] = worker.find("failed")
-    assert failed["detail"] == "ProcessCrashError: the handler's process ended with signal 36"
+    assert failed["detail"] == "ProcessCrashError: The handler's process ended with signal 36."

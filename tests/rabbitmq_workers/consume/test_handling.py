@@ -68,7 +68,7 @@ def test_timed_out_handler_is_stopped_without_blocking_others(
     consumer.until(lambda: len(consumer.handled) == 4, "the others")
     assert consumer.stop() == 0
     [timeout] = consumer.find("timeout")
-    assert timeout["detail"] == "HandlerTimeout: the handler ran longer than 0.3 s"
+    assert timeout["detail"] == "HandlerTimeout: The handler ran longer than its timeout of 0.3 s."
 
 
 def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) -> None:
@@ -78,7 +78,7 @@ def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) ->
     consumer.until(lambda: len(consumer.handled) == 4, "the others")
     assert consumer.stop() == 0
     details = {line["detail"] for line in consumer.find("failed")}
-    assert details == {"ProcessCrashError: the handler's process ended with SIGKILL"}
+    assert details == {"ProcessCrashError: The handler's process ended with SIGKILL."}
 
 
 def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:

@@ -134,21 +134,21 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
     [
         (
             '@app.periodic("0 3 * * 7", queue="a")\ndef digest(): ...',
-            "schedule '0 3 * * 7': the day of the week is '7'; expected 0 to 6",
+            "'0 3 * * 7' is invalid. The day of the week can't be '7'. Use numbers from 0 to 6",
         ),
         (
             '@app.periodic("@daily", queue="a", time_zone="Berlin")\ndef digest(): ...',
-            "time_zone='Berlin': expected a name such as Europe/Berlin",
+            "'Berlin' is unknown. Use a name such as Europe/Berlin",
         ),
         (
             '@app.periodic("@daily", queue="a")\ndef digest(day: str): ...',
-            "digest: it is periodic, but takes 'day'",
+            "takes (day), but a scheduled run has no arguments",
         ),
         (
             '@app.periodic("@daily", queue="a")\n@app.periodic("@hourly", queue="b")\ndef a(): ...',
-            "has that name too; pass another name=",
+            "Pass another name to @app.periodic",
         ),
-        ('app.periodic("@daily", queue="a")(lambda: None)', "'<lambda>': expected ASCII"),
+        ('app.periodic("@daily", queue="a")(lambda: None)', "can't be named '<lambda>'"),
         ('@app.periodic("@daily", queue="a")\ndef other(): ...', "'digest'; expected other"),
     ],
     ids=["schedule", "time zone", "parameter", "same name", "no name", "unknown name"],

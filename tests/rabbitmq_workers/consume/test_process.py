@@ -149,7 +149,7 @@ def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> N
 @pytest.mark.parametrize(
     ("arguments", "variables", "error"),
     [
-        ("nope", {}, "the app has no consumer for the queue 'nope'; choose from "),
+        ("nope", {}, "The app has no handler for the queue 'nope'. Choose from "),
         ("", {"queues": "a,b"}, "MQ_QUEUES=a,b: it is not JSON"),
         ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b: MQ_QUEUES is set too"),
     ],

@@ -99,7 +99,7 @@ def test_run_waits_for_its_missing_queue_and_holds_up_no_other(shop: AppHarness)
     scheduler = start(shop)
 
     set_clock(shop, day=0)
-    assert "there is no queue" in scheduler.wait_for("held", id=run_id(0))["detail"]
+    assert "doesn't exist" in scheduler.wait_for("held", id=run_id(0))["detail"]
     scheduler.wait_for("published", id=run_id(0, "clean"))
 
     shop.first.declare()

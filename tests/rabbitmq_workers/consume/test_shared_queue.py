@@ -104,7 +104,7 @@ def test_timeout_and_retries_belong_to_the_handler_that_logs_and_metrics_name(
     worker.wait_for("dead_lettered", handler="quick", attempts=2)
     unknown = worker.wait_for("dead_lettered", handler=None, attempts=3)
 
-    assert "the message has the type 'Later'" in unknown["detail"]
+    assert "The message has the type 'Later'" in unknown["detail"]
     assert worker.find("timeout", handler="quick", retry="1 of 1 at once")
     assert worker.metric("consumed_total", handler="quick", result="timeout") == 2
     assert worker.metric("consumed_total", handler="slow", result="handled") == 1

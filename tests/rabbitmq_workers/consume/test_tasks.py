@@ -136,7 +136,7 @@ def test_removed_argument_makes_a_dead_letter_that_runs_after_a_rollback(shop: A
     wait_until(lambda: shop.first.dead_letters)
     new.stop()
     shown = program.run("dead", "show", shop.first.queue, MQ_URL=url).stdout
-    assert "clean has no parameter 'dry_run'" in shown
+    assert "'dry_run', but this worker's task 'clean' has no such parameter" in shown
     assert not new.find("ran")
 
     program.run("dead", "redrive", shop.first.queue, MQ_URL=url)

@@ -114,9 +114,9 @@ def test_worker_waits_for_missing_queue_beyond_refusal_grace(harness: WorkerHarn
 @pytest.mark.parametrize(
     ("login", "hint"),
     [
-        ({"password": "s3cret\n"}, "the password ends with a newline"),
-        ({"password": " s3cret"}, "the password begins with whitespace"),
-        ({"username": "guest\r\n"}, "the username ends with a newline"),
+        ({"password": "s3cret\n"}, "The password ends with a newline"),
+        ({"password": " s3cret"}, "The password begins with whitespace"),
+        ({"username": "guest\r\n"}, "The username ends with a newline"),
         ({"password": "s3 cret"}, None),
     ],
 )

@@ -224,7 +224,7 @@ def test_message_of_another_thread_is_handled_before_the_block_ends(
 
 def test_misspelled_queue_raises(app: App) -> None:
     with MemoryBroker(app) as broker:
-        with pytest.raises(UnroutableError, match=r"'ordres'\n.* has the queues orders, mails"):
+        with pytest.raises(UnroutableError, match=r"'ordres' .*\n.* has the queues orders, mails"):
             broker.publish(Order(1), "ordres")
         with pytest.raises(KeyError, match="ordres"):
             broker.consumed("ordres")
@@ -249,7 +249,7 @@ def test_periodic_handler_runs_with_retries_and_its_messages_are_handled() -> No
 
     with MemoryBroker(app, raise_errors=False) as broker:
         assert broker.trigger("digest").acked
-        with pytest.raises(KeyError, match="no periodic handler 'book'; the app has digest"):
+        with pytest.raises(KeyError, match=r"no periodic handler 'book'.* are: digest"):
             broker.trigger("book")
     asyncio.run(trigger_async())
 

@@ -58,7 +58,7 @@ def test_timeout_interrupts_a_handler_in_the_thread_of_the_test() -> None:
 
 def test_endless_handler_gives_the_thread_back_and_the_broker_goes_on() -> None:
     with MemoryBroker({"spin": spin, "fine": lambda _: None}, timeout=2) as broker:
-        with pytest.raises(TimeoutError, match="spin has not returned for 2 s"):
+        with pytest.raises(TimeoutError, match="'spin' didn't return within 2 s"):
             broker.deliver("spin", ["one", "two"])
         assert broker.deliver("fine", ["three"]).acked
 
@@ -89,7 +89,7 @@ def test_handler_that_would_wait_for_the_broker_fails_instead_of_hanging() -> No
     def forward(body: str) -> None:
         broker.deliver("q", [body])
 
-    with MemoryBroker({"q": forward}) as broker, pytest.raises(RuntimeError, match="can't wait"):
+    with MemoryBroker({"q": forward}) as broker, pytest.raises(RuntimeError, match="can't call"):
         broker.publish("one", "q")
 
 

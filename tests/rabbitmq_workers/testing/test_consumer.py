@@ -261,13 +261,13 @@ def test_memory_broker_does_not_leak_threads() -> None:
 
 
 def test_invalid_function_raises_config_error() -> None:
-    with pytest.raises(ConfigError, match=r"^MemoryBroker: breaks: it is a generator"):
+    with pytest.raises(ConfigError, match=r"^The handler 'breaks' .* is a generator"):
         MemoryBroker({"orders": breaks})
 
 
 @pytest.mark.parametrize("app", [handle, {"orders": "orders:handle"}, {}])
 def test_memory_broker_without_functions_by_queue_shows_what_it_expects(app: Any) -> None:
-    with pytest.raises(ConfigError, match=r'expected an App, or functions by queue: {"orders": '):
+    with pytest.raises(ConfigError, match=r'Pass an App, or a handler for each queue.*{"orders": '):
         MemoryBroker(app)
 
 
@@ -286,7 +286,7 @@ def test_hanging_handler_raises_timeout_error() -> None:
     functions = {"queue": lambda _message: faithful.act(Message(b"linger"))}
     with (
         MemoryBroker(functions, timeout=0.2) as broker,
-        pytest.raises(TimeoutError, match=r"has not returned for 0\.2 s"),
+        pytest.raises(TimeoutError, match=r"didn't return within 0\.2 s"),
     ):
         broker.deliver("queue", ["x"])
 

@@ -164,14 +164,16 @@ def test_handler_that_publishes_to_a_misspelled_queue_fails_its_message() -> Non
         [result] = broker.deliver("orders", ["one"]).results
 
     assert result.dead
-    assert result.dead.headers["x-exception-message"].startswith("there is no queue 'reciepts'")
+    assert result.dead.headers["x-exception-message"].startswith(
+        "The queue 'reciepts' doesn't exist"
+    )
 
 
 def test_queues_of_other_services_take_what_their_bindings_match() -> None:
     with MemoryBroker(queues={"audit": {"shop": ["order.*"]}}) as broker:
         publish("one", "order.placed", "shop")
         publish("two", "audit", delay=60)
-        with pytest.raises(PublishError, match="no queue for the key 'user'"):
+        with pytest.raises(PublishError, match=r"No queue is bound .* key 'user'"):
             publish("three", "user", "shop")
 
     assert [message.body for message in broker.published()] == [b"one", b"two"]
@@ -179,7 +181,7 @@ def test_queues_of_other_services_take_what_their_bindings_match() -> None:
 
 @pytest.mark.parametrize("queues", ["audit", {"audit": ["shop"]}, {"audit": {"shop": "order.*"}}])
 def test_queues_of_the_wrong_shape_are_refused(queues: Any) -> None:
-    with pytest.raises(ConfigError, match=r"MemoryBroker got queues=.*; expected"):
+    with pytest.raises(ConfigError, match=r"MemoryBroker can't use queues=.* Pass"):
         MemoryBroker(queues=queues)
 
 

@@ -40,8 +40,9 @@ LONG_JOB_SECONDS = 3.0
 MAX_RESTART_WAIT_SECONDS = 1800.0
 """How long a restart waits for a job beyond its timeout: RabbitMQ's default consumer timeout."""
 STUCK = (
-    "a handler did not end after its timeout, so the worker drains and starts again; give its"
-    ' calls timeouts of their own, or set pool="processes", which stops only that handler'
+    "A handler didn't stop after its timeout, so the worker finishes its other messages and"
+    ' restarts. Give the handler\'s blocking calls their own timeouts, or set pool="processes" so'
+    " that only the stuck handler is stopped."
 )
 
 
@@ -223,7 +224,7 @@ class Runner(ABC):
             else:
                 fields["ids"] = [delivery.message.id for delivery in job]
 
-        detail = f"{error}, and is still running"
+        detail = f"{error} It was interrupted, but it is still running."
         logs.event("overdue", logging.WARNING, error=error, **fields, detail=detail)
 
     def _ages_of_live_jobs(self) -> list[float]:

@@ -49,7 +49,8 @@ def _check_finished(result: object) -> None:
     if isinstance(result, UNFINISHED):
         kind = type(result).__name__
         raise TypeError(
-            f"the handler returned unfinished work ({kind}); wait for it, and return None"
+            f"The handler returned unfinished work ({kind}). Wait for the work inside the handler,"
+            " and return None."
         )
 
     if isinstance(result, list | tuple | set):
@@ -133,7 +134,10 @@ class EventLoop:
             try:
                 self.run(self._cancel_tasks(), seconds)
             except TimeoutError:
-                detail = f"tasks did not end within {seconds:.1f} s of their cancellation"
+                detail = (
+                    f"Some asyncio tasks were still running {seconds:.1f} s after they were"
+                    " cancelled. Check that your code doesn't swallow CancelledError."
+                )
                 logs.event("left_running", logging.WARNING, detail=detail)
             except (CancelledError, asyncio.CancelledError, RuntimeError):
                 pass  # User code has cancelled the clean-up task, or closed the loop.

@@ -162,7 +162,10 @@ class Invocation:
         if self._is_async:
             return self._call_in_context_async(manager, call)
         if not isinstance(manager, AbstractContextManager):
-            raise TypeError("the message context is async, but the handler is not")
+            raise TypeError(
+                "The message context is async, but the handler is a regular function. Make the"
+                " handler async, or pass it a regular message_context of its own."
+            )
         return self._call_in_context(manager, call)
 
     def _scope(self, messages: list[Message]) -> AbstractContextManager[object]:

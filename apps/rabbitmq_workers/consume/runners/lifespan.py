@@ -74,7 +74,7 @@ class RunningLifespan:
                 self._stopping.result()
 
         if not self._stopping.done():
-            raise RuntimeError("it was cancelled before the worker stopped")
+            raise RuntimeError("It was cancelled before the worker stopped.")
 
     async def _hold_async(self, manager: AbstractAsyncContextManager[object]) -> None:
         async with manager:
@@ -99,6 +99,6 @@ def _lifespan_error(stage: str, cause: BaseException) -> LifespanError:
     failure = describe(cause)
     place = f" ({failure.location})" if failure.location else ""
 
-    error = LifespanError(f"the lifespan failed to {stage}: {failure.detail}{place}")
+    error = LifespanError(f"The lifespan failed to {stage}{place}. It raised {failure.detail}")
     error.__cause__ = cause
     return error

@@ -92,7 +92,7 @@ class ProcessRunner(ThreadRunner):
                 was_killed = True
 
         if self.has_lost_lifespan:
-            raise LifespanError("the lifespan failed in a handler's process")
+            raise LifespanError("The lifespan failed in a handler's process.")
         if was_killed and not self.in_flight:
             raise TimeoutError
 
@@ -256,7 +256,7 @@ class Process:
         self._kill()
         self.inspector.disconnect()
 
-        return f"the handler's process ended with {_describe_exit(code)}"
+        return f"The handler's process ended with {_describe_exit(code)}."
 
 
 def _describe_exit(code: int) -> str:
@@ -370,7 +370,10 @@ class Child:
         """Return the invocations of the worker's handlers. Raises ConfigError if one is missing."""
         found = {handler.name: handler for handler in spec.create_table().handlers}
         if missing := sorted(by_handler.keys() - found.keys()):
-            raise ConfigError(f"a handler's process lacks {missing[0]}; define it on every import")
+            raise ConfigError(
+                f"The handler {missing[0]!r} is missing in a process of the pool. Each process"
+                " imports the app again, so register the handler on every import."
+            )
 
         awaiter = Awaiter(self._loop, timeout=None)
         invocations = {}

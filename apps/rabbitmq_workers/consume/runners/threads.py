@@ -37,7 +37,7 @@ class ThreadRunner(Runner):
     def tick(self) -> None:
         """Interrupt overdue handlers."""
         if not self._closed and not all(thread.is_alive() for thread in self._threads):
-            self.problem = "a thread that runs handlers has ended"
+            self.problem = "A thread that runs handlers has ended, so the worker restarts."
 
         now = monotonic()
         for deadline in self._deadlines:

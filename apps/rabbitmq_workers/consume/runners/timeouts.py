@@ -31,7 +31,7 @@ current_watch: ContextVar[Watch | None] = ContextVar("current_watch", default=No
 
 def timeout_error(seconds: float | None, interrupt: BaseException | None = None) -> HandlerTimeout:
     """Return the error for a handler that exceeded `seconds`, with the traceback of `interrupt`."""
-    error = HandlerTimeout(f"the handler ran longer than {seconds:g} s")
+    error = HandlerTimeout(f"The handler ran longer than its timeout of {seconds:g} s.")
     if interrupt is not None:
         error.__traceback__ = interrupt.__traceback__
     return error

@@ -15,6 +15,7 @@ import pytest
 from pika import BasicProperties
 
 from rabbitmq_workers.amqp.properties import keep_raw_properties
+from rabbitmq_workers.amqp.publisher import describe_unroutable
 from rabbitmq_workers.cli.dead.scan import BATCH
 from rabbitmq_workers.runtime.shutdown import Exit
 from tests.rabbitmq_workers.cli.dead.test_scan import scanning
@@ -156,7 +157,7 @@ def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> N
     assert "\x1b" not in dead(harness, "list", "--each").stdout
     done = dead(harness, "redrive", "--id", "fine", "lost", "absent")
     assert done.stdout.splitlines()[1:] == [
-        "skipped 1: there is no queue 'missing'",
+        f"skipped 1: {describe_unroutable('', 'missing')}",
         "no message has the id absent",
     ]
     assert (done.returncode, ids(harness, harness.queue)) == (Exit.FAILED, ["fine"])

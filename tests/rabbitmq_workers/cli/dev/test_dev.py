@@ -74,7 +74,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         save(tmp_path, "v3", key="sale.*")
         terminal.expect("Reloading: shop.py changed(.|\n)*connected")
         unbound = publish("order.new", "{}")
-        assert (unbound.returncode, "has no queue for the key" in unbound.stderr) == (3, True)
+        assert (unbound.returncode, "No queue is bound to" in unbound.stderr) == (3, True)
         publish("sale.new", '{"n": 4}')
         terminal.expect("v3 0.25")
         terminal.end(signal.SIGINT, whole_group=True)
@@ -296,7 +296,7 @@ def test_header_option_is_split_at_its_first_equals_sign(harness: WorkerHarness)
 def test_publish_to_a_missing_queue_is_one_line_without_the_password(url: str) -> None:
     done = program.run("publish", "nope", "one", MQ_URL=url)
     [line] = done.stderr.splitlines()
-    assert line.endswith("there is no queue 'nope'")
+    assert "The queue 'nope' doesn't exist." in line
     assert "guest" not in line
 
 

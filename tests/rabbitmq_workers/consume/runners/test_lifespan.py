@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 
 import pytest
@@ -81,7 +82,10 @@ def test_lifespan_failing_to_open_logs_one_line_and_takes_no_message(
     worker = shop.run(app(opening="raise OSError('no database')"), pool=pool)
     assert worker.exit_code() == Exit.FAILED
     [_opening, line] = worker.lines
-    assert line["detail"] == "the lifespan failed to start: OSError: no database (shop.py:14)"
+    assert (
+        line["detail"]
+        == "The lifespan failed to start (shop.py:14). It raised OSError: no database"
+    )
     assert shop.first.broker.depth(shop.first.queue) == 1
 
 
@@ -90,7 +94,8 @@ def test_lifespan_failing_to_close_exits_with_1_after_acks(shop: AppHarness, poo
     shop.first.publish(b"one")
     worker = shop.run(app(closing="raise OSError('not flushed')"), pool=pool, count=1)
     assert worker.exit_code() == Exit.FAILED
-    assert "failed to stop: OSError: not flushed" in worker.wait_for("lifespan_failed")["detail"]
+    detail = worker.wait_for("lifespan_failed")["detail"]
+    assert re.search("failed to stop .* OSError: not flushed", detail)
     assert shop.first.broker.depth(shop.first.queue) == 0
 
 
@@ -99,7 +104,7 @@ def test_lifespan_hanging_on_close_ends_at_shutdown_timeout(shop: AppHarness, po
     worker = shop.run(app(closing="time.sleep(600)"), pool=pool, shutdown_timeout=1)
     worker.wait_for("connected")
     assert worker.stop() == Exit.UNDRAINED
-    assert "the lifespan did not end" in worker.wait_for("undrained")["detail"]
+    assert "The lifespan didn't end" in worker.wait_for("undrained")["detail"]
 
 
 @POOLS
@@ -171,7 +176,7 @@ def test_crashed_task_group_stops_the_worker(shop: AppHarness, pool: str) -> Non
     worker = shop.run(source, pool=pool)
     assert worker.exit_code() == Exit.FAILED
     detail = worker.wait_for("lifespan_failed")["detail"]
-    assert detail.startswith("the lifespan failed to keep running: OSError: token expired")
+    assert re.match("The lifespan failed to keep running.* OSError: token expired", detail)
 
 
 def test_replacement_of_a_crashed_process_opens_its_own_lifespan(shop: AppHarness) -> None:

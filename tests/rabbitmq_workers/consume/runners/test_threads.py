@@ -61,4 +61,7 @@ def test_runner_reports_a_thread_that_has_ended() -> None:
     ) as runner:
         assert find_problem(runner) is None
         runner._waiting.put([])  # Ends the thread, as a bug of ours would.
-        assert wait_until(lambda: find_problem(runner)) == "a thread that runs handlers has ended"
+        assert (
+            wait_until(lambda: find_problem(runner))
+            == "A thread that runs handlers has ended, so the worker restarts."
+        )

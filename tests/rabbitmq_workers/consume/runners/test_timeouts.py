@@ -56,7 +56,7 @@ def test_handler_past_deadline_is_interrupted(deadline: Deadline) -> None:
         spin(30)
         finished.set()
 
-    with pytest.raises(HandlerTimeout, match=r"the handler ran longer than 0\.05 s"):
+    with pytest.raises(HandlerTimeout, match=r"ran longer than its timeout of 0\.05 s"):
         deadline.limit(endless, SECONDS)(None)
     assert not finished.is_set()
 
