@@ -35,6 +35,8 @@ START_TIMEOUT_SECONDS = 900.0
 """How long the broker may take to start, including its first download."""
 STOP_TIMEOUT_SECONDS = 10.0
 LAST_LINES = 5
+DEVCLUSTER_MODULES = ("devcluster", "certifi", "cryptography", "kr8s", "rattler", "typer")
+"""An editable install of chartproof has devcluster, but not the packages that devcluster needs."""
 
 
 class BrokerError(WorkersError):
@@ -106,7 +108,7 @@ def _is_usable(engine: str) -> bool:
 
 def _rootless_launch(amqp: int, management: int) -> Launch:
     arguments = ["-P", "-m", "devcluster", "broker", str(amqp), str(management)]
-    if find_spec("devcluster"):
+    if all(map(find_spec, DEVCLUSTER_MODULES)):
         return Launch("without a container", [sys.executable, *arguments])
 
     clone = _find_clone()
