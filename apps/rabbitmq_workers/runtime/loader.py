@@ -37,19 +37,25 @@ def find(variable: str, spec: str) -> object:
     try:
         module = importlib.import_module(module_name)
     except (Exception, SystemExit) as error:
+        _refuse_patched_threads(variable, spec)  # Beside a second thread, patching fails an import.
         raise config_error(variable, spec, _explain_import_error(module_name, error)) from error
 
-    if not inspect.isbuiltin(_thread.start_new_thread):
-        reason = (
-            "it replaces Python's threads, which the worker needs; remove gevent.monkey.patch_all()"
-            " or its equivalent, and use MQ_CONCURRENCY or async def"
-        )
-        raise config_error(variable, spec, reason)
+    _refuse_patched_threads(variable, spec)
 
     found = getattr(module, name, None)
     if found is None:
         raise config_error(variable, spec, _explain_missing_name(module, name))
     return found
+
+
+def _refuse_patched_threads(variable: str, spec: str) -> None:
+    if not inspect.isbuiltin(_thread.start_new_thread):
+        reason = (
+            "Its import replaces Python's threads, which the worker needs. Move"
+            " gevent.monkey.patch_all(), or eventlet's equivalent, to a module that the worker"
+            " doesn't import. To handle many messages at once, set MQ_CONCURRENCY or use async def."
+        )
+        raise config_error(variable, spec, reason)
 
 
 def split(variable: str, spec: str) -> tuple[str, str]:

@@ -170,6 +170,14 @@ def test_url_option_overrides_the_environment_and_an_app_that_sets_mq_url(
         terminal.expect("v1 1.0")
 
 
+def test_app_that_calls_patch_all_is_told_to_remove_it(tmp_path: Path) -> None:
+    (tmp_path / "shop.py").write_text("import gevent.monkey\ngevent.monkey.patch_all()\n")
+    with dev(tmp_path, "--url", "amqp://u:p@127.0.0.1:9") as terminal:
+        terminal.expect("Waiting for the next save")
+    assert "gevent.monkey.patch_all()" in terminal.text
+    assert "Traceback" not in terminal.text
+
+
 @pytest.mark.parametrize("invalid", ["", "http://ann:hunter2@host"])
 def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> None:
     done = program.run("dev", "shop:app", "--url", invalid)
