@@ -82,6 +82,6 @@ def _list_user_modules(folders: list[str]) -> list[tuple[str, str]]:
 
 
 def _exit_for_shadowing(module: str, path: str, cause: str = "") -> None:
-    hint = f"it hides the module {module!r} that the worker needs; rename it"
-    sys.stderr.write(f"{path}: {hint}{cause}\n")
+    problem = f"{path} hides the module {module!r}, which the worker needs{cause}."
+    sys.stderr.write(f"{problem} Rename your module.\n")
     sys.exit(2)

@@ -12,7 +12,7 @@ from pydantic_core import MultiHostHost, MultiHostUrl, ValidationError
 
 SHAPE = "amqp://user:password@host:5672/vhost"
 PORTS = {"amqp": 5672, "amqps": 5671}
-ESCAPE_HINT = "in a password write / ? # @ as %2F %3F %23 %40"
+ESCAPE_HINT = "If the password contains /, ?, # or @, write these as %2F, %3F, %23 and %40."
 
 
 @dataclass(frozen=True)
@@ -42,8 +42,14 @@ class Address:
         return f"{host}/{self.vhost.removeprefix('/')}"
 
 
-def parse_address(url: str) -> Address:
-    """Parse an AMQP URL with comma-separated hosts. Its ValueError never quotes the login."""
+def parse_address(url: str, name: str = "MQ_URL") -> Address:
+    """Parse an AMQP URL with comma-separated hosts.
+
+    Its ValueError calls the URL `name`, and never quotes the credentials.
+    """
+    if not url.lstrip().lower().startswith(("amqp://", "amqps://")):
+        raise ValueError(f"{name} must start with amqp:// or amqps://, as in {SHAPE}.")
+
     login, at, rest = url.rpartition("@")
     if "@" not in login:  # Commas separate hosts, except in the username or password.
         url = f"{login.replace(',', '%2C')}{at}{rest}"
@@ -52,12 +58,14 @@ def parse_address(url: str) -> Address:
         parsed = MultiHostUrl(url)
     except ValidationError as error:  # Raise a new error: this one quotes the password.
         reason = error.errors()[0]["msg"].rpartition(", ")[2]
-        raise ValueError(f"{reason}; {ESCAPE_HINT}; expected {SHAPE}") from None
+        raise ValueError(
+            f"{name} is not a valid URL ({reason}). Write it as {SHAPE}. {ESCAPE_HINT}"
+        ) from None
 
     hosts = parsed.hosts()
     vhost = (parsed.path or "").removeprefix("/")
     if problem := _find_url_problem(parsed, vhost):
-        raise ValueError(f"{problem}; expected {SHAPE}")
+        raise ValueError(f"{name} {problem}")
 
     return Address(
         hosts=tuple(_parse_host(host, PORTS[parsed.scheme]) for host in hosts),
@@ -69,16 +77,20 @@ def parse_address(url: str) -> Address:
 
 
 def _find_url_problem(url: MultiHostUrl, vhost: str) -> str | None:
-    if url.scheme not in PORTS:
-        return "the scheme is not amqp:// or amqps://"
     if not url.hosts():
-        return "the host is missing"
+        return f"has no host. Write it as {SHAPE}."
     if url.query or url.fragment:
-        return f"it has a query or fragment; {ESCAPE_HINT}, and set options with MQ_ variables"
+        return (
+            "can't have options after a ? or #. Remove them, and set variables such as MQ_HEARTBEAT"
+            f" instead. {ESCAPE_HINT}"
+        )
     if any(host["username"] or host["password"] for host in url.hosts()[1:]):
-        return "only the first host can have a login"
+        return (
+            "has credentials after its first host. Give them only once, as in"
+            " amqp://user:password@first,second/vhost."
+        )
     if "/" in vhost:
-        return "the virtual host contains a slash; write / as %2F"
+        return "has a slash in its virtual host. Write that slash as %2F."
     return None
 
 
@@ -106,7 +118,7 @@ class TlsFiles:
         return context
 
     def find_problems(self) -> Iterator[tuple[str, str]]:
-        """Yield the field name and the reason for each unusable file."""
+        """Yield each unusable file's field, and a text that continues after the file's name."""
         is_readable = True
         for name, path in vars(self).items():
             try:
@@ -114,18 +126,19 @@ class TlsFiles:
                     path.read_bytes()
             except OSError as error:
                 is_readable = False
-                yield name, str(error.strerror)
+                yield name, f"can't be read ({error.strerror}). Check the path and its permissions."
 
         if self.key and not self.cert:
-            yield "key", "it needs MQ_TLS_CERT, the matching certificate"
+            yield "key", "has no certificate. Set MQ_TLS_CERT to the key's certificate file."
         if not is_readable:
             return
 
         # OpenSSL errors don't name the file, so try each separately.
         if not TlsFiles(self.ca).is_loadable():
-            yield "ca", "not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
+            yield "ca", "is not a PEM certificate. Use a file with -----BEGIN CERTIFICATE-----."
         elif self.cert and not self.is_loadable():
-            yield "cert", "not a PEM certificate, or it doesn't match the private key"
+            advice = "Use a PEM certificate, and set MQ_TLS_KEY to that certificate's key."
+            yield "cert", f"is not a certificate with a matching private key. {advice}"
 
     def is_loadable(self) -> bool:
         """Return True if OpenSSL accepts the files."""

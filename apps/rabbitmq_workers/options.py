@@ -59,57 +59,60 @@ class HandlerOptions(TypedDict, total=False):
     """The options in which the handlers of one queue can differ. Times are in seconds."""
 
     timeout: Annotated[Seconds | None, Field(default=None)]
-    """Interrupt a call and fail its message after this long. Default: no limit, or 25 minutes for
-    a periodic handler."""
+    """Seconds after which a call is interrupted, and its message fails. Default: no limit, or 25
+    minutes for a periodic handler."""
 
     retries: Annotated[int, Field(default=10, ge=-1)]
-    """Retries before a message is dead-lettered; -1: no limit."""
+    """How many times to retry a failed message before it becomes a dead letter. -1 means no
+    limit."""
 
     backoff: Annotated[Backoff, Field(default=(5, 5, 60, 60, 60, 600))]
-    """The delay before each retry; the last repeats."""
+    """Seconds to wait before each retry. The last delay also applies to all later retries."""
 
 
 class ConsumerOptions(HandlerOptions, total=False):
     """The options of a decorator: those of its handler, and these, which belong to its queue."""
 
     concurrency: Annotated[int, Field(ge=1, le=10_000)]
-    """Calls that run at the same time. Default: 1, or 100 for async handlers, or one for each
-    periodic handler."""
+    """How many calls run at once for a queue. Default: 1 for regular handlers, 100 for async
+    handlers, or one for each periodic handler."""
 
     prefetch: Annotated[int, Field(ge=1, le=LARGEST_PREFETCH)]
-    """Maximum unacknowledged messages. Default: 4 x concurrency, or 2 x concurrency x batch; less
-    if a timeout is over 5 minutes."""
+    """How many unacknowledged messages the worker holds for a queue. Default: 4 x concurrency, or
+    2 x concurrency x batch for batches. The default is lower if a timeout is over 5 minutes."""
 
     batch: Annotated[int, Field(ge=1)]
-    """Maximum batch size. Default: 50, or half of the prefetch if that is less."""
+    """The most messages in one batch, for a handler that takes a list. Default: 50, or half of the
+    prefetch if that is less."""
 
     batch_wait: Annotated[Seconds, Field(default=0.1)]
-    """How long to wait for a full batch."""
+    """Seconds to wait for a batch to fill."""
 
     pool: Annotated[Literal["threads", "processes"], Field(default="threads")]
-    """Where handlers run: threads, or processes for CPU-bound work."""
+    """Where handlers run: threads or processes. Use processes for CPU-bound work."""
 
     max_messages_per_process: Annotated[int, Field(default=0, ge=0)]
-    """Replace a process of the pool after this many messages, to free leaked memory; 0: never."""
+    """Replace each process of the pool after this many messages, to free leaked memory. 0 means
+    never."""
 
     single_active_consumer: Annotated[bool, Field(default=False)]
-    """Handle one message or batch at a time and in order, across all pods. The worker-wide
-    concurrency and prefetch are then ignored. If you increase either for this queue, messages may
-    be handled out of order."""
+    """If true, handle one message or batch at a time and in order, across all pods. MQ_CONCURRENCY
+    and MQ_PREFETCH are then ignored. If you raise the queue's own concurrency or prefetch, messages
+    may be handled out of order."""
 
 
 class QueueOptions(ConsumerOptions, total=False):
     """All options of a queue. Those added here can be set by variables, but not by a decorator."""
 
     dead_letter_exchange: Annotated[str, Field(default="", max_length=255)]
-    """Exchange for dead letters. Default: none, so they go to the queue QUEUE.dead."""
+    """The exchange that gets dead letters. Default: none, so they go to the queue QUEUE.dead."""
 
     dead_letter_routing_key: Annotated[str, Field(default="", max_length=255)]
-    """Routing key for dead letters; without an exchange, a queue's name."""
+    """The routing key of dead letters. Without an exchange, this is the queue that gets them."""
 
     inspect_queue: Annotated[bool, Field(default=True)]
-    """Warn at the start if the queue would drop messages. The broker logs that check as an error,
-    so the chart turns it off for the queues that it manages."""
+    """If true, warn at the start when the queue would drop messages. The broker logs this check as
+    an error, so the chart turns the check off for the queues that it manages."""
 
 
 def parse_options(given: Mapping[str, Any], strict: bool = False) -> QueueOptions:
@@ -217,7 +220,8 @@ def explain(details: ErrorDetails) -> str:
     """Return a sentence that says what one of pydantic's errors expects."""
     if details["type"] == "value_error":  # Our own validators write full sentences.
         return details["msg"].removeprefix("Value error, ")
-    return details["msg"].replace("Input should", "It should") + "."
+    expected = details["msg"].partition(", unable to ")[0]  # The rest only repeats it.
+    return expected.replace("Input should", "It should") + "."
 
 
 def suggest(name: str, known: Sequence[str]) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import json
 import os
 from collections.abc import Iterable, Iterator, Mapping
@@ -25,7 +26,7 @@ from pydantic_core import ErrorDetails
 from rabbitmq_workers.address import SHAPE, Address, TlsFiles, parse_address
 from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.message import MAX_BODY_BYTES
-from rabbitmq_workers.options import QueueOptions, Seconds, explain, parse_options, suggest
+from rabbitmq_workers.options import QueueOptions, Seconds, explain, parse_options
 
 PREFIX = "MQ_"
 HINT_PREFIX = "MQ_HINT_"
@@ -35,6 +36,7 @@ QUEUE_ALIAS = "MQ_CH"
 SECRETS_DIR = "MQ_SECRETS_DIR"
 SECRETS = {"MQ_URL", "MQ_PASSWORD"}
 SECRET_FILE_FIELDS = ("url", "username", "password")
+QUEUES_EXAMPLE = '{"orders": {"MQ_RETRIES": 5}, "mails": {}}'
 
 Model = TypeVar("Model", bound=BaseModel)
 File = Annotated[Path, AfterValidator(Path.absolute)]
@@ -46,46 +48,55 @@ class ConnectionSettings(BaseModel):
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
-    url: SecretStr = Field(description=f"the broker: {SHAPE}; several: host,other:5672")
-    username: str | None = Field(default=None, description="the user; overrides the URL's")
+    url: SecretStr = Field(
+        description=f"The broker's URL, as in {SHAPE}. For a cluster, you can list several hosts"
+        " with commas between them."
+    )
+    username: str | None = Field(
+        default=None, description="The RabbitMQ user. Overrides the user in the URL."
+    )
     password: SecretStr | None = Field(
-        default=None, description="the password; overrides the URL's"
+        default=None, description="The user's password. Overrides the password in the URL."
     )
     secrets_dir: File | None = Field(
         default=None,
-        description="folder whose files MQ_URL, MQ_USERNAME and MQ_PASSWORD are read for each"
-        " connection and override the variables",
+        description="A folder with files named MQ_URL, MQ_USERNAME or MQ_PASSWORD, such as a"
+        " mounted Secret. The files override the variables, and are reread for each connection.",
     )
     tls_ca: File | None = Field(
         default=None,
-        description="CA certificates to verify the broker with; default: the system's",
+        description="A PEM file with the CA certificates that verify the broker. Default: the"
+        " system's certificates.",
     )
     tls_cert: File | None = Field(
-        default=None,
-        description="client certificate file, with its chain",
+        default=None, description="A PEM file with the client's certificate and its chain."
     )
     tls_key: File | None = Field(
-        default=None, description="private key file of the client certificate"
+        default=None, description="A PEM file with the private key of the client's certificate."
     )
     tls_server_name: str | None = Field(
         default=None,
-        description="name to expect in the broker's certificate; default: the URL's host",
+        description="The name to expect in the broker's certificate. Default: the URL's host.",
     )
     connect_timeout: Seconds = Field(
         default=10.0,
-        description="time to connect and find the queue before trying the next host",
+        description="Seconds to connect and find the queue, before the next host is tried.",
     )
     confirm_timeout: Seconds = Field(
-        default=30.0, description="reconnect after this long without a confirm"
+        default=30.0, description="Seconds to wait for the broker to confirm a message."
     )
     reconnect_wait: Seconds = Field(
         default=30.0,
-        description="maximum backoff before retrying all hosts; starts below 0.5 and doubles",
+        description="The longest wait between attempts to connect, in seconds. The wait starts"
+        " below half a second, and doubles.",
     )
     refusal_grace: Seconds = Field(
-        default=30.0, description="how long to retry a refused login or permission"
+        default=30.0,
+        description="Seconds to keep trying if the broker refuses the credentials or a permission.",
     )
-    heartbeat: int = Field(default=10, ge=1, le=65535, description="heartbeat timeout")
+    heartbeat: int = Field(
+        default=10, ge=1, le=65535, description="The connection's heartbeat timeout, in seconds."
+    )
 
     @field_validator("url")
     @classmethod
@@ -114,59 +125,73 @@ class ProcessSettings(BaseModel):
     queue: str | None = Field(
         default=None,
         max_length=255,
-        description="the queue's name (or MQ_CH); an app defaults to all of its own",
+        description="The queue to consume. MQ_CH is another name for this variable. Default: all"
+        " of the app's queues.",
     )
     count: int = Field(
         default=0,
         ge=0,
-        description="exit after this many messages, of all queues together; 0: never",
+        description="Exit after this many messages in total. 0 means no limit.",
     )
-    shutdown_timeout: Seconds = Field(default=25.0, description="time to drain after SIGTERM")
+    shutdown_timeout: Seconds = Field(
+        default=25.0, description="Seconds to finish the current messages after SIGTERM."
+    )
     health_host: str = Field(
-        default="", description="IPv4 address of the health port; default: all"
+        default="",
+        description="The IPv4 address on which the health port listens. Default: every address.",
     )
     health_port: int | None = Field(
         default=None,
         ge=0,
         le=65535,
-        description="port of /livez, /readyz and /metrics; 0: any free one; default: 8080, or any"
-        " free one if that is taken",
+        description="The port that serves /livez, /readyz and /metrics. 0 means any free port."
+        " Default: 8080, or any free port if 8080 is taken.",
     )
     log_level: Literal["debug", "info", "warning", "error"] = Field(
-        default="info", description="debug, info, warning or error"
+        default="info", description="The lowest level to log: debug, info, warning or error."
     )
-    log_format: Literal["json", "human"] = Field(default="json", description="json or human")
-    app_id: str = Field(default=APP_ID, max_length=255, description="the app_id of each message")
+    log_format: Literal["json", "human"] = Field(
+        default="json", description="The format of the log: json or human."
+    )
+    app_id: str = Field(
+        default=APP_ID, max_length=255, description="The app_id property of published messages."
+    )
     trace: bool = Field(
         default=False,
-        description="add a W3C trace context to messages and logs, and create OpenTelemetry spans",
+        description="If true, add a W3C trace context to messages and logs, and create"
+        " OpenTelemetry spans.",
     )
     audit: bool = Field(
-        default=False, description="log which message ids were confirmed and handled"
+        default=False, description="If true, log which message ids were confirmed or handled."
     )
 
 
 class ProducerSettings(ProcessSettings):
     """What `workers produce` reads."""
 
-    queue: str = Field(max_length=255, description="the queue's name")
+    queue: str = Field(max_length=255, description="The queue to publish to.")
     rate: float = Field(
         default=1.0,
         ge=0,
         allow_inf_nan=False,
-        description="messages to publish per second; 0: no limit",
+        description="How many messages to publish per second. 0 means no limit.",
     )
     source: str = Field(
         default="sample_workers.producer:greetings",
         min_length=1,
-        description="what to publish: a generator, as module:function",
+        description="The generator function that yields the messages, as module:function.",
     )
     max_body: int = Field(
         default=MAX_BODY_BYTES,
         ge=1,
-        description="maximum body size in bytes; the default matches RabbitMQ's max_message_size",
+        description="The largest body to publish, in bytes. Keep it within the broker's"
+        " max_message_size.",
     )
-    max_unconfirmed: int = Field(default=500, ge=1, description="maximum unconfirmed messages")
+    max_unconfirmed: int = Field(
+        default=500,
+        ge=1,
+        description="How many messages may wait for the broker's confirm at once.",
+    )
 
 
 class ConsumerSettings(ProcessSettings):
@@ -174,22 +199,22 @@ class ConsumerSettings(ProcessSettings):
 
     handler: str = Field(
         default="sample_workers.consumer:handle",
-        description="what to run: module:app or module:function",
+        description="The app or function to run, unless the command line names one.",
     )
     prefetch_bytes: int = Field(
         default=64 * 1024 * 1024,
         ge=1,
-        description="take fewer messages if their bodies would exceed this many bytes; the"
-        " worker's queues get equal shares",
+        description="The worker prefetches fewer messages if their bodies would exceed this many"
+        " bytes. Each of its queues gets an equal share.",
     )
     idle_exit: Seconds | None = Field(
         default=None,
-        description="exit once all queues have been idle this long; default: never",
+        description="Exit once all queues have been idle for this many seconds. Default: never.",
     )
     queues: dict[str, Annotated[QueueOptions, PlainValidator(parse_options)]] = Field(
         default={},
-        description="several queues instead of MQ_QUEUE, as JSON, with options for each:"
-        ' {"orders": {"MQ_RETRIES": 5}, "mails": {}}',
+        description="Several queues to consume instead of MQ_QUEUE, as JSON. Each queue can have"
+        f" its own options, which override its decorators, as in {QUEUES_EXAMPLE}.",
     )
     options: Annotated[QueueOptions, PlainValidator(parse_options)] = Field(
         default_factory=QueueOptions
@@ -199,13 +224,13 @@ class ConsumerSettings(ProcessSettings):
     @field_validator("queues", mode="before")
     @classmethod
     def _parse_queues(cls, text: str) -> dict[str, dict[str, Any]]:
-        example = 'expected {"orders": {}}'
+        advice = f"Write it like {QUEUES_EXAMPLE}."
         try:
             entries = json.loads(text)
         except ValueError as error:
-            raise ValueError(f"it is not JSON ({error}); {example}") from None
+            raise ValueError(f"MQ_QUEUES is not valid JSON ({error}). {advice}") from None
         if not (isinstance(entries, dict) and all(isinstance(it, dict) for it in entries.values())):
-            raise ValueError(example)
+            raise ValueError(f"MQ_QUEUES must map each queue's name to its options. {advice}")
 
         return {queue: _read_entry(queue, entry) for queue, entry in entries.items()}
 
@@ -239,9 +264,7 @@ def load_settings(
 
     queue, alias = environ.get("MQ_QUEUE"), environ.get(QUEUE_ALIAS, "")
     if queue and alias and queue != alias:
-        problems.append(
-            f"{QUEUE_ALIAS}={alias}: it contradicts MQ_QUEUE={queue}; set only MQ_QUEUE"
-        )
+        problems.append(f"{QUEUE_ALIAS}={alias} contradicts MQ_QUEUE={queue}. Set only MQ_QUEUE.")
 
     given = _read_variables(model.model_fields, {**environ, "MQ_QUEUE": queue or alias})
     if model is ConsumerSettings:
@@ -269,9 +292,9 @@ def load_connection(
         return _validate_connection(given | _read_secrets(environ.get(SECRETS_DIR)))
 
     try:
-        login = parse_address(url)
+        login = parse_address(url, "The broker's URL")
     except ValueError as error:
-        raise ConfigError(f"url: {error}") from None
+        raise ConfigError(str(error)) from None
 
     given |= {"url": url, "secrets_dir": None}
     if login.username:
@@ -310,8 +333,8 @@ def _read_entry(queue: str, entry: Mapping[str, Any]) -> dict[str, Any]:
     options = {variable(option): option for option in QueueOptions.__annotations__}
     for name in sorted(entry.keys() - options.keys()):
         if not name.startswith(HINT_PREFIX):
-            advice = suggest(name, list(options))
-            raise ValueError(f"{name} can't be set for the queue {queue!r}; {advice}")
+            advice = _did_you_mean(name, options) or f"Choose from {', '.join(options)}."
+            raise ValueError(f"MQ_QUEUES can't set {name} for the queue {queue!r}. {advice}")
 
     return {options[name]: value for name, value in entry.items() if name in options}
 
@@ -332,12 +355,15 @@ def _read_secrets(folder: str | None) -> dict[str, str]:
         except FileNotFoundError:
             continue
         except UnicodeDecodeError:
-            raise ConfigError(f"{file}: it is not UTF-8") from None
+            raise ConfigError(f"{file} is not UTF-8 text. Save the file as UTF-8.") from None
         except OSError as error:
-            raise ConfigError(f"{file}: {error.strerror}") from None
+            raise ConfigError(
+                f"{file} can't be read ({error.strerror}). Check {SECRETS_DIR} and the file's"
+                " permissions."
+            ) from None
 
     if not Path(folder).is_dir():  # Last, because it raises OSError for an unreadable path.
-        raise ConfigError(f"{SECRETS_DIR}={folder}: there is no such folder")
+        raise ConfigError(f"{SECRETS_DIR}={folder} is not a folder. Correct the path.")
     return {field: text for field, text in found.items() if text}
 
 
@@ -353,19 +379,29 @@ def _validate(model: type[Model], given: Mapping[str, Any]) -> Model:
     try:
         return model.model_validate(given)
     except ValidationError as error:
-        problems = [_describe_error(model, details) for details in error.errors()]
+        problems = [_describe_error(details) for details in error.errors()]
         raise ConfigError("\n".join(problems)) from None
 
 
-def _describe_error(model: type[BaseModel], details: ErrorDetails) -> str:
+def _describe_error(details: ErrorDetails) -> str:
     *parents, field = map(str, details["loc"])
     name = variable(field)
     if details["type"] == "missing":
-        return f"{name} is not set; expected {model.model_fields[field].description}"
+        return _describe_missing(name)
+    if details["type"] == "value_error" and field in ("url", "queues"):
+        return str(details["ctx"]["error"])  # Their validators name the variable.
 
-    place = f"queue {parents[1]!r}: " if "queues" in parents else ""
+    place = f" for the queue {parents[1]!r}" if "queues" in parents else ""
     found = "" if name in SECRETS else f"={details['input']}"
-    return f"{place}{name}{found}: {explain(details)}"
+    return f"{name}{found} is invalid{place}. {explain(details)}"
+
+
+def _describe_missing(name: str) -> str:
+    if name == "MQ_QUEUE":
+        return "MQ_QUEUE is not set. Set it to the name of the queue to publish to."
+
+    error = "MQ_URL is not set. Set it to the broker's URL, such as amqp://guest:guest@localhost."
+    return f"{error} If you have no broker yet, `workers dev` starts one and prints its URL."
 
 
 def _validate_connection(given: Mapping[str, Any]) -> ConnectionSettings:
@@ -379,17 +415,20 @@ def _find_conflicts(settings: ConnectionSettings) -> Iterator[str]:
     """Yield errors that involve several fields."""
     broker = settings.broker
     if not broker.username:
-        yield f"MQ_URL: it has no username; expected {SHAPE}, or MQ_USERNAME"
+        yield f"The broker's URL has no username. Write it as {SHAPE}, or set MQ_USERNAME."
     if not broker.password:
-        yield f"MQ_URL: it has no password; expected {SHAPE}, or MQ_PASSWORD"
+        yield f"The broker's URL has no password. Write it as {SHAPE}, or set MQ_PASSWORD."
 
     given = [name for name in settings.model_fields_set if name.startswith("tls_")]
     if broker.tls:
         for name, reason in settings.tls_files.find_problems():
-            yield f"{variable(f'tls_{name}')}={getattr(settings.tls_files, name)}: {reason}"
+            yield f"{variable(f'tls_{name}')}={getattr(settings.tls_files, name)} {reason}"
     elif given:
         names = " and ".join(map(variable, sorted(given)))
-        yield f"{names}: unused, since MQ_URL has no TLS; expected one that begins with amqps://"
+        yield (
+            f"{names} would be ignored, because the broker's URL doesn't use TLS. Start the URL"
+            " with amqps://, and use the broker's TLS port, which is usually 5671."
+        )
 
 
 def _find_second_broker(environ: Mapping[str, str]) -> Iterator[str]:
@@ -405,9 +444,10 @@ def _find_second_broker(environ: Mapping[str, str]) -> Iterator[str]:
     named, mounted = _describe_broker(url), _describe_broker(file)
     if named != mounted:
         yield (
-            f"MQ_URL: the variable names {named}, but the file in {SECRETS_DIR} names {mounted};"
-            " remove one. In the chart, name your Secret in the worker's existingSecret to use"
-            ' its URL, or set env.MQ_URL to "" to ignore it'
+            f"MQ_URL names {named}, but the file MQ_URL in {SECRETS_DIR} names {mounted}. Remove"
+            " the one that is wrong. In the chart, the variable usually comes from a Secret of"
+            " yours. To use that URL, name the Secret in the worker's existingSecret. To ignore"
+            ' that URL, set the worker\'s env.MQ_URL to "".'
         )
 
 
@@ -432,4 +472,16 @@ def _find_unknown_variables(environ: Mapping[str, str]) -> Iterator[str]:
         if not name.startswith(PREFIX) or name.startswith(ignored) or not environ[name]:
             continue
 
-        yield f"{name}: there is no such variable; {suggest(name, known)}"
+        advice = _did_you_mean(name, known) or (
+            f"Unset or rename it, because the prefix {PREFIX} is reserved for the variables in"
+            " `workers run --help` and `workers produce --help`."
+        )
+        yield f"{name} is not a known variable. {advice}"
+
+
+def _did_you_mean(name: str, known: Iterable[str]) -> str:
+    """Return a question that names the closest known variable, or "" if none is close."""
+    # Compare without the prefix, which makes any two short names look alike.
+    names = [each.removeprefix(PREFIX) for each in known]
+    nearest = difflib.get_close_matches(name.upper().removeprefix(PREFIX), names, n=1, cutoff=0.7)
+    return f"Did you mean {PREFIX}{nearest[0]}?" if nearest else ""

@@ -15,7 +15,11 @@ from rabbitmq_workers.runtime import loader
 from sample_workers import consumer
 from tests.rabbitmq_workers.places import with_source_line
 
-INSTALLED = "is it installed, in this folder or on PYTHONPATH?"
+FIND_IT = (
+    "Check the name. Then run the command in your project's folder, or add that folder to"
+    " PYTHONPATH."
+)
+WRITE_IT = "Write it as module:name, such as shop:app for the object `app` in shop.py."
 
 
 def load(name: str) -> object:
@@ -30,30 +34,32 @@ def test_handler_is_loaded_by_module_and_name() -> None:
 @pytest.mark.parametrize(
     ("spec", "problem"),
     [
-        ("trial", "expected module:function or module:app"),
-        (":nothing", "expected module:function or module:app"),
-        ("trial.py:nothing", "'trial.py' is a file's name; leave out .py"),
-        ("trail:nothing", "there is no module 'trail'; did you mean 'trial'?"),
-        ("zzzyzx:nothing", f"there is no module 'zzzyzx'; {INSTALLED}"),
-        ("trial.deep:nothing", f"there is no module 'trial.deep'; {INSTALLED}"),
-        ("trial:nothin", "module 'trial' has no 'nothin'; did you mean 'nothing'? (trial.py)"),
-        ("trial:zzz", "module 'trial' has no 'zzz' (trial.py)"),
+        ("trial", WRITE_IT),
+        (":nothing", WRITE_IT),
+        ("trial.py:f", "'trial.py' is a file's name. Use the module's name instead, 'trial'."),
+        ("a/b.py:f", "'a/b.py' is a file's name. Use the module's name instead, 'a.b'."),
+        ("trail:nothing", "There is no module 'trail'. Did you mean 'trial'?"),
+        ("zzzyzx:nothing", f"There is no module 'zzzyzx'. {FIND_IT}"),
+        ("trial.deep:nothing", f"There is no module 'trial.deep'. {FIND_IT}"),
+        ("trial:nothin", "The module 'trial' (trial.py) has no 'nothin'. Did you mean 'nothing'?"),
+        ("trial:zz", "The module 'trial' (trial.py) has no 'zz'. Check the name after the colon."),
         (
             "needs_more:f",
-            "its module imports 'not_installed_anywhere', which is not installed"
-            " (needs_more.py: import not_installed_anywhere  # noqa: F401)",
+            "It imports 'not_installed_anywhere'"
+            " (needs_more.py: import not_installed_anywhere  # noqa: F401), which is not installed."
+            " Check the import, or install the package that provides this module.",
         ),
         (
             "breaks:f",
-            "its module raised RuntimeError: no database"
-            ' (breaks.py: raise RuntimeError("no database"))',
+            "Its import raised RuntimeError: no database"
+            ' (breaks.py: raise RuntimeError("no database")).',
         ),
     ],
 )
 def test_invalid_handler_spec_error_gives_cause_and_location(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
         load(spec)
-    assert with_source_line(caught.value) == f"MQ_HANDLER={spec}: {problem}"
+    assert with_source_line(caught.value) == f"Can't load MQ_HANDLER={spec}. {problem}"
 
 
 @pytest.mark.parametrize(
@@ -113,7 +119,7 @@ def test_module_syntax_error_is_reported_with_location(
     with pytest.raises(ConfigError) as caught:
         load("unreadable:f")
     assert with_source_line(caught.value).endswith(
-        "SyntaxError: '(' was never closed (unreadable.py: x = ()"
+        "SyntaxError: '(' was never closed (unreadable.py: x = ()."
     )
 
 
@@ -124,7 +130,7 @@ def test_library_error_on_import_names_the_users_line(
     monkeypatch.syspath_prepend(tmp_path)
     with pytest.raises(ConfigError) as caught:
         load("calls_library:f")
-    assert str(caught.value).endswith("calls_library.py:2)")
+    assert str(caught.value).endswith("calls_library.py:2).")
 
 
 def test_system_exit_on_import_becomes_config_error(
@@ -132,7 +138,7 @@ def test_system_exit_on_import_becomes_config_error(
 ) -> None:
     (tmp_path / "ends_at_once.py").write_text("raise SystemExit('no configuration')\n")
     monkeypatch.syspath_prepend(tmp_path)
-    with pytest.raises(ConfigError, match="its module raised SystemExit: no configuration"):
+    with pytest.raises(ConfigError, match="Its import raised SystemExit: no configuration"):
         load("ends_at_once:f")
 
 

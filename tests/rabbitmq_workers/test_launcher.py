@@ -55,7 +55,8 @@ def test_user_file_that_shadows_an_import_is_named(tmp_path: Path, module: str) 
     done = launch("run", "--help", python_path=tmp_path)
 
     [line] = done.stderr.splitlines()
-    assert line.startswith(f"{file}: it hides the module {module!r} that the worker needs; rename")
+    assert line.startswith(f"{file} hides the module {module!r}, which the worker needs")
+    assert line.endswith(". Rename your module.")
     assert done.returncode == 2
 
 

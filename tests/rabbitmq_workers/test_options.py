@@ -111,13 +111,13 @@ def test_periodic_handlers_get_a_slot_each_and_a_consumer_timeout_that_outlasts_
 @pytest.mark.parametrize(
     ("handler", "given", "error"),
     [
-        (plain, {"batch": 5}, "^MQ_BATCH=5: unused"),
+        (plain, {"batch": 5}, "^MQ_BATCH=5 is set, but"),
         (plain, {"queues": entry(MQ_BATCH=5)}, "^MQ_BATCH=5 is set for the queue 'jobs', but"),
         (batched, {"batch": 11, "prefetch": 10}, "batch=11, .* never fill with prefetch=10"),
         (plain, {"dead_letter_routing_key": "jobs"}, "^MQ_DEAD_LETTER_ROUTING_KEY=jobs would "),
-        (plain, {"queues": entry(MQ_PREFETCH=0)}, "^queue 'jobs': MQ_PREFETCH=0: It should be"),
-        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES=.*: .*Did you mean MQ_RETRIES"),
-        (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES=.*: expected {"orders"'),
+        (plain, {"queues": entry(MQ_PREFETCH=0)}, "^MQ_PREFETCH=0 is invalid for .* 'jobs'"),
+        (plain, {"queues": entry(MQ_RETRYS=1)}, "^MQ_QUEUES .* Did you mean MQ_RETRIES"),
+        (plain, {"queues": '["jobs"]'}, '^MQ_QUEUES must map .* like {"orders"'),
         (plain, {"decorator": {"retrys": 1}}, "no option 'retrys'. Did you mean retries"),
     ],
 )

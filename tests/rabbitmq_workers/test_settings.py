@@ -22,12 +22,13 @@ from tests.support.certificates import Authority
 
 PASSWORD = "s3cret"
 URL = f"amqp://anna:{PASSWORD}@broker:5672/shop"
-SHAPE = "expected amqp://user:password@host:5672/vhost"
-URL_WORDS = SHAPE.replace("amqp:", "the broker: amqp:") + "; several: host,other:5672"
+SHAPE = "amqp://user:password@host:5672/vhost"
+NO_URL = "MQ_URL is not set. Set it to the broker's URL, such as amqp://guest:guest@localhost."
 
 
 @pytest.fixture(autouse=True)
-def plain_environment(monkeypatch: pytest.MonkeyPatch) -> None:
+def plain_environment(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.chdir(tmp_path)  # The clone may have a .env file.
     for name in [name for name in os.environ if name.startswith(PREFIX)]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("MQ_URL", URL)
@@ -42,15 +43,14 @@ def load() -> ConnectionSettings:
 
 
 INVALID_VALUES = [
-    ("MQ_RATE", "fast", "It should be a valid number, unable to parse string as a number."),
+    ("MQ_RATE", "fast", "It should be a valid number."),
     ("MQ_RATE", "-1", "It should be greater than or equal to 0."),
     ("MQ_RATE", "nan", "It should be a finite number."),
     ("MQ_PREFETCH", "0", "It should be greater than or equal to 1."),
     ("MQ_HEALTH_PORT", "80800", "It should be less than or equal to 65535."),
-    ("MQ_AUDIT", "maybe", "It should be a valid boolean, unable to interpret input."),
+    ("MQ_AUDIT", "maybe", "It should be a valid boolean."),
     ("MQ_POOL", "fork", "It should be 'threads' or 'processes'."),
     ("MQ_BATCH", "0", "It should be greater than or equal to 1."),
-    ("MQ_CH", "other", "it contradicts MQ_QUEUE=test; set only MQ_QUEUE"),
     ("MQ_BATCH_WAIT", "0", "It should be greater than 0."),
     ("MQ_TIMEOUT", "0", "It should be greater than 0."),
     ("MQ_CONNECT_TIMEOUT", "0", "It should be greater than 0."),
@@ -63,41 +63,56 @@ INVALID_VALUES = [
     ),
     ("MQ_LOG_LEVEL", "inof", "It should be 'debug', 'info', 'warning' or 'error'."),
 ]
-ESCAPED = f"in a password write / ? # @ as %2F %3F %23 %40; {SHAPE}"
+ESCAPE = "If the password contains /, ?, # or @, write these as %2F, %3F, %23 and %40."
+NO_SCHEME = f"MQ_URL must start with amqp:// or amqps://, as in {SHAPE}."
+MALFORMED = f"MQ_URL is not a valid URL ({{}}). Write it as {SHAPE}. {ESCAPE}"
 INVALID_URLS = [
-    (f"anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
-    (f"http://anna:{PASSWORD}@broker", f"the scheme is not amqp:// or amqps://; {SHAPE}"),
-    ("amqp:///shop", f"the host is missing; {SHAPE}"),
-    (f"amqp://anna:{PASSWORD}#1@broker", f"invalid port number; {ESCAPED}"),
-    (f"amqp://anna:{PASSWORD}/1@broker", f"invalid port number; {ESCAPED}"),
-    (f"amqp://anna:{PASSWORD}@broker:56720000", f"invalid port number; {ESCAPED}"),
-    (f"amqp://anna:{PASSWORD}@a,,c", f"empty host; {ESCAPED}"),
-    (f"amqp://anna:{PASSWORD}@a b", f"invalid domain character; {ESCAPED}"),
-    (f"amqp://anna:{PASSWORD}@a,[b]:5672", f"invalid IPv6 address; {ESCAPED}"),
+    ("broker", NO_SCHEME),
+    (f"anna:{PASSWORD}@broker", NO_SCHEME),
+    (f"http://anna:{PASSWORD}@broker", NO_SCHEME),
+    ("amqp:///shop", f"MQ_URL has no host. Write it as {SHAPE}."),
+    (f"amqp://anna:{PASSWORD}#1@broker", MALFORMED.format("invalid port number")),
+    (f"amqp://anna:{PASSWORD}/1@broker", MALFORMED.format("invalid port number")),
+    (f"amqp://anna:{PASSWORD}@broker:56720000", MALFORMED.format("invalid port number")),
+    (f"amqp://anna:{PASSWORD}@a,,c", MALFORMED.format("empty host")),
+    (f"amqp://anna:{PASSWORD}@a b", MALFORMED.format("invalid domain character")),
+    (f"amqp://anna:{PASSWORD}@a,[b]:5672", MALFORMED.format("invalid IPv6 address")),
     (
         "amqp://anna:1?1@broker",
-        "it has a query or fragment; in a password write / ? # @ as %2F %3F %23 %40,"
-        f" and set options with MQ_ variables; {SHAPE}",
+        "MQ_URL can't have options after a ? or #. Remove them, and set variables such as"
+        f" MQ_HEARTBEAT instead. {ESCAPE}",
     ),
     (
         f"amqp://anna:{PASSWORD}@a,anna:{PASSWORD}@b",
-        f"only the first host can have a login; {SHAPE}",
+        "MQ_URL has credentials after its first host. Give them only once, as in"
+        " amqp://user:password@first,second/vhost.",
     ),
     (
         f"amqp://anna:{PASSWORD}@broker/a/b",
-        f"the virtual host contains a slash; write / as %2F; {SHAPE}",
+        "MQ_URL has a slash in its virtual host. Write that slash as %2F.",
     ),
-    (f"amqp://:{PASSWORD}@broker", f"it has no username; {SHAPE}, or MQ_USERNAME"),
-    ("amqp://anna@broker", f"it has no password; {SHAPE}, or MQ_PASSWORD"),
+    (
+        f"amqp://:{PASSWORD}@broker",
+        f"The broker's URL has no username. Write it as {SHAPE}, or set MQ_USERNAME.",
+    ),
+    (
+        "amqp://anna@broker",
+        f"The broker's URL has no password. Write it as {SHAPE}, or set MQ_PASSWORD.",
+    ),
 ]
 INVALID_NAMES = [
-    ("MQ_QUEUE", "", "MQ_QUEUE is not set; expected the queue's name"),
-    ("MQ_URL", "", f"MQ_URL is not set; {URL_WORDS}"),
-    ("MQ_PREFECH", "5", "MQ_PREFECH: there is no such variable; Did you mean MQ_PREFETCH?"),
+    ("MQ_CH", "other", "MQ_CH=other contradicts MQ_QUEUE=test. Set only MQ_QUEUE."),
+    ("MQ_QUEUE", "", "MQ_QUEUE is not set. Set it to the name of the queue to publish to."),
+    (
+        "MQ_URL",
+        "",
+        f"{NO_URL} If you have no broker yet, `workers dev` starts one and prints its URL.",
+    ),
+    ("MQ_PREFECH", "5", "MQ_PREFECH is not a known variable. Did you mean MQ_PREFETCH?"),
 ]
 LINES = [
-    *((name, value, f"{name}={value}: {problem}") for name, value, problem in INVALID_VALUES),
-    *(("MQ_URL", url, f"MQ_URL: {problem}") for url, problem in INVALID_URLS),
+    *((name, value, f"{name}={value} is invalid. {why}") for name, value, why in INVALID_VALUES),
+    *(("MQ_URL", url, line) for url, line in INVALID_URLS),
     *INVALID_NAMES,
 ]
 
@@ -119,15 +134,15 @@ def test_all_config_errors_are_reported_together(monkeypatch: pytest.MonkeyPatch
     monkeypatch.setenv("MQ_TREADS", "4")
     with pytest.raises(ConfigError) as caught:
         load()
-    names = [line.split("=")[0].split(":")[0] for line in str(caught.value).splitlines()]
+    names = [line.split("=")[0].split()[0] for line in str(caught.value).splitlines()]
     assert sorted(names) == ["MQ_MAX_UNCONFIRMED", "MQ_SHUTDOWN_TIMEOUT", "MQ_TREADS"]
 
 
-def test_unknown_variable_without_close_match_lists_valid_names(
+def test_unknown_variable_without_close_match_points_to_the_valid_names(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("MQ_ZZZ", "1")
-    with pytest.raises(ConfigError, match=r"MQ_ZZZ: .*Choose from MQ_URL, .*MQ_AUDIT"):
+    with pytest.raises(ConfigError, match=r"MQ_ZZZ is not a known .*rename.*`workers run --help`"):
         load()
 
 
@@ -233,7 +248,7 @@ def test_url_variable_and_file_with_different_brokers_is_config_error(
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path))
     (tmp_path / "MQ_URL").write_text(url)
-    with pytest.raises(ConfigError, match=r"MQ_URL: .*broker:5672/shop.*existingSecret") as caught:
+    with pytest.raises(ConfigError, match=r"MQ_URL .*broker:5672/shop.*existingSecret") as caught:
         load()
     assert PASSWORD not in str(caught.value)
 
@@ -269,8 +284,8 @@ def test_settings_reload_rereads_only_secret_files(
 @pytest.mark.parametrize(
     ("content", "problem"),
     [
-        (b"amqp://anna:s3cret@broker/a/b", "MQ_URL: the virtual host contains a slash"),
-        (b"amqp://\xff", "MQ_URL: it is not UTF-8"),
+        (b"amqp://anna:s3cret@broker/a/b", "MQ_URL has a slash in its virtual host"),
+        (b"amqp://\xff", "MQ_URL is not UTF-8"),
     ],
 )
 def test_invalid_secret_file_is_config_error_without_its_content(
@@ -294,7 +309,7 @@ def test_missing_secrets_dir_is_config_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setenv("MQ_SECRETS_DIR", str(tmp_path / "none"))
-    with pytest.raises(ConfigError, match=r"MQ_SECRETS_DIR=.*/none: there is no such folder"):
+    with pytest.raises(ConfigError, match=r"MQ_SECRETS_DIR=.*/none is not a folder"):
         load()
 
 
@@ -330,15 +345,19 @@ def test_invalid_tls_files_are_named_in_config_error(
     gone = authority.folder / "gone"
     certificate, key = authority.issue("worker")
     other = authority.issue("other")[1]
-    assert tls_errors(monkeypatch, ca=gone) == [f"MQ_TLS_CA={gone}: No such file or directory"]
+    assert tls_errors(monkeypatch, ca=gone) == [
+        f"MQ_TLS_CA={gone} can't be read (No such file or directory). Check the path and its"
+        " permissions."
+    ]
     assert tls_errors(monkeypatch, ca=key) == [
-        f"MQ_TLS_CA={key}: not a PEM certificate; expected -----BEGIN CERTIFICATE-----"
+        f"MQ_TLS_CA={key} is not a PEM certificate. Use a file with -----BEGIN CERTIFICATE-----."
     ]
     assert tls_errors(monkeypatch, ca=authority.ca, key=key) == [
-        f"MQ_TLS_KEY={key}: it needs MQ_TLS_CERT, the matching certificate"
+        f"MQ_TLS_KEY={key} has no certificate. Set MQ_TLS_CERT to the key's certificate file."
     ]
     assert tls_errors(monkeypatch, cert=certificate, key=other) == [
-        f"MQ_TLS_CERT={certificate}: not a PEM certificate, or it doesn't match the private key"
+        f"MQ_TLS_CERT={certificate} is not a certificate with a matching private key. Use a PEM"
+        " certificate, and set MQ_TLS_KEY to that certificate's key."
     ]
 
 
@@ -346,6 +365,6 @@ def test_tls_settings_with_plaintext_url_are_config_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     assert tls_errors(monkeypatch, ca=tmp_path, server_name=Path("broker")) == [
-        "MQ_TLS_CA and MQ_TLS_SERVER_NAME: unused, since MQ_URL has no TLS; "
-        "expected one that begins with amqps://"
+        "MQ_TLS_CA and MQ_TLS_SERVER_NAME would be ignored, because the broker's URL doesn't use"
+        " TLS. Start the URL with amqps://, and use the broker's TLS port, which is usually 5671."
     ]

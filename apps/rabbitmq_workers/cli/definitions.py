@@ -18,11 +18,13 @@ OLDEST_VERSION = (3, 13)
 def definitions(arguments: argparse.Namespace) -> Exit:
     """Print an app's queues in RabbitMQ's import format.
 
-    It has what the chart would declare: queues with their dead-letter and delay queues, exchanges,
-    bindings and policies, but no users. Import it with `rabbitmqctl import_definitions FILE`, or
-    on the management page. An import replaces policies of the same name, and deletes nothing.
-
     Example: workers definitions shop:app > shop.json
+
+    Use this command to create an app's queues on a broker that the chart doesn't manage. Import the
+    file with `rabbitmqctl import_definitions shop.json`, or in RabbitMQ's management UI.
+
+    The file has the app's queues, dead-letter queues, delay queues, exchanges, bindings and
+    policies, but no users. An import replaces policies of the same name, and deletes nothing.
     """
     app = inspect_app(arguments.app)
     print(json.dumps(app_definitions(app, arguments.vhost, arguments.rabbitmq), indent=2))
@@ -33,23 +35,25 @@ def _parse_version(text: str) -> Version:
     match = re.fullmatch(r"(\d{1,3})\.(\d{1,3})(\.\d+)?", text)
     version = (int(match[1]), int(match[2])) if match else ()
     if version < OLDEST_VERSION:
-        raise argparse.ArgumentTypeError(f"{text!r}: expected 3.13 or later, such as 4.3")
+        raise argparse.ArgumentTypeError(
+            f"{text!r} is not a supported version. Give 3.13 or later, such as 4.3."
+        )
     return version
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `definitions`."""
-    command.add_argument("app", metavar="module:app", help="the App")
+    command.add_argument("app", metavar="module:app", help="the App, such as shop:app")
     command.add_argument(
         "--vhost",
         type=terminal.queue_name,
         default="/",
-        help="the virtual host, which must exist (default %(default)s)",
+        help="the virtual host, which must exist (default: %(default)s)",
     )
     command.add_argument(
         "--rabbitmq",
         metavar="VERSION",
         type=_parse_version,
         default=DEFAULT_VERSION,
-        help="the broker's version, which decides the delivery limits (default %(default)s)",
+        help="the broker's version, which decides the delivery limits (default: %(default)s)",
     )

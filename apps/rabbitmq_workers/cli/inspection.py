@@ -21,7 +21,11 @@ def inspect_app(name: str) -> App:
     with Capture(), redirect_stdout(sys.stderr):
         app = loader.find("", name)
         if not isinstance(app, App):
-            why = f"it is of type {type(app).__name__}; expected an App, which names its queues"
+            why = (
+                f"It is of type {type(app).__name__}, but this command needs an App. Create one"
+                ' with app = App(), add each handler with @app.consumer("QUEUE"), and name the app'
+                f" as {name.partition(':')[0]}:app."
+            )
             raise loader.config_error("", name, why)
         check_app(app)
 

@@ -16,8 +16,9 @@ from rabbitmq_workers.app import App
 from rabbitmq_workers.cli import terminal
 from rabbitmq_workers.cli.inspection import inspect_app
 from rabbitmq_workers.cli.publish import publish_one
+from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.periodic import DEFAULT_TIME_ZONE, Schedule, create_manual_run, create_run
-from rabbitmq_workers.runtime import health, loader
+from rabbitmq_workers.runtime import health
 from rabbitmq_workers.runtime.shutdown import Drain, Exit
 from rabbitmq_workers.runtime.supervisor import ConnectionSupervisor
 from rabbitmq_workers.settings import ProcessSettings, load_settings
@@ -32,13 +33,16 @@ LONGEST_WAIT = timedelta(days=30)
 CLOCK_SKEW = timedelta(minutes=10)
 RESEND_SECONDS = 10.0
 """How long `workers schedule` waits before it sends a refused run again."""
+ADD_PERIODIC = "Add one with @app.periodic, in a module that the app imports."
 
 
 def tick(arguments: argparse.Namespace) -> Exit:
     """Publish a scheduled run, as the chart's CronJobs do.
 
-    It doesn't import the app. Workers skip the message once the next run is due. To start a run by
-    hand, use `workers trigger`.
+    You don't need to call this command yourself. To start a run by hand, use `workers trigger`.
+
+    The command doesn't import the app. If the message is still waiting when the next run is due,
+    workers skip the message.
     """
     parsed = Schedule.parse(arguments.schedule, arguments.time_zone)
     now = _now()
@@ -70,29 +74,36 @@ def read_scheduled_time(job: str, now: datetime) -> datetime | None:
 
 def add_tick_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `tick`."""
-    command.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, help="its queue")
-    command.add_argument("name", metavar="NAME", help="the handler's name")
-    command.add_argument("--job", required=True, help="the Job's name, which is the message's id")
+    command.add_argument(
+        "queue", metavar="QUEUE", type=terminal.queue_name, help="the periodic handler's queue"
+    )
+    command.add_argument("name", metavar="NAME", help="the periodic handler's name")
+    command.add_argument("--job", required=True, help="the Job's name, used as the message's id")
     command.add_argument("--schedule", required=True, help="the CronJob's schedule")
-    command.add_argument("--time-zone", default=DEFAULT_TIME_ZONE, help="default: %(default)s")
+    command.add_argument(
+        "--time-zone",
+        default=DEFAULT_TIME_ZONE,
+        help="the schedule's time zone (default: %(default)s)",
+    )
 
 
 def schedule(arguments: argparse.Namespace) -> Exit:
     """Publish an app's periodic runs on time, without the chart.
 
-    Run exactly one, beside `workers run`: two would publish every run twice. After the broker was
-    away, it publishes only each handler's latest run. It doesn't make up for runs that were due
-    before it started. On SIGTERM it waits for confirms.
-
     Example: workers schedule shop:app
+
+    Run the scheduler beside `workers run`, which handles the runs. Run exactly one scheduler for
+    an app, and none if the chart deploys the app. Otherwise, every run happens twice.
+
+    After an outage of the broker, the scheduler publishes only the latest run of each handler.
+    Runs that were due while the scheduler wasn't running are missed.
     """
     connection, settings = load_settings(ProcessSettings)
     logs.set_up(settings.log_level, settings.log_format)
 
     app = _import_app(arguments.app)
     if not app.schedules:
-        reason = "it has no schedule; expected a function with @app.periodic"
-        raise loader.config_error("", arguments.app, reason)
+        raise ConfigError(f"{arguments.app} has no periodic handlers. {ADD_PERIODIC}")
 
     metrics = Metrics()
     process = ProcessMetrics({"": metrics})
@@ -163,7 +174,7 @@ class Scheduler(PublishingListener):
     def _cancel_unconfirmed_run(self, name: str) -> None:
         run = self._latest.get(name)
         if run and run.confirm.cancel():
-            detail = "the broker had not confirmed this run when the next one was due"
+            detail = "The broker had not confirmed this run when the next run was due."
             logs.event("skipped", logging.WARNING, id=run.message.id, detail=detail)
 
     def _on_answered(self, publications: list[Publication]) -> None:
@@ -183,24 +194,23 @@ def _now() -> datetime:
 
 def add_schedule_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `schedule`."""
-    command.add_argument("app", metavar="module:app", help="the App")
+    command.add_argument("app", metavar="module:app", help="the App, such as shop:app")
 
 
 def trigger(arguments: argparse.Namespace) -> Exit:
     """Run a periodic handler now.
 
-    It imports the app to find the handler's queue, and publishes a message, which a worker handles.
-    Without MQ_URL, it uses the broker that `workers dev` starts.
-
     Example: workers trigger shop:app send_digest
+
+    The command imports the app to find the handler's queue, and publishes a message there. A worker
+    must be running to handle that message.
     """
     app = _import_app(arguments.app)
 
     periodic = app.schedules.get(arguments.name)
     if periodic is None:
-        known = ", ".join(app.schedules) or "a function with @app.periodic"
-        reason = f"it has no periodic handler {arguments.name!r}; expected {known}"
-        raise loader.config_error("", arguments.app, reason)
+        advice = f"Choose from {', '.join(app.schedules)}." if app.schedules else ADD_PERIODIC
+        raise ConfigError(f"{arguments.app} has no periodic handler {arguments.name!r}. {advice}")
 
     message = create_manual_run(arguments.name)
     return publish_one(message, periodic.queue, timeout=TRIGGER_SECONDS)
@@ -217,5 +227,5 @@ def _import_app(name: str) -> App:
 
 def add_trigger_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `trigger`."""
-    command.add_argument("app", metavar="module:app", help="the App")
-    command.add_argument("name", metavar="NAME", help="the handler's name")
+    command.add_argument("app", metavar="module:app", help="the App, such as shop:app")
+    command.add_argument("name", metavar="NAME", help="the periodic handler's name")

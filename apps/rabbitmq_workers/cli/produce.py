@@ -42,11 +42,15 @@ CLOSE_WITHIN = 1.0
 
 
 def produce(_arguments: argparse.Namespace) -> Exit:
-    """Publish messages from MQ_SOURCE until stopped.
+    """Publish the messages that a generator yields.
 
-    It also stops once MQ_COUNT are confirmed. A message that the broker refuses, or that a lost
-    connection leaves unconfirmed, is published again with the same id. On SIGTERM it stops reading
-    the source and waits for confirms.
+    Example: MQ_QUEUE=orders MQ_SOURCE=shop:new_orders workers produce
+
+    The producer runs until the generator ends, or until MQ_COUNT messages are confirmed. On
+    SIGTERM, the producer stops reading the generator and waits for the broker's confirms.
+
+    If the broker refuses a message, or the connection is lost before the confirm, the producer
+    publishes the message again with the same id.
     """
     connection, settings = load_settings(ProducerSettings)
     logs.set_up(settings.log_level, settings.log_format)
@@ -76,28 +80,30 @@ def produce(_arguments: argparse.Namespace) -> Exit:
 def open_source(spec: str) -> Iterable[Body]:
     """Call the function that MQ_SOURCE names. Raises ConfigError."""
     if ":" not in spec:
-        raise loader.config_error(VARIABLE, spec, "expected module:function")
+        reason = "Write it as module:function, such as shop:new_orders."
+        raise loader.config_error(VARIABLE, spec, reason)
 
     function = loader.find(VARIABLE, spec)
 
-    def invalid(reason: str) -> ConfigError:
-        return loader.config_error(VARIABLE, spec, f"{reason}{loader.defined_at(function)}")
+    def invalid(problem: str, advice: str) -> ConfigError:
+        reason = f"The source{loader.defined_at(function)} {problem}. {advice}"
+        return loader.config_error(VARIABLE, spec, reason)
 
     if not callable(function):
-        raise invalid(f"it is of type {type(function).__name__}; expected a function")
+        raise invalid(f"is of type {type(function).__name__}", "Name a generator function.")
     if inspect.isasyncgenfunction(function) or inspect.iscoroutinefunction(function):
-        raise invalid("it is asynchronous; expected a plain generator")
+        raise invalid("is async", "Write it as a regular function that yields messages.")
     if mismatch := loader.describe_mismatch(function, arguments=0):
-        raise invalid(f"it {mismatch}; expected no parameters")
+        raise invalid(mismatch, "Remove its parameters, or give them defaults.")
 
     try:
         items: object = function()
     except (Exception, SystemExit) as error:
-        reason = f"it raised {type(error).__name__}: {error}{loader.raised_at(error)}"
+        reason = f"The source raised {type(error).__name__}: {error}{loader.raised_at(error)}."
         raise loader.config_error(VARIABLE, spec, reason) from error
 
     if isinstance(items, ITERABLE_PAYLOADS) or not isinstance(items, Iterable):
-        raise invalid(f"it returned {type(items).__name__}; expected a generator of messages")
+        raise invalid(f"returned {type(items).__name__}", "Use yield for each message instead.")
     return items
 
 
@@ -143,7 +149,8 @@ class SourceReader:
             self._fail(str(error))
         except BaseException as error:  # A SystemExit would end this thread silently.
             where = loader.raised_at(error)
-            self._fail(f"the source raised {type(error).__name__}: {logs.error_text(error)}{where}")
+            text = logs.error_text(error)
+            self._fail(f"The source raised {type(error).__name__}: {text}{where}.")
         finally:
             self._has_ended = True
 
@@ -173,7 +180,7 @@ class SourceReader:
             self._publish(taken)
             if unsent := self.in_flight:
                 # Don't resume the source, or an outbox would mark these messages as sent.
-                detail = "stopped while there was no connection to the broker"
+                detail = "These messages were not sent, because the producer stopped in an outage."
                 logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
                 return
 
@@ -238,8 +245,8 @@ class NumberingPublisher(Publisher):
         outgoing = encode_message(message, audit_id, app_id)
         if len(outgoing.body) > self._max_body:
             raise BadMessageError(
-                f"the body has {len(outgoing.body)} bytes; expected at most {self._max_body}"
-                " (MQ_MAX_BODY)"
+                f"The body has {len(outgoing.body)} bytes, but MQ_MAX_BODY allows {self._max_body}."
+                " Store large data elsewhere, and send its id in the message."
             )
 
         self.number += 1
@@ -327,7 +334,7 @@ class Producer(PublishingListener):
 
         waited = now - max(oldest.sent_at, session.unblocked_at)
         if waited > self._confirm_timeout:
-            text = f"nothing was confirmed for {waited:.0f} s"
+            text = f"The broker has confirmed nothing for {waited:.0f} s."
             session.close(ConnectionFailure("confirm_timeout", text))
 
     def _report(self, now: float) -> None:

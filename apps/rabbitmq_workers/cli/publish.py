@@ -19,14 +19,18 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import SECRETS_DIR, load_connection
 from rabbitmq_workers.telemetry import logs
 
+NO_URL = (
+    "MQ_URL is not set, so this command needs `workers dev` to be running. To use another broker,"
+    " set MQ_URL."
+)
+
 
 def publish(arguments: argparse.Namespace) -> Exit:
     """Publish one message, and wait until the broker has it.
 
-    Without MQ_URL, it uses the broker that `workers dev` starts. The content type is
-    application/json if the body is JSON.
-
     Example: workers publish orders '{"id": 1}'
+
+    If the body is valid JSON, the message gets the content type application/json.
     """
     body = sys.stdin.buffer.read() if arguments.body == "-" else os.fsencode(arguments.body)
     message = Publishing(
@@ -44,7 +48,7 @@ def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout:
     """Publish a message that has an id, and print the result. Raises ConfigError."""
     is_configured = os.environ.get("MQ_URL") or os.environ.get(SECRETS_DIR)
     url = None if is_configured else DEFAULT_URL
-    broker = load_connection(url).broker
+    load_connection(url)  # Fail early.
 
     try:
         with Publisher(url) as publisher:
@@ -52,8 +56,7 @@ def publish_one(message: Publishing, queue: str, exchange: str = "", *, timeout:
     except BadMessageError as error:
         raise ConfigError(str(error)) from None
     except PublishError as error:
-        hint = "" if is_configured else "; start `workers dev`, or set MQ_URL"
-        print(logs.printable(f"{broker.at(broker.hosts[0])}: {error}{hint}"), file=sys.stderr)
+        print(logs.printable(str(error) if is_configured else f"{error} {NO_URL}"), file=sys.stderr)
         return Exit.FAILED if isinstance(error, UnconfirmedError) else Exit.REFUSED
 
     target = " on ".join(filter(None, [queue, exchange]))
@@ -74,24 +77,32 @@ def _guess_content_type(body: bytes) -> str:
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `publish`."""
-    command.add_argument("queue", metavar="QUEUE", help="the queue; with --exchange, a routing key")
-    command.add_argument("body", metavar="BODY", help="the body, or - for standard input")
-    command.add_argument("--exchange", default="", help="publish to this exchange")
-    command.add_argument("--id", help="the message's id; default: a random one")
+    command.add_argument(
+        "queue", metavar="QUEUE", help="the queue, or the routing key if you pass --exchange"
+    )
+    command.add_argument("body", metavar="BODY", help="the body, or - to read standard input")
+    command.add_argument(
+        "--exchange", default="", help="publish to this exchange instead of a queue"
+    )
+    command.add_argument("--id", help="the message's id (default: a random id)")
     command.add_argument("--type", help="the message's type, which selects its handler")
     command.add_argument(
-        "--header", metavar="NAME=VALUE", action="append", default=[], help="add a header"
+        "--header",
+        metavar="NAME=VALUE",
+        action="append",
+        default=[],
+        help="add a header (repeatable)",
     )
     command.add_argument(
         "--delay",
         metavar="SECONDS",
         type=float,
-        help="let it wait this long in the queue's delay queues; not with --exchange",
+        help="deliver the message after this delay (can't be combined with --exchange)",
     )
     command.add_argument(
         "--timeout",
         metavar="SECONDS",
         type=terminal.positive(float),
         default=5.0,
-        help="how long to wait for the broker (default %(default)g)",
+        help="how long to wait for the broker (default: %(default)g)",
     )

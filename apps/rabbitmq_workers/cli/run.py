@@ -24,12 +24,15 @@ from rabbitmq_workers.telemetry import logs
 
 
 def run(arguments: argparse.Namespace) -> Exit:
-    """Pass messages to an app's handlers, or to one function.
-
-    A message is acknowledged when its handler returns, and retried if it raises. On SIGTERM it
-    finishes the running handlers and requeues the other messages. Queues are never declared.
+    """Run an app's handlers, as in production.
 
     Example: workers run shop:app
+
+    A message is acknowledged when its handler returns, and retried if the handler raises an
+    exception. On SIGTERM, the worker finishes the running handlers and requeues the other messages.
+
+    The queues must already exist. The chart and `workers dev` create them for you. For any other
+    broker, see `workers definitions`.
     """
     connection, settings = load_settings(ConsumerSettings)
     logs.set_up(settings.log_level, settings.log_format)
@@ -64,8 +67,9 @@ def resolve_consumers(settings: ConsumerSettings, specs: list[ConsumerSpec]) -> 
     """Fill in the consumers' options, and log those that have no effect. Raises ConfigError."""
     if "batch" in settings.options and not any(spec.takes_batches for spec in specs):
         raise ConfigError(
-            f"MQ_BATCH={settings.options['batch']}: unused, since {settings.handler} takes one"
-            " message; expected a handler whose first parameter is annotated list[...]"
+            f"MQ_BATCH={settings.options['batch']} is set, but {settings.handler} takes one message"
+            " at a time. Unset MQ_BATCH, or annotate the handler's first parameter as a list, such"
+            " as list[dict]."
         )
 
     for spec in specs:
@@ -77,7 +81,10 @@ def resolve_consumers(settings: ConsumerSettings, specs: list[ConsumerSpec]) -> 
     resolved = [spec.resolve(settings) for spec in specs]
     for spec in resolved:
         if spec.options["max_messages_per_process"] and spec.options["pool"] != "processes":
-            detail = 'max_messages_per_process has no effect without pool="processes"'
+            detail = (
+                'max_messages_per_process has no effect without pool="processes". Set that pool,'
+                " or remove the option."
+            )
             logs.event("setting_unused", logging.WARNING, queue=spec.queue, detail=detail)
     return resolved
 
@@ -88,7 +95,7 @@ def _log_overridden(settings: ConsumerSettings, decorator: QueueOptions, **field
         worker_wide = settings.options.get(name, option)
         if worker_wide != option and name not in entry:
             unused = f"{variable(name)}={as_text(worker_wide)}"
-            detail = f"{unused} doesn't apply, since the decorator sets {as_text(option)}"
+            detail = f"{unused} doesn't apply, because the decorator sets {as_text(option)}."
             logs.event("setting_overridden", **fields, detail=detail)
 
 
@@ -97,8 +104,8 @@ def _mention_schedules(name: str, app: App, specs: list[ConsumerSpec]) -> None:
     queues = {spec.queue for spec in specs}
     if any(periodic.queue in queues for periodic in app.schedules.values()):
         detail = (
-            "a worker doesn't start periodic runs; unless the chart's CronJobs do,"
-            f" also run `workers schedule {name}`"
+            "A worker doesn't start periodic runs. In the chart, CronJobs start them. Without the"
+            f" chart, also run exactly one `workers schedule {name}`."
         )
         logs.event("periodic", detail=detail)
 
@@ -106,19 +113,25 @@ def _mention_schedules(name: str, app: App, specs: list[ConsumerSpec]) -> None:
 def _configured_queues(settings: ConsumerSettings) -> list[str]:
     # The chart sets MQ_QUEUES, and a user's Secret may name the same queue again.
     if settings.queue and settings.queues and list(settings.queues) != [settings.queue]:
-        raise ConfigError(f"MQ_QUEUE={settings.queue}: MQ_QUEUES is set too; remove one of them")
+        raise ConfigError(
+            f"MQ_QUEUE={settings.queue} and MQ_QUEUES name different queues. Unset MQ_QUEUE, and"
+            " list every queue in MQ_QUEUES."
+        )
     return [settings.queue] if settings.queue else list(settings.queues)
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `run`."""
     command.add_argument(
-        "app", nargs="?", metavar="module:app", help="an App or a function; default: MQ_HANDLER"
+        "app",
+        nargs="?",
+        metavar="module:app",
+        help="the App or handler function, such as shop:app (default: MQ_HANDLER)",
     )
     command.add_argument(
         "queues",
         nargs="*",
         metavar="QUEUE",
         type=terminal.queue_name,
-        help="the queues to consume; default: MQ_QUEUE or MQ_QUEUES, or else all of the app's",
+        help="the queues to consume (default: MQ_QUEUE, MQ_QUEUES or all of the app's queues)",
     )

@@ -33,7 +33,8 @@ def positive(kind: type[float]) -> Callable[[str], float]:
         with suppress(ValueError):
             if 0 < kind(text) < inf:
                 return kind(text)
-        raise argparse.ArgumentTypeError(f"{text}: expected a positive {kind.__name__}")
+        expected = "a whole number" if kind is int else "a number"
+        raise argparse.ArgumentTypeError(f"{text!r} is invalid. Use {expected} above 0.")
 
     return parse
 
@@ -41,8 +42,8 @@ def positive(kind: type[float]) -> Callable[[str], float]:
 def queue_name(text: str) -> str:
     """Parse a queue's name, as an argparse type."""
     if not text.isprintable() or not 0 < len(text.encode()) <= LONGEST_SHORT_STRING:
-        expected = f"expected a name of 1 to {LONGEST_SHORT_STRING} bytes"
-        raise argparse.ArgumentTypeError(f"{text!r}: {expected}")
+        advice = f"Use a printable name of 1 to {LONGEST_SHORT_STRING} bytes."
+        raise argparse.ArgumentTypeError(f"{text!r} is invalid. {advice}")
     return text
 
 
@@ -50,7 +51,7 @@ def header(text: str) -> tuple[str, str]:
     """Parse `--header NAME=VALUE`. Raises ConfigError."""
     key, equals, value = text.partition("=")
     if not (key and equals):
-        raise ConfigError(f"--header {text}: expected NAME=VALUE")
+        raise ConfigError(f"--header {text} is invalid. Write it as NAME=VALUE, such as region=eu.")
     return key, value
 
 

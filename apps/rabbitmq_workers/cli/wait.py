@@ -30,10 +30,11 @@ class Waiter(SessionListener):
 
 
 def wait(_arguments: argparse.Namespace) -> Exit:
-    """Wait until the broker accepts the login.
+    """Wait until the broker accepts the credentials.
 
-    If MQ_QUEUE is set, it also waits for that queue. It exits with 1 after two minutes.
-    Use it in an init container.
+    Use this command in an init container, so that your program starts only when it can connect.
+    If MQ_QUEUE is set, the command also waits until that queue exists. After two minutes, the
+    command gives up and exits with 1.
     """
     connection, settings = load_settings(ProcessSettings)
     logs.set_up(settings.log_level, settings.log_format)
@@ -48,7 +49,8 @@ def wait(_arguments: argparse.Namespace) -> Exit:
     ConnectionSupervisor(connection, waiter, drain, Metrics()).run()
 
     if not waiter.found:
-        logs.event("gave_up", queue=waiter.queue)
+        detail = "The broker or the queue is not ready. The `disconnected` lines above say why."
+        logs.event("gave_up", queue=waiter.queue, detail=detail)
         return Exit.FAILED
     logs.event("found", queue=waiter.queue)
     return Exit.DRAINED

@@ -75,7 +75,7 @@ class Handler(BaseHTTPRequestHandler):
                 metrics = b"".join(map(generate_latest, self.server.collectors))
                 self._respond(200, metrics, CONTENT_TYPE_LATEST)
             case _:
-                self._respond(404, b"not found; try /livez, /readyz or /metrics\n")
+                self._respond(404, b"Not found. Try /livez, /readyz or /metrics.\n")
 
     def do_HEAD(self) -> None:
         """Answer `wget --spider`."""
@@ -181,14 +181,18 @@ def _open_port(host: str, port: int | None) -> socket.socket:
         return _listen(host, PORT if port is None else port)
     except OSError as error:
         if host and error.errno not in (errno.EADDRINUSE, errno.EACCES):
-            text = f"MQ_HEALTH_HOST={host!r}: expected an IPv4 address of this machine; unset it"
-            raise ConfigError(text) from None
+            raise ConfigError(
+                f"MQ_HEALTH_HOST={host!r} is not an IPv4 address of this machine. Use 127.0.0.1"
+                " to listen locally, or unset the variable to listen on every address."
+            ) from None
         if port is None:
             return _listen(host, 0)
 
         reason = os.strerror(error.errno or 0)
-        text = f"MQ_HEALTH_PORT={port}: {reason}; unset it or use 0 for a free port"
-        raise ConfigError(text) from None
+        raise ConfigError(
+            f"Can't listen on MQ_HEALTH_PORT={port} ({reason}). Choose another port, or use 0 for"
+            " any free port."
+        ) from None
 
 
 def _listen(host: str, port: int) -> socket.socket:

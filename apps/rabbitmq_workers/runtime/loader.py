@@ -62,16 +62,17 @@ def split(variable: str, spec: str) -> tuple[str, str]:
     """Return the two names in `module:function`. Raises ConfigError."""
     module_name, _, function = spec.partition(":")
     if not (module_name and function):
-        raise config_error(variable, spec, "expected module:function or module:app")
+        reason = "Write it as module:name, such as shop:app for the object `app` in shop.py."
+        raise config_error(variable, spec, reason)
     return module_name, function
 
 
 def _explain_missing_name(module: ModuleType, name: str) -> str:
     nearest = difflib.get_close_matches(name, vars(module), n=1)
-    hint = f"; did you mean {nearest[0]!r}?" if nearest else ""
+    hint = f"Did you mean {nearest[0]!r}?" if nearest else "Check the name after the colon."
     file = getattr(module, "__file__", "")
     place = f" ({file})" if file else ""
-    return f"module {module.__name__!r} has no {name!r}{hint}{place}"
+    return f"The module {module.__name__!r}{place} has no {name!r}. {hint}"
 
 
 def parameters(function: Callable[..., Any]) -> list[inspect.Parameter] | None:
@@ -202,22 +203,30 @@ def _explain_import_error(module_name: str, error: BaseException) -> str:
 
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error
-        return f"its module raised {type(error).__name__}: {text}{raised_at(error)}"
+        return f"Its import raised {type(error).__name__}: {text}{raised_at(error)}."
 
     missing = error.name or ""
     is_module_or_parent = f"{module_name}.".startswith(f"{missing}.")
     if not (missing and is_module_or_parent):
-        return f"its module imports {error.name!r}, which is not installed{raised_at(error)}"
+        return (
+            f"It imports {error.name!r}{raised_at(error)}, which is not installed."
+            " Check the import, or install the package that provides this module."
+        )
 
-    if module_name.endswith(".py"):
-        return f"{module_name!r} is a file's name; leave out .py"
+    if module_name.endswith(".py") or "/" in module_name:
+        dotted = module_name.removesuffix(".py").replace("/", ".").lstrip(".")
+        return f"{module_name!r} is a file's name. Use the module's name instead, {dotted!r}."
 
     importable = [module.name for module in pkgutil.iter_modules()]
     if nearest := difflib.get_close_matches(missing, importable, n=1, cutoff=0.75):
-        return f"there is no module {missing!r}; did you mean {nearest[0]!r}?"
-    return f"there is no module {missing!r}; is it installed, in this folder or on PYTHONPATH?"
+        return f"There is no module {missing!r}. Did you mean {nearest[0]!r}?"
+    return (
+        f"There is no module {missing!r}. Check the name. Then run the command in your project's"
+        " folder, or add that folder to PYTHONPATH."
+    )
 
 
 def config_error(variable: str, spec: str, reason: str) -> ConfigError:
-    """Return a ConfigError that names the variable and its value."""
-    return ConfigError(f"{variable}={spec}: {reason}" if variable else f"{spec}: {reason}")
+    """Return a ConfigError that names the variable and its value. `reason` is whole sentences."""
+    subject = f"{variable}={spec}" if variable else spec
+    return ConfigError(f"Can't load {subject}. {reason}")

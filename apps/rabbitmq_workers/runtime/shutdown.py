@@ -20,11 +20,11 @@ class Exit(IntEnum):
 
     meaning: str
 
-    DRAINED = 0, "success; no messages were left in flight"
-    FAILED = 1, "the command, its source or a lifespan failed, or `wait` timed out"
-    MISCONFIGURED = 2, "the command line, a variable or the handler is invalid"
-    REFUSED = 3, "the broker refused the login or an operation, and a retry cannot help"
-    UNDRAINED = 4, "the grace period or a second signal ended the worker with work in flight"
+    DRAINED = 0, "The command succeeded, and left no message unfinished."
+    FAILED = 1, "The command failed, for example because a lifespan or a source raised an error."
+    MISCONFIGURED = 2, "The command line, a variable or the app is invalid."
+    REFUSED = 3, "The broker refused the credentials or an operation, and retrying can't help."
+    UNDRAINED = 4, "MQ_SHUTDOWN_TIMEOUT or a second signal cut the work on some messages short."
 
     def __new__(cls, code: int, meaning: str) -> Exit:
         """Create a code with its meaning."""

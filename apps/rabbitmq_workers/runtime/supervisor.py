@@ -15,7 +15,10 @@ from rabbitmq_workers.settings import ConnectionSettings, reload_secrets
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
-NO_QUEUE_HINT = "; declare it in the chart's values, or with `workers dev`"
+NO_QUEUE_HINT = (
+    " Workers don't create queues. Add the queue to the chart's values. Without the chart, import"
+    " the output of `workers definitions` into RabbitMQ, or use `workers dev` on your own machine."
+)
 
 
 class ConnectionSupervisor:
@@ -84,9 +87,9 @@ class ConnectionSupervisor:
         self._run_periodic_work()
 
         if self._is_done and not session.ready:
-            session.close(ConnectionFailure("stopped", "stopped while connecting"))
+            session.close(ConnectionFailure("stopped", "The worker stopped while connecting."))
         elif self._drain.expired:
-            session.close(ConnectionFailure("stopped", "the grace period is over"))
+            session.close(ConnectionFailure("stopped", "The grace period is over."))
 
     def _run_periodic_work(self) -> None:
         """Run the listener's periodic work, and warn if the loop stalled."""
@@ -95,8 +98,8 @@ class ConnectionSupervisor:
         self._status.ticked_at = now
         if silent_seconds > self._settings.heartbeat:
             detail = (
-                f"no heartbeat was sent for {silent_seconds:.0f} s; if a handler holds the GIL,"
-                " set MQ_POOL=processes"
+                f"The worker sent no heartbeat for {silent_seconds:.0f} s, so the broker may"
+                " disconnect it. If a CPU-bound handler holds the GIL, set MQ_POOL=processes."
             )
             logs.event("stalled", logging.WARNING, detail=detail)
 

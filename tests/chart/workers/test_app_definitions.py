@@ -104,9 +104,9 @@ def test_rabbitmq_imports_the_definitions_twice_and_applies_every_policy(
 @pytest.mark.parametrize(
     ("words", "error"),
     [
-        (["trial:reject"], "expected an App"),
-        (["shop:app", "--rabbitmq", "3.12"], "expected 3.13 or later"),
-        (["shop:app", "--rabbitmq", "latest"], "expected 3.13 or later"),
+        (["trial:reject"], "this command needs an App"),
+        (["shop:app", "--rabbitmq", "3.12"], "Give 3.13 or later"),
+        (["shop:app", "--rabbitmq", "latest"], "Give 3.13 or later"),
     ],
 )
 def test_function_or_unknown_version_prints_no_definitions(words: list[str], error: str) -> None:

@@ -87,10 +87,10 @@ def test_src_that_is_imported_as_a_package_hides_no_library_in_a_pod(root: Path)
 @pytest.mark.parametrize(
     ("files", "folder", "sign"),
     [
-        ({}, "src", "there is ../pyproject.toml"),
-        ({"src/shop/prices.py": "import semver\nCENTS = 450"}, ".", "the app imports semver"),
-        ({"setup.py": ""}, ".", "there is setup.py"),
-        ({"requirements/base.txt": "httpx"}, ".", "there is requirements/base.txt"),
+        ({}, "src", "The project has ../pyproject.toml"),
+        ({"src/shop/prices.py": "import semver\nCENTS = 450"}, ".", "The app imports semver"),
+        ({"setup.py": ""}, ".", "The project has setup.py"),
+        ({"requirements/base.txt": "httpx"}, ".", "The project has requirements/base.txt"),
     ],
 )
 def test_app_whose_pods_would_silently_get_no_packages_gets_a_warning(
@@ -101,10 +101,11 @@ def test_app_whose_pods_would_silently_get_no_packages_gets_a_warning(
 
     write(root, files)
     monkeypatch.chdir(root / folder)
-    assert f"{sign}, but pods install nothing" in program.run("values", "shop:app").stderr
+    warned = program.run("values", "shop:app").stderr
+    assert f"{sign}, but the pods would install no packages" in warned
 
 
 def test_installed_copy_that_hides_the_folders_code_gets_a_warning(root: Path) -> None:
     write(root, LAYOUTS["src"] | package(".venv/site-packages/shop"))
     warned = program.run("values", "shop:app", PYTHONPATH=root / ".venv/site-packages").stderr
-    assert "the installed copy of shop, but src/shop/__init__.py ships" in warned
+    assert "the installed copy of shop, but the pods would run src/shop/__init__.py" in warned

@@ -12,7 +12,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import variables
 from tests.support import program
 
-COMMANDS = "dev run schedule publish trigger values definitions produce wait tick dead"
+COMMANDS = "dev run publish dead trigger values definitions schedule produce wait tick"
 
 
 def settings_in_help(command: str) -> set[str]:
@@ -41,12 +41,25 @@ def test_each_command_lists_the_settings_that_it_reads() -> None:
     assert {"MQ_URL", "MQ_QUEUE"} <= run & produce & wait
     assert "MQ_HANDLER" in run - produce - wait
     assert "MQ_SOURCE" in produce - run - wait
-    assert {"MQ_URL", "MQ_TLS_CA"} <= dead
-    assert "MQ_QUEUE" not in dead
+    assert dead == {"MQ_URL"}
+    assert not settings_in_help("schedule") & {"MQ_QUEUE", "MQ_COUNT", "MQ_TRACE", "MQ_AUDIT"}
+
+
+@pytest.mark.parametrize("command", ["publish", "dead", "trigger", "schedule", "produce", "wait"])
+def test_rare_settings_of_the_connection_are_left_to_the_help_of_run(command: str) -> None:
+    output = program.run(command, "--help").stdout
+
+    assert "MQ_TLS_CA" not in output
+    assert "see `workers run --help`" in output
+
+
+@pytest.mark.parametrize(("command", "is_required"), [("publish", False), ("dead", True)])
+def test_help_requires_a_url_only_if_the_command_does(command: str, is_required: bool) -> None:
+    assert ("Required." in program.run(command, "--help").stdout) == is_required
 
 
 def test_help_requires_a_queue_for_produce_but_not_for_run() -> None:
-    required = re.compile(r"MQ_QUEUE .*\(required\)")
+    required = re.compile(r"MQ_QUEUE .* Required\.")
 
     assert required.search(program.run("produce", "--help").stdout)
     assert not required.search(program.run("run", "--help").stdout)
@@ -55,10 +68,10 @@ def test_help_requires_a_queue_for_produce_but_not_for_run() -> None:
 def test_help_of_a_worker_has_defaults_and_exit_codes() -> None:
     output = program.run("produce", "--help").stdout
 
-    assert re.search(r"MQ_URL [^(]+\(required\)", output)
-    assert re.search(r"MQ_MAX_UNCONFIRMED [^(]+\(default 500\)", output)
+    assert re.search(r"MQ_URL [^_]+ Required\.", output)
+    assert re.search(r"MQ_MAX_UNCONFIRMED [^_]+ Default:\s+500\.", output)
     for code in Exit:
-        assert f"{code.value}  {code.name.lower()}: {code.meaning}" in output
+        assert f"{code.value} ({code.name.lower()}) {code.meaning}" in " ".join(output.split())
 
 
 @pytest.mark.parametrize("arguments", [(), ("prodce",)])
@@ -71,15 +84,16 @@ def test_invalid_settings_print_only_config_errors() -> None:
     assert result.returncode == Exit.MISCONFIGURED
     assert result.stdout == ""
     assert result.stderr.splitlines() == [
-        f"MQ_ZZZ: there is no such variable; Choose from {', '.join(variables())}.",
-        "MQ_QUEUE is not set; expected the queue's name",
+        "MQ_ZZZ is not a known variable. Unset or rename it, because the prefix MQ_ is reserved for"
+        " the variables in `workers run --help` and `workers produce --help`.",
+        "MQ_QUEUE is not set. Set it to the name of the queue to publish to.",
     ]
 
 
 def test_missing_handler_module_exits_with_2() -> None:
     result = program.run("run", MQ_URL="amqp://u:p@h", MQ_QUEUE="test", MQ_HANDLER="nope:f")
     assert result.returncode == Exit.MISCONFIGURED
-    assert result.stderr.startswith("MQ_HANDLER=nope:f: there is no module 'nope'")
+    assert result.stderr.startswith("Can't load MQ_HANDLER=nope:f. There is no module 'nope'")
 
 
 def test_worker_crash_logs_one_line_with_traceback_and_exits_with_1() -> None:

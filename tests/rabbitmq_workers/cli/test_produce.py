@@ -79,9 +79,9 @@ def test_source_sees_all_confirms_before_producer_exits(
     ("source", "count", "detail"),
     [
         ("breaks_after_two_hundred", 200, "ValueError: row 201 is spoilt"),
-        ("exits", 1, "the source raised SystemExit: row 2 is spoilt ("),
+        ("exits", 1, "The source raised SystemExit: row 2 is spoilt ("),
         ("yields_a_number", 1, "A message's body can't be of type int. Publish a pydantic model"),
-        ("large", 1, "the body has 17000000 bytes; expected at most 16777216 (MQ_MAX_BODY)"),
+        ("large", 1, "The body has 17000000 bytes, but MQ_MAX_BODY allows 16777216."),
     ],
 )
 def test_source_failure_exits_with_1_after_confirming_prior_messages(
@@ -210,7 +210,7 @@ def test_producer_sends_at_most_max_unconfirmed_to_a_silent_broker(harness: Work
 def test_unknown_source_exits_with_2(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="conter")
     assert producer.exit_code() == 2
-    assert producer.lines[-1]["line"].endswith("expected module:function")
+    assert producer.lines[-1]["line"].endswith("as module:function, such as shop:new_orders.")
 
 
 def test_source_without_signature_is_called_without_arguments() -> None:
@@ -220,35 +220,37 @@ def test_source_without_signature_is_called_without_arguments() -> None:
 @pytest.mark.parametrize(
     ("spec", "problem"),
     [
-        ("sources:thre", "module 'sources' has no 'thre'; did you mean 'three'? (sources.py)"),
+        ("sources:thre", "The module 'sources' (sources.py) has no 'thre'. Did you mean 'three'?"),
         (
             "sources:needy",
-            "it takes (start, table); expected no parameters"
-            " (sources.py: def needy(start: int, table: str) -> Iterator[str]:)",
+            "The source (sources.py: def needy(start: int, table: str) -> Iterator[str]:) takes"
+            " (start, table). Remove its parameters, or give them defaults.",
         ),
         (
             "sources:later",
-            "it is asynchronous; expected a plain generator"
-            " (sources.py: async def later() -> AsyncIterator[str]:)",
+            "The source (sources.py: async def later() -> AsyncIterator[str]:) is async."
+            " Write it as a regular function that yields messages.",
         ),
         (
             "sources:text",
-            "it returned str; expected a generator of messages (sources.py: def text() -> str:)",
+            "The source (sources.py: def text() -> str:) returned str."
+            " Use yield for each message instead.",
         ),
         (
             "sources:number",
-            "it returned int; expected a generator of messages (sources.py: def number() -> int:)",
+            "The source (sources.py: def number() -> int:) returned int."
+            " Use yield for each message instead.",
         ),
         (
             "sources:no_database",
-            'it raised OSError: no database (sources.py: raise OSError("no database"))',
+            'The source raised OSError: no database (sources.py: raise OSError("no database")).',
         ),
     ],
 )
 def test_invalid_source_spec_raises_descriptive_config_error(spec: str, problem: str) -> None:
     with pytest.raises(ConfigError) as caught:
         open_source(spec)
-    assert with_source_line(caught.value) == f"MQ_SOURCE={spec}: {problem}"
+    assert with_source_line(caught.value) == f"Can't load MQ_SOURCE={spec}. {problem}"
 
 
 def send_all_due(limiter: RateLimiter, now: float) -> int:

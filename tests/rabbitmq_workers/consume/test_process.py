@@ -60,7 +60,7 @@ def test_missing_queue_is_unready_while_others_flow_and_recovers_twice(shop: App
         shop.first.broker.delete(shop.second.queue)
         worker.until(lambda: worker.ask("/readyz") == (503, reason), "the missing queue")
         line = worker.wait_for("disconnected", reason="no_queue", queue=shop.second.queue)
-        assert "declare it in the chart's values" in line["detail"]
+        assert "Add the queue to the chart's values" in line["detail"]
         shop.first.publish(b"%d" % round_number)
         worker.wait_for("first", body=str(round_number))
         assert (worker.ask("/livez")[0], worker.metric("ready")) == (200, 0)
@@ -125,7 +125,7 @@ def test_queue_entry_overrides_decorator_which_overrides_worker_wide_variable(
     assert worker.metric("concurrency", queue=shop.first.queue) == concurrency
     assert worker.metric("concurrency", queue=shop.second.queue) == 7
     logged = [(line["queue"], line["detail"]) for line in worker.find("setting_overridden")]
-    detail = "MQ_CONCURRENCY=7 doesn't apply, since the decorator sets 2"
+    detail = "MQ_CONCURRENCY=7 doesn't apply, because the decorator sets 2."
     assert logged == ([] if entry else [(shop.first.queue, detail)])
 
 
@@ -150,8 +150,8 @@ def test_refused_queue_drains_the_others_and_exits_with_3(shop: AppHarness) -> N
     ("arguments", "variables", "error"),
     [
         ("nope", {}, "The app has no handler for the queue 'nope'. Choose from "),
-        ("", {"queues": "a,b"}, "MQ_QUEUES=a,b: it is not JSON"),
-        ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b: MQ_QUEUES is set too"),
+        ("", {"queues": "a,b"}, "MQ_QUEUES is not valid JSON"),
+        ("", {"queues": '{"a": {}}', "queue": "b"}, "MQ_QUEUE=b and MQ_QUEUES name different"),
     ],
 )
 def test_invalid_selection_is_one_line_and_exits_with_2(

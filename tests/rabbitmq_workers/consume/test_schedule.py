@@ -113,7 +113,7 @@ def test_app_without_a_schedule_is_refused(shop: AppHarness) -> None:
     scheduler = shop.run(source, command="schedule")
 
     assert scheduler.exit_code() == Exit.MISCONFIGURED
-    assert "expected a function with @app.periodic" in scheduler.lines[-1]["line"]
+    assert "has no periodic handlers. Add one with @app.periodic" in scheduler.lines[-1]["line"]
 
 
 def test_worker_with_a_periodic_handler_names_the_command_that_starts_it(shop: AppHarness) -> None:

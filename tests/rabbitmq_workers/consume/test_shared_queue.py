@@ -124,7 +124,7 @@ def test_queue_entry_overrides_each_handler_which_overrides_worker_wide_variable
     worker.wait_for("dead_lettered", handler="slow", attempts=4)
     [line] = worker.find("setting_overridden")
     assert line["handler"] == "quick"
-    assert line["detail"] == "MQ_TIMEOUT=9.0 doesn't apply, since the decorator sets 0.2"
+    assert line["detail"] == "MQ_TIMEOUT=9.0 doesn't apply, because the decorator sets 0.2."
 
 
 def test_type_that_the_worker_does_not_know_waits_for_the_next_version(shop: AppHarness) -> None:

@@ -40,7 +40,7 @@ def test_the_address_file_is_temporarily_invalid(flow: Flow, tmp_path: Path) -> 
     broker.disconnect()
     for worker in (producer, consumer):
         spoilt = worker.wait_for("disconnected", reason="misconfigured")
-        assert "the virtual host contains a slash" in spoilt["detail"]
+        assert "has a slash in its virtual host" in spoilt["detail"]
         assert "s3cret" not in str(worker.lines)
     file.write_text(broker.url())
     flow.wait_for_recovery(within=10.0)

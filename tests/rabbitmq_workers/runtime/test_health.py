@@ -72,7 +72,7 @@ def test_health_endpoints_reflect_status(status: Status) -> None:
     status.blocked = True
     assert ask(port, "/readyz") == (503, "blocked by the broker\n")
     assert ask(port, "/metrics")[0] == 200
-    assert ask(port, "/") == (404, "not found; try /livez, /readyz or /metrics\n")
+    assert ask(port, "/") == (404, "Not found. Try /livez, /readyz or /metrics.\n")
     with closing(HTTPConnection("127.0.0.1", port)) as connection:
         connection.request("HEAD", "/livez")
         assert connection.getresponse().status == 200
@@ -84,12 +84,13 @@ def test_health_port_in_use_exits_with_2(harness: WorkerHarness) -> None:
     second = harness.start("run", health_port=port)
     assert second.exit_code() == 2
     assert [line["line"] for line in second.lines] == [
-        f"MQ_HEALTH_PORT={port}: Address already in use; unset it or use 0 for a free port"
+        f"Can't listen on MQ_HEALTH_PORT={port} (Address already in use). Choose another port, or"
+        " use 0 for any free port."
     ]
 
 
 def test_health_host_of_another_machine_is_refused() -> None:
-    with pytest.raises(ConfigError, match=r"MQ_HEALTH_HOST='192\.0\.2\.1': expected an IPv4"):
+    with pytest.raises(ConfigError, match=r"MQ_HEALTH_HOST='192\.0\.2\.1' is not an IPv4"):
         health.serve(None, ProcessStatus({"": Status()}), CollectorRegistry(), host="192.0.2.1")
 
 

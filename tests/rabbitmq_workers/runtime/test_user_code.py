@@ -120,7 +120,8 @@ def test_thread_started_on_import_does_not_block_error_exit(tmp_path: Path) -> N
     (tmp_path / "busy.py").write_text(thread)
     begin = "import sys, _workers_launcher; sys.argv[1:] = ['definitions', 'busy:handle']"
     done = run(f"{begin}; _workers_launcher.main()", PYTHONPATH=str(tmp_path))
-    assert done.stderr.startswith("busy:handle: module 'busy' has no 'handle'")
+    assert done.stderr.startswith("Can't load busy:handle. The module 'busy' (")
+    assert "has no 'handle'" in done.stderr
     assert done.returncode == 2
 
 

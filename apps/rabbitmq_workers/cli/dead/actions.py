@@ -73,17 +73,23 @@ class LetterReader:
 
     def problems(self) -> list[str]:
         """Return a line for each thing that was left undone."""
-        lines = [f"skipped {count}: {why}" for why, count in sorted(self.skipped.items())]
-        if self.scan.not_returned:
-            lines.append(f"{self.scan.not_returned} were given back but are gone; see the warning")
+        skipped = sorted(self.skipped.items())
+        lines = [f"Skipped {report.plural(count)}. {why}" for why, count in skipped]
+        if count := self.scan.not_returned:
+            lines.append(
+                f"{report.plural(count)} did not return to the queue. The warning `not_returned`"
+                " says why."
+            )
 
         if self.drain.requested:
-            lines.append("stopped early; run it again to continue")
+            lines.append("The command was stopped early. Run it again to continue.")
         elif self.scan.unread:
-            why = "they expired, or another reader has them; run it again"
-            lines.append(f"{self.scan.unread} could not be read: {why}")
+            lines.append(
+                f"{report.plural(self.scan.unread)} could not be read, because of an expiry or"
+                " another reader. Run the command again."
+            )
         elif self.has_read_all:
-            lines += [f"no message has the id {missing}" for missing in sorted(self.missing_ids)]
+            lines += [f"No dead letter has the id {each}." for each in sorted(self.missing_ids)]
         return lines
 
     def finish(self, result: dict[str, Any], lines: list[str]) -> Exit:
@@ -162,7 +168,7 @@ def show(start_reading: Callable[[], LetterReader]) -> Exit:
         reader.scan.wanted = 0
 
     if first is None:
-        reader.finish({}, [f"no dead letter in {reader.scan.queue} matches"])
+        reader.finish({}, [f"{reader.scan.queue} has no matching dead letter."])
         return Exit.FAILED
 
     received, letter = first
@@ -171,7 +177,7 @@ def show(start_reading: Callable[[], LetterReader]) -> Exit:
 
 
 def redrive(start_reading: Callable[[], LetterReader]) -> Exit:
-    """Send dead letters back to the queues that they failed in, with all their retries."""
+    """Send dead letters back to the queues that they failed in, with fresh retries."""
     reader = start_reading()
     reader.scan.wanted = reader.arguments.limit or inf
     moved: Counter[str] = Counter()
@@ -211,10 +217,10 @@ def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publi
     """Return the copy to publish for a redrive, or count the letter as skipped and return None."""
     target = reader.arguments.to or letter.queue
     if not target or len(target.encode()) > LONGEST_SHORT_STRING:
-        reader.skipped["original queue unknown; choose a target with --to"] += 1
+        reader.skipped["The original queue is unknown. Choose a target with --to."] += 1
         return None
     if target == reader.scan.queue:
-        reader.skipped[f"{target} is the dead-letter queue itself; choose a target with --to"] += 1
+        reader.skipped[f"{target} is the dead-letter queue. Choose another target with --to."] += 1
         return None
 
     # Keep the message's original route, not its route to the dead-letter queue.
@@ -224,13 +230,14 @@ def _copy(reader: LetterReader, received: Received, letter: DeadLetter) -> Publi
     copy.set_header(headers.REDRIVES, letter.redrives + 1)
     copy.set_header(headers.REPUBLISHED, True)
     if copy.size > reader.scan.largest_properties:
-        reader.skipped["the copy's headers would not fit into a frame"] += 1
+        reason = "The headers are too large to copy. Read the body with `workers dead show --json`."
+        reader.skipped[reason] += 1
         return None
     return Publication(Outgoing(received.body, copy), target)
 
 
 def purge(start_reading: Callable[[], LetterReader]) -> Exit:
-    """Delete dead letters, after asking."""
+    """Delete dead letters for good, after asking you to confirm."""
     reader = start_reading()
     letters: Letters = (
         (received, letter) for received, letter in reader.letters() if _has_failed(reader, letter)
@@ -239,7 +246,7 @@ def purge(start_reading: Callable[[], LetterReader]) -> Exit:
     if not reader.arguments.yes:
         confirmed = _ask(reader, letters)
         if confirmed is None:
-            print("nothing was purged", file=sys.stderr)
+            print("Nothing was purged. To purge without this question, add --yes.", file=sys.stderr)
             return Exit.FAILED
         if confirmed:  # The first pass requeued the letters before asking, so read them again.
             skipped = reader.skipped
@@ -263,10 +270,10 @@ def _has_failed(reader: LetterReader, letter: DeadLetter) -> bool:
     if reader.arguments.id or reader.arguments.cause:
         return True
     if reader.arguments.exact and letter.type in (UNKNOWN, "expired"):
-        reader.skipped["no failure is recorded, so they may be live messages"] += 1
+        reader.skipped["No failure is recorded, so these may be live messages."] += 1
         return False
     if letter.type == UNKNOWN:
-        reader.skipped[f"no failure is recorded; select them with --cause {UNKNOWN}"] += 1
+        reader.skipped[f"No failure is recorded. To purge these too, pass --cause {UNKNOWN}."] += 1
         return False
     return True
 
@@ -299,5 +306,5 @@ def _find_again(reader: LetterReader, fingerprints: Counter[Hashable]) -> Letter
 
 def _confirm(reader: LetterReader, groups: list[dict[str, Any]], count: int) -> bool:
     print(*report.cause_table(groups), sep="\n", file=sys.stderr)
-    question = f"Delete {report.plural(count)} from {reader.scan.queue}? --yes skips this. [y/N] "
+    question = f"Delete {report.plural(count)} from {reader.scan.queue}? [y/N] "
     return terminal.confirm(question, reader.scan.link, lambda: reader.drain.requested)

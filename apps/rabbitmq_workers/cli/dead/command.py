@@ -47,7 +47,7 @@ from rabbitmq_workers.settings import (
 Read = Callable[[str], LetterReader]
 """Starts a pass over a queue."""
 
-ANOTHER_QUEUE = "If the dead letters are in another queue, name that one and add --exact"
+ANOTHER_QUEUE = "If the dead letters are in another queue, name that queue and add --exact."
 SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 RECHECK_SECONDS = 0.1
 """The pause between two counts of a queue's consumers.
@@ -71,16 +71,19 @@ class UnreadableQueueError(WorkersError):
 def dead(arguments: argparse.Namespace) -> Exit:
     """List, show, redrive or purge dead letters.
 
-    It reads QUEUE.dead. Whatever isn't moved or deleted goes back in its order.
-    In a worker's environment, `list` needs no QUEUE: it covers all of the worker's queues.
-    Exits with 1 if something was skipped, or if another reader is there.
-
+    Example: workers dead list orders
     Example: workers dead redrive orders --cause KeyError
+
+    A dead letter is a message that has failed for good. Name the queue in which it failed, such as
+    orders, and the command reads the dead-letter queue, orders.dead. Dead letters that you don't
+    redrive or purge stay in that queue, in their order.
+
+    The command exits with 1 if it skipped a dead letter, or if another client is reading the queue.
     """
     connection, settings = load_settings(ProcessSettings)
     if arguments.queue is None:
         if arguments.exact:
-            raise ConfigError("--exact needs a QUEUE")
+            raise ConfigError("--exact needs a queue. Add the name of the dead-letter queue.")
         queues = _find_dead_letter_queues()
     else:
         queue = _dead_letter_queue(arguments)
@@ -136,12 +139,12 @@ def _list_all(queues: DeadLetterQueues, read: Read, arguments: argparse.Namespac
         lines += queue_lines
         missing_ids &= reader.missing_ids
         reader.missing_ids.clear()  # Report an id only if no queue has it.
-        problems += [f"{queue}: {problem}" for problem in reader.problems()]
+        problems += [f"[{queue}] {problem}" for problem in reader.problems()]
         if reader.drain.requested:
             break
 
     if not problems:
-        problems = [f"no message has the id {missing}" for missing in sorted(missing_ids)]
+        problems = [f"No dead letter has the id {missing}." for missing in sorted(missing_ids)]
     document = {"count": sum(result["count"] for result in results), "queues": results}
     return report.print_result(document, lines, problems, as_json=arguments.json)
 
@@ -159,7 +162,8 @@ def _find_dead_letter_queues() -> DeadLetterQueues:
 
         if exchange and exchange != queue + DEAD_SUFFIX:
             problems.append(
-                f"{queue} dead-letters to the exchange {exchange}; name its queue, with --exact"
+                f"{queue} sends its dead letters to the exchange {exchange}. To list them, name the"
+                " queue that is bound to that exchange, and add --exact."
             )
         elif key and not exchange:
             names.append(key)
@@ -179,7 +183,7 @@ def _consumed_queues(settings: ConsumerSettings) -> list[str]:
     if "handler" in settings.model_fields_set:
         return list(inspect_app(settings.handler).consumers)
 
-    raise ConfigError("name a QUEUE, or set a worker's MQ_QUEUES, MQ_QUEUE or MQ_HANDLER")
+    raise ConfigError("The queue is missing. Name it, as in `workers dead list orders`.")
 
 
 def _dead_letter_queue(arguments: argparse.Namespace) -> str:
@@ -199,8 +203,8 @@ def _check_not_auto_delete(link: Link, queue: str) -> None:
     except ChannelClosedByBroker as error:
         if "arg 'auto_delete'" in error.reply_text:
             raise UnreadableQueueError(
-                f"{queue} is an auto-delete queue, so reading would delete it with its letters."
-                " Read them on the management page"
+                f"{queue} is an auto-delete queue, so reading would delete it with its dead"
+                " letters. Read them in the management UI instead."
             ) from None
 
 
@@ -213,8 +217,8 @@ def _scan_alone(link: Link, publisher: BackgroundPublisher, queue: str) -> Scan:
     scan = Scan(link, publisher, queue)
     if earlier_readers or scan.other_readers:
         raise UnreadableQueueError(
-            f"{queue} has another reader, which may hold letters: a consumer, or a second"
-            " `workers dead`. Stop it or let it finish, and run this again"
+            f"{queue} has another reader, such as a consumer or a second `workers dead`, which may"
+            " hold some of the dead letters. Run this command again when that reader has stopped."
         )
     return scan
 
@@ -224,27 +228,32 @@ def _explain_refusal(
 ) -> str | None:
     """Explain why QUEUE.dead can't be read, or return None to show the broker's error as it is."""
     reasons = {
-        spec.NOT_FOUND: f"{queue} doesn't exist, or its broker is down",
-        spec.ACCESS_REFUSED: f"this user may not read {queue}; use the pod of its consumer",
+        spec.NOT_FOUND: f"{queue} doesn't exist, or its broker is down. Check the queue's name.",
+        spec.ACCESS_REFUSED: f"This RabbitMQ user may not read {queue}. Run the command in a pod"
+        " of the queue's consumer, or with that consumer's credentials.",
     }
     reason = reasons.get(error.reply_code)
     if arguments.exact or reason is None:
         return None
     if arguments.queue and arguments.queue.endswith(DEAD_SUFFIX):
-        return f"{reason}. To read {arguments.queue} itself, add --exact"
-    return f"{reason}. {ANOTHER_QUEUE}"
+        return f"{reason} To read {arguments.queue} itself, add --exact."
+    return f"{reason} {ANOTHER_QUEUE}"
 
 
 def _parse_age(text: str) -> timedelta:
     match = re.fullmatch(r"([1-9]\d{0,7})([smhd])", text)
     if not match:
-        raise argparse.ArgumentTypeError(f"{text!r}: expected an age such as 90s, 15m, 2h or 7d")
+        raise argparse.ArgumentTypeError(
+            f"{text!r} is not an age. Write a number and a unit, such as 90s, 15m, 2h or 7d."
+        )
     return timedelta(seconds=int(match[1]) * SECONDS_PER_UNIT[match[2]])
 
 
 def _parse_text(text: str) -> str:
     if not text:  # As from an unset shell variable.
-        raise argparse.ArgumentTypeError("it is empty, so it would select every letter")
+        raise argparse.ArgumentTypeError(
+            "The text is empty, so it would select every dead letter. Give the text to look for."
+        )
     return text
 
 
@@ -252,16 +261,21 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the subcommands and their arguments."""
     actions = command.add_subparsers(dest="action", required=True, metavar="ACTION")
     listing = _add_action(actions, "list", list_letters)
-    listing.add_argument("--each", action="store_true", help="one row per message")
+    listing.add_argument("--each", action="store_true", help="print one row for each dead letter")
     _add_action(actions, "show", show)
 
     count, name = terminal.positive(int), terminal.queue_name
     moving = _add_action(actions, "redrive", redrive)
-    moving.add_argument("--to", metavar="QUEUE", type=name, help="default: where each one failed")
-    moving.add_argument("--limit", metavar="N", type=count, help="move at most N")
+    moving.add_argument(
+        "--to",
+        metavar="QUEUE",
+        type=name,
+        help="move them to this queue (default: where each one failed)",
+    )
+    moving.add_argument("--limit", metavar="N", type=count, help="move at most N dead letters")
 
     purging = _add_action(actions, "purge", purge)
-    purging.add_argument("--yes", action="store_true", help="don't ask")
+    purging.add_argument("--yes", action="store_true", help="delete without asking first")
 
 
 def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser:
@@ -269,29 +283,32 @@ def _add_action(actions: Any, name: str, act: Action) -> argparse.ArgumentParser
         name, help=act.__doc__, description=act.__doc__
     )
     action.set_defaults(act=act)
-    queue: dict[str, Any] = {"help": "such as orders"}
+    queue: dict[str, Any] = {"help": "the queue in which the messages failed, such as orders"}
     if act is list_letters:  # Only `list` has a default queue: the other actions must not guess.
-        queue = {"nargs": "?", "help": "such as orders; default: all of the worker's queues"}
+        default = "(default in a worker's pod: all of the worker's queues)"
+        queue = {"nargs": "?", "help": f"{queue['help']} {default}"}
     action.add_argument("queue", metavar="QUEUE", type=terminal.queue_name, **queue)
     action.add_argument(
-        "--exact", action="store_true", help="QUEUE is the dead-letter queue; don't add .dead"
+        "--exact", action="store_true", help="read QUEUE itself instead of QUEUE.dead"
     )
-    action.add_argument(
-        "--cause", action="append", help="only this type, or TYPE@file.py:line as `list` shows it"
+    action.add_argument("--json", action="store_true", help="print the result as JSON")
+
+    select = action.add_argument_group("select only the dead letters that").add_argument
+    select(
+        "--cause",
+        action="append",
+        help="have this cause, such as KeyError or KeyError@shop.py:12, as `list` shows it",
     )
-    action.add_argument(
-        "--handler", metavar="NAME", action="append", help="only those that this handler failed"
-    )
-    action.add_argument("--id", nargs="+", action="extend", default=[], help="only these ids")
-    action.add_argument(
+    select("--handler", metavar="NAME", action="append", help="failed in this handler")
+    select("--id", nargs="+", action="extend", default=[], help="have one of these ids")
+    select(
         "--body",
         metavar="TEXT",
         type=_parse_text,
         action="append",
         default=[],
-        help="only those whose body contains this text; repeat it to require several",
+        help="contain this text (repeat the option to require several texts)",
     )
-    action.add_argument("--older-than", metavar="AGE", type=_parse_age, help="such as 2h or 7d")
-    action.add_argument("--newer-than", metavar="AGE", type=_parse_age, help="such as 15m")
-    action.add_argument("--json", action="store_true", help="print JSON")
+    select("--older-than", metavar="AGE", type=_parse_age, help="are older than AGE, such as 7d")
+    select("--newer-than", metavar="AGE", type=_parse_age, help="are newer than AGE, such as 15m")
     return action

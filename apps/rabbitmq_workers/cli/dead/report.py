@@ -19,8 +19,8 @@ from rabbitmq_workers.telemetry import logs
 
 UNKNOWN = "unknown"
 EXPLANATIONS = {
-    "delivery_limit": "consumers kept losing or returning it, so it may crash them;"
-    " look for its id in the workers' `isolating` lines"
+    "delivery_limit": "This message may crash its consumers, which kept losing or returning it."
+    " Look for its id in the `isolating` lines of the workers' logs."
 }
 """An explanation of each reason for which RabbitMQ dead-letters a message."""
 
@@ -191,7 +191,8 @@ def detail_lines(details: Row) -> list[str]:
             lines += ["", f"{name}:"]
             lines += [f"  {line}" for line in text[:MAX_BODY_CHARACTERS].splitlines()]
             if len(text) > MAX_BODY_CHARACTERS:
-                lines.append(f"  ... {len(text) - MAX_BODY_CHARACTERS} more characters; see --json")
+                rest = len(text) - MAX_BODY_CHARACTERS
+                lines.append(f"  ... To see the other {rest} characters, add --json.")
     return lines
 
 

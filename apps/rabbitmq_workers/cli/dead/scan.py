@@ -120,7 +120,7 @@ class Scan:
             confirm.when_answered(self._wake_link)
         self.link.wait(lambda: all(confirm.is_done for confirm in confirms), self.link.timeout)
 
-        timeout = TimeoutError(f"no confirm: {self._publisher.stall_reason}")
+        timeout = TimeoutError(f"No confirm arrived. {self._publisher.stall_reason}")
         return [timeout if confirm.cancel() else confirm.error for confirm in confirms]
 
     def _wake_link(self) -> None:
@@ -251,7 +251,7 @@ class Scan:
         restored = self.publish(copies).count(None) if copies else 0
         self.not_returned = max(0, missing - restored)
         detail = (
-            "another reader took them, or the queue's delivery limit dropped them;"
-            " give a dead-letter queue the delivery limit -1, or none on RabbitMQ 3"
+            "Another reader took these dead letters, or the queue's delivery limit dropped them."
+            " Give the dead-letter queue the delivery limit -1, or no limit on RabbitMQ 3."
         )
         logs.event("not_returned", logging.WARNING, count=missing, restored=restored, detail=detail)

@@ -64,7 +64,7 @@ def dev_broker() -> Iterator[DevBroker]:
     """Run an empty local broker. Raises BrokerError, or ConfigError if nothing can run one."""
     amqp, management = _free_port(AMQP_PORT), _free_port(MANAGEMENT_PORT)
     launch = _container_launch(amqp, management) or _rootless_launch(amqp, management)
-    print(f"Starting RabbitMQ {launch.name}. The first time, it is downloaded.", flush=True)
+    print(f"Starting RabbitMQ {launch.name}. The first start downloads it.", flush=True)
 
     broker = DevBroker(URL.format(port=amqp), f"http://127.0.0.1:{management}")
     with TemporaryFile() as log:
@@ -114,8 +114,8 @@ def _rootless_launch(amqp: int, management: int) -> Launch:
     clone = _find_clone()
     if clone is None or sys.platform != "linux" or not shutil.which("make"):
         raise ConfigError(
-            "neither Docker nor Podman is running; start one of them, or name a RabbitMQ of your"
-            " own with --url"
+            "Can't start RabbitMQ, because neither Docker nor Podman is running. Start one of them."
+            " If you already have a RabbitMQ for development, pass its URL with --url."
         )
     make = ["make", "--silent", "-C", str(clone), "broker", f"PORTS={amqp} {management}"]
     return Launch(f"from {clone}", make)
@@ -152,7 +152,8 @@ def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> Non
 
     log.seek(0)
     lines = log.read().decode(errors="replace").splitlines()[-LAST_LINES:]
-    raise BrokerError("\n".join(["RabbitMQ did not start; name your own with --url", *lines]))
+    advice = "If you already have a RabbitMQ for development, pass its URL with --url."
+    raise BrokerError("\n".join(["RabbitMQ did not start. Its last output was:", *lines, advice]))
 
 
 def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:

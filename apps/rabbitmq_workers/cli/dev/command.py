@@ -36,15 +36,17 @@ POLL_MS = 200
 def dev(arguments: argparse.Namespace) -> Exit:
     """Run an app on your own machine, and reload it on every save.
 
-    It starts an empty RabbitMQ and removes it at the end. It ignores MQ_URL: only --url names
-    another broker. It declares what `workers definitions` prints. Stop it with Ctrl-C.
-
-    A failed message gets all its retries, but each waits only 0.1 seconds, or 5 if they have no
-    limit. `Retry(after=)` and `delay=` take their time.
-
-    Periodic handlers run only when you call `workers trigger`.
-
     Example: workers dev shop:app
+
+    The command starts an empty RabbitMQ, creates the app's queues and runs the handlers. Press
+    Ctrl-C to stop, which also removes the broker and its messages. MQ_URL is ignored, so that you
+    can't consume production's messages by accident. To use a broker of your own, pass --url.
+
+    A failed message gets all its retries, but each retry waits only 0.1 seconds, or 5 seconds if
+    the retries are unlimited. Delays that you ask for with `Retry(after=)` or `delay=` are not
+    shortened.
+
+    Periodic handlers don't follow their schedules here. To start a run, use `workers trigger`.
     """
     loader.split("", arguments.app)  # Refuse a malformed name before the broker starts.
     _check_management(arguments)
@@ -74,9 +76,12 @@ def dev(arguments: argparse.Namespace) -> Exit:
 
 def _check_management(arguments: argparse.Namespace) -> None:
     if arguments.management and arguments.url is None:
-        raise ConfigError("--management belongs to the broker of --url; pass both, or neither")
+        raise ConfigError("--management needs --url. Pass both options, or neither.")
     if "@" in (arguments.management or ""):
-        raise ConfigError("--management: expected a URL without a login; that of --url is used")
+        raise ConfigError(
+            "--management can't contain credentials. Remove them, because the user and password of"
+            " --url are used."
+        )
 
 
 def _start_broker(stack: ExitStack, environment: dict[str, str]) -> tuple[dict[str, str], str]:
@@ -87,13 +92,13 @@ def _start_broker(stack: ExitStack, environment: dict[str, str]) -> tuple[dict[s
     }
     load_settings(ConsumerSettings, _with_url(environment, DEFAULT_URL))  # Fail early.
     for name in ignored:
-        print(f"Ignoring {name}; `workers publish` and `workers dead` still use it.")
+        print(f"Ignoring {name}. Other commands, such as `workers publish`, still use it.")
 
     broker = stack.enter_context(dev_broker())
-    print(f"Management page: {broker.management_url} (user guest, password guest)")
+    print(f"Management UI: {broker.management_url} (user guest, password guest)")
     print(f"For other programs: export MQ_URL={broker.url}")
     if broker.url != DEFAULT_URL:
-        print("Its usual port is taken, so `workers publish` needs that variable too.")
+        print("RabbitMQ's usual port is taken, so `workers publish` needs that variable too.")
     sys.stdout.flush()
     return _with_url(environment, broker.url), broker.management_url
 
@@ -103,7 +108,7 @@ def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
     try:
         environment = _with_url(environment, url)
     except ValueError as error:
-        raise ConfigError(f"--url: {error}") from None
+        raise ConfigError(str(error)) from None
 
     connection, _ = load_settings(ConsumerSettings, environment)
     address = connection.broker
@@ -113,7 +118,7 @@ def _use_broker(url: str, environment: dict[str, str]) -> dict[str, str]:
 
 def _with_url(environment: dict[str, str], url: str) -> dict[str, str]:
     """Return an environment in which nothing overrides this URL. Raises ValueError."""
-    address = parse_address(url)
+    address = parse_address(url, "--url")
     # An empty MQ_SECRETS_DIR counts as unset, and keeps an app's .env file from setting it.
     variables = {"MQ_URL": url, SECRETS_DIR: ""}
     if address.username:
@@ -171,21 +176,23 @@ def _stop(worker: subprocess.Popen[bytes] | None) -> None:
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `dev`."""
-    command.add_argument("app", metavar="module:app", help="an App, or a function")
+    command.add_argument(
+        "app", metavar="module:app", help="the App or handler function, such as shop:app"
+    )
     command.add_argument(
         "queues",
         nargs="*",
         metavar="QUEUE",
         type=terminal.queue_name,
-        help="the queues to consume; default: all of the app's",
+        help="the queues to consume (default: all of the app's queues)",
     )
     command.add_argument(
         "--url",
-        help="consume from this broker instead of starting one; MQ_PASSWORD may hold its password",
+        help="use this broker instead of starting one (its password can be in MQ_PASSWORD)",
     )
     command.add_argument(
         "--management",
         metavar="URL",
-        help="that broker's management API, for the policies; default: port 15672, or 15671 with"
-        " TLS, if --url has the usual port",
+        help="the management UI of that broker, which is needed to set the queues' policies"
+        " (default: port 15672, or 15671 with TLS, if --url has the usual port)",
     )

@@ -23,6 +23,7 @@ from rabbitmq_workers.telemetry import logs
 
 TIMEOUT_SECONDS = 10.0
 API_PORTS = {"http": 15672, "https": 15671}
+CHECK_URL = "Pass the URL of the broker's management UI with --management."
 
 
 class ManagementError(WorkersError):
@@ -40,16 +41,19 @@ class Management:
         parts = urlsplit(url)
         if parts.scheme not in API_PORTS or not parts.hostname:
             raise ConfigError(
-                f"--management: {self.url!r} is not a management URL; expected http://host:15672"
+                f"--management {self.url!r} is not an HTTP URL. Write it as http://host:15672."
             )
 
     def put(self, path: str, document: object) -> None:
         """PUT a JSON document. Raises ManagementError."""
         status = self._send(path, json.dumps(document))
         if status in (401, 403):
-            raise ManagementError(f"{self.url} refuses the user {self._broker.username} ({status})")
+            raise ManagementError(
+                f"{self.url} refuses the user {self._broker.username} (HTTP {status}). Use a"
+                " RabbitMQ user that has the policymaker tag."
+            )
         if status not in (201, 204):
-            raise ManagementError(f"{self.url}{path} answers {status}; expected 201 or 204")
+            raise ManagementError(f"{self.url}{path} answers with HTTP {status}. {CHECK_URL}")
 
     def _send(self, path: str, body: str) -> int:
         """Return the status of the response. Raises ManagementError."""
@@ -70,7 +74,8 @@ class Management:
                 connection.request("PUT", f"{parts.path.rstrip('/')}{path}", body, headers)
                 return connection.getresponse().status
             except (OSError, HTTPException) as error:
-                raise ManagementError(f"{self.url}: {error or type(error).__name__}") from None
+                cause = str(error) or type(error).__name__
+                raise ManagementError(f"Can't reach {self.url} ({cause}). {CHECK_URL}") from None
 
 
 def declare(link: Link, api: Management | None, definitions: Definitions, state: Path) -> None:
@@ -115,8 +120,9 @@ def _set_policies(api: Management | None, policies: list[Entry]) -> None:
             api.put(f"/api/policies/{vhost}/{name}", policy)
     elif policies:
         detail = (
-            "without --management, the new queues have no policy, so the broker drops a message"
-            " that keeps crashing the worker; to add the policies, import `workers definitions`"
+            "The new queues have no policy, because --management is missing. So the broker drops a"
+            " message that keeps crashing the worker. To add the policies, import the output of"
+            " `workers definitions` in the management UI."
         )
         logs.event("no_policies", logging.WARNING, detail=detail)
 

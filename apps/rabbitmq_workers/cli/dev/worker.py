@@ -32,7 +32,6 @@ RETRY_DELAY = 0.1
 """Seconds before each retry."""
 UNLIMITED_RETRY_DELAY = 5
 """Seconds before each retry if retries are unlimited. A shorter wait would flood the terminal."""
-MANAGEMENT_ADVICE = "check --management, and that the user has the policymaker tag"
 BROKER_VARIABLES = ("MQ_URL", "MQ_USERNAME", "MQ_PASSWORD", "MQ_SECRETS_DIR")
 POLL_SECONDS = 0.5
 
@@ -74,17 +73,17 @@ def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit
             definitions = app_definitions(app, connection.broker.vhost, link.session.version)
             declare(link, _find_api(connection, link.host, management), definitions, state)
     except ManagementError as error:
-        detail = f"cannot set the queues' policies: {error}; {MANAGEMENT_ADVICE}"
+        detail = f"The queues' policies could not be set. {error}"
         return terminal.fail(failures.ConnectionFailure("management", detail))
     except LinkError as error:
         return terminal.fail(error.failure, str(error))
     except ChannelClosedByBroker as error:
         return terminal.fail(failures.classify(error))
 
-    detail = f"retries wait only {RETRY_DELAY} s, unlike in production"
+    detail = f"Retries wait only {RETRY_DELAY} s here, unlike in production."
     logs.event("declared", queues=", ".join(app.queues), detail=detail)
     for periodic in app.schedules:
-        detail = f"it has no schedule here; run it with `workers trigger {name} {periodic}`"
+        detail = f"Schedules are off here. To start a run, use `workers trigger {name} {periodic}`."
         logs.event("periodic", handler=periodic, detail=detail)
     return serve(connection, settings, app, specs)
 

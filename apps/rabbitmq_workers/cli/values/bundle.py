@@ -42,7 +42,6 @@ PRIVATE_KEY = re.compile(
 """Matches a private key in a PEM file, a service account's JSON, or a kubeconfig."""
 TEST_FILE = re.compile(r"(^|/)(tests/.*|tests|test_\w*|conftest)\.py$")
 IGNORED = "git ignores it"
-USE_AN_IMAGE = "include less, or build an image and pass --no-code"
 
 
 @dataclass
@@ -108,7 +107,10 @@ def collect(
     if shutil.which("git"):
         candidates = _not_ignored(folder, visible)
     elif (folder / ".gitignore").exists():
-        bundle.warnings.append("git is not installed, so the code includes what .gitignore lists")
+        bundle.warnings.append(
+            "git is not installed, so the code includes what .gitignore lists. Install git"
+            " if those files may hold secrets."
+        )
 
     matches = {pattern: _matching(folder, pattern, candidates) for pattern in include}
     included = {path for paths in matches.values() for path in paths}
@@ -127,7 +129,7 @@ def collect(
         except _CannotShipError as error:
             bundle.left_out[path] = str(error)
             if path.endswith(".py"):
-                bundle.warnings.append(f"pods can't import {path}: {error}")
+                bundle.warnings.append(f"The pods can't import {path}, because {error}.")
 
     for pattern, paths in matches.items():
         _check_included(pattern, paths, bundle)
@@ -167,7 +169,9 @@ def _matching(folder: Path, pattern: str, candidates: set[str]) -> set[str]:
     """Return the files that an --include selects. Raises ConfigError."""
     relative = Path(os.path.normpath(pattern))
     if not pattern or relative.is_absolute() or ".." in relative.parts:
-        raise ConfigError(f"--include {pattern!r}: expected a relative path inside this folder")
+        raise ConfigError(
+            f"--include {pattern!r} is invalid. Use a relative path inside this folder."
+        )
     if os.path.isfile(folder / relative):  # noqa: PTH113 - never raises
         return {relative.as_posix()}
 
@@ -180,12 +184,15 @@ def _check_included(pattern: str, paths: set[str], bundle: Bundle) -> None:
     """Raise ConfigError if an --include ships nothing."""
     if not paths:
         raise ConfigError(
-            f"--include {pattern}: no file matches. Patterns start at this folder, as in"
-            " '**/*.html'; a hidden or ignored file needs its own path"
+            f"--include {pattern} matches no file. To search subfolders too, write a pattern such"
+            " as '**/*.html'. To include a hidden file, or one that git ignores, give its own path."
         )
     if not paths & bundle.files.keys():
         first = min(paths)
-        raise ConfigError(f"--include {pattern}: {first} can't ship: {bundle.left_out[first]}")
+        raise ConfigError(
+            f"--include {pattern} can't include {first}, because {bundle.left_out[first]}. Remove"
+            " the option, and mount the file as a volume if the app needs it."
+        )
 
 
 def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
@@ -196,14 +203,18 @@ def _read_requirements(folder: Path, allowed: set[str]) -> dict[str, str]:
         path = pending.pop()
         if path not in allowed:
             raise ConfigError(
-                f"the requirements refer to {path}, which is missing, hidden, ignored or outside"
-                " this folder; correct that line, or name the file with --include"
+                f"The requirements refer to {path}, which is missing, hidden, ignored or outside"
+                " this folder. Correct that line. If the file is hidden or git ignores it, name"
+                " the file with --include."
             )
 
         try:
             texts[path] = _read(folder, path, allowed)
         except _CannotShipError as error:
-            raise ConfigError(f"{path}: {error}; expected a text file for pip") from None
+            raise ConfigError(
+                f"{path} can't be included, because {error}. Replace it with a UTF-8 text file"
+                " that lists the packages."
+            ) from None
         pending += [other for other in referenced_files(path, texts[path]) if other not in texts]
     return texts
 
@@ -255,7 +266,10 @@ def _git(folder: Path, *arguments: str) -> str:
     result = subprocess.run(["git", *arguments], cwd=folder, capture_output=True, check=False)
     if result.returncode:
         reason = os.fsdecode(result.stderr).partition("\n")[0]
-        raise ConfigError(f"git can't list the files of {folder}: {reason}; or pass --no-code")
+        raise ConfigError(
+            f"git can't list the files of {folder} ({reason}). Run `git status` there, and fix what"
+            " it reports."
+        )
     return os.fsdecode(result.stdout)
 
 
@@ -310,8 +324,9 @@ def _check_size(files: dict[str, str]) -> None:
     largest = sorted(sizes, key=lambda path: -sizes[path])[:3]
     listed = ", ".join(f"{path} ({_kib(sizes[path])})" for path in largest)
     raise ConfigError(
-        f"the code takes {_kib(total)} as JSON, but the chart holds {_kib(MAX_CODE_BYTES)}."
-        f" The largest files: {listed}. To shrink it, {USE_AN_IMAGE}"
+        f"The code takes {_kib(total)} as JSON, but the chart holds {_kib(MAX_CODE_BYTES)}."
+        f" The largest files are {listed}. Include fewer files, or build a custom image and pass"
+        " --no-code."
     )
 
 

@@ -19,11 +19,13 @@ from rabbitmq_workers.cli.values.requirements import (
     is_dependency_list,
     lists_packages,
 )
+from rabbitmq_workers.errors import ConfigError
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.telemetry import logs
 
 NOT_VALUES = "error: workers values failed: this line makes Helm stop"
+OR_NO_CODE = "If a custom image already has the code, pass --no-code."
 
 CODE_FOLDER = "/src"
 """Where the chart mounts `workerDefaults.code.files`."""
@@ -32,15 +34,17 @@ CODE_FOLDER = "/src"
 def values(arguments: argparse.Namespace) -> Exit:
     """Print the chart's values for an app.
 
-    It imports the app, but doesn't run it. Run it in the project's root. The code is the Python
-    files, without tests, hidden files, virtualenvs and what git ignores. Anything else needs
-    --include. Pods install requirements.txt, or else the dependencies in pyproject.toml. Standard
-    error lists what ships and what doesn't.
-
-    Keep your own values, such as replicas, in a second file. Then `diff` tells whether a saved
-    output is up to date: workers values shop:app | diff - shop.yaml
-
     Example: workers values shop:app > shop.yaml
+
+    Run the command in your project's root. It imports the app, but doesn't run the handlers. The
+    values contain the app's queues, a RabbitMQ user and your code, so you don't need an image.
+
+    The code consists of your Python files, except for tests, hidden files, virtual environments and
+    files that git ignores. To add other files, pass --include. The pods install requirements.txt,
+    or else the dependencies in pyproject.toml. The command lists these files on standard error.
+
+    Keep your own values, such as replicas, in a second file. You can then check whether the saved
+    values are up to date: workers values shop:app | diff - shop.yaml
     """
     try:
         return _print_values(arguments)
@@ -82,13 +86,14 @@ def _format_options(arguments: argparse.Namespace) -> str:
 
 def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, str]:
     """Return the current folder's files. Raises ConfigError if the app is not among them."""
-    name = arguments.app
-    module = name.partition(":")[0]
+    module = arguments.app.partition(":")[0]
     sources = imports.find_sources(module)
     if not sources:
         stem = module.replace(".", "/")
-        why = f"there is no {stem}.py or {stem}/ here; run this in the folder that has it"
-        raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
+        raise ConfigError(
+            f"There is no {stem}.py or {stem}/ in this folder. Run the command in the folder that"
+            f" contains your code. {OR_NO_CODE}"
+        )
 
     libraries = imports.libraries()  # Before this command imports more modules itself.
     output = os.fstat(sys.stdout.fileno())
@@ -100,8 +105,10 @@ def _collect_code(arguments: argparse.Namespace, imports: Imports) -> dict[str, 
         warn(_find_missed_dependencies(code, libraries))
 
     if not code.files.keys() & sources:
-        why = f"{sources[0]} is left out of the code; see whether git ignores it"
-        raise loader.config_error("", name, f"{why}, or pass --no-code if your image has the code")
+        raise ConfigError(
+            f"{sources[0]} is left out of the code, so the pods couldn't import the app. Check"
+            f" whether git ignores the file. {OR_NO_CODE}"
+        )
     return code.files
 
 
@@ -113,25 +120,25 @@ def _find_missed_dependencies(code: bundle.Bundle, libraries: list[str]) -> Iter
         unread.append(f"../{PYPROJECT}")
 
     if libraries:
-        sign = f"the app imports {', '.join(libraries)}"
+        sign = f"The app imports {', '.join(libraries)}"
     elif unread:
-        sign = f"there is {unread[0]}"
+        sign = f"The project has {unread[0]}"
     else:
         return
 
     yield (
-        f"{sign}, but pods install nothing; run this in the project's root, and list the packages"
-        f" in {REQUIREMENTS} or in project.dependencies of {PYPROJECT}"
+        f"{sign}, but the pods would install no packages. List the packages in {REQUIREMENTS}, or"
+        f" under project.dependencies in {PYPROJECT}, and run the command in that file's folder."
     )
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
     """Add the arguments of `values`."""
-    command.add_argument("app", metavar="module:app", help="the App")
+    command.add_argument("app", metavar="module:app", help="the App, such as shop:app")
     command.add_argument(
         "--per-queue",
         action="store_true",
-        help="one Deployment for each queue, to scale them apart",
+        help="give each queue its own Deployment, so that you can scale the queues separately",
     )
     code = command.add_mutually_exclusive_group()
     code.add_argument(
@@ -139,10 +146,10 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
         metavar="PATH",
         action="append",
         default=[],
-        help="also ship this file, folder or pattern, such as 'templates/*.html'; repeatable",
+        help="also include this file, folder or pattern, such as 'templates/*.html' (repeatable)",
     )
     code.add_argument(
-        "--no-code", action="store_true", help="leave out the code, for an image that has it"
+        "--no-code", action="store_true", help="leave out the code, because a custom image has it"
     )
 
 
@@ -195,8 +202,9 @@ class Imports:
         """Yield a warning if the module came from an installed copy, as after `pip install .`."""
         if _is_installed(_file(module)):
             yield (
-                f"these values describe the installed copy of {module}, but {sources[0]} ships;"
-                " uninstall it, or install it with --editable"
+                f"These values describe the installed copy of {module}, but the pods would run"
+                f" {sources[0]}. Reinstall your project with `pip install --editable .`, and run"
+                " this command again."
             )
 
     def _is_package(self, folder: Path) -> bool:

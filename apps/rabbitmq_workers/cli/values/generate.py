@@ -104,7 +104,8 @@ def _worker_names(app: App) -> dict[str, str]:
             name = _slug(f"{name[: MAX_WORKER_NAME - 5]}-{crc32(queue.encode()) % 0x10000:04x}")
         if name in names.values():
             raise ConfigError(
-                f"--per-queue: two queues would get the worker {name}; rename {queue!r}"
+                f"--per-queue would give {queue!r} and another queue the same worker name, {name}."
+                " Leave out --per-queue. If the queue is not in use yet, you can rename it instead."
             )
         names[queue] = name
     return names

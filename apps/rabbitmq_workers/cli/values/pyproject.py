@@ -19,13 +19,13 @@ from rabbitmq_workers.cli.values.requirements import LOCK_FILES, PYPROJECT, REQU
 from rabbitmq_workers.errors import ConfigError
 
 OUR_NAME = "rabbitmq-workers"
-RUN_PDM = f"Run: pdm export --prod --no-hashes -o {REQUIREMENTS}"
+RUN_PDM = f"Run `pdm export --prod --no-hashes -o {REQUIREMENTS}`."
 RUN_POETRY = (
-    f"Install poetry-plugin-export, and run: poetry export --without-hashes -o {REQUIREMENTS}"
+    f"Install poetry-plugin-export, and run `poetry export --without-hashes -o {REQUIREMENTS}`."
 )
 RUN_UV = (
-    f"Run: uv export --no-dev --no-hashes --no-emit-project --no-emit-package {OUR_NAME}"
-    f" -o {REQUIREMENTS}"
+    f"Run `uv export --no-dev --no-hashes --no-emit-project --no-emit-package {OUR_NAME}"
+    f" -o {REQUIREMENTS}`."
 )
 
 UV_INDEX_KEYS = ("index", "index-url", "extra-index-url", "find-links")
@@ -54,11 +54,12 @@ def copy_dependencies(folder: Path) -> tuple[str, list[str]]:
     for requirement in requirements:
         if canonicalize_name(requirement.name) == OUR_NAME:  # Pods already have it installed.
             requirement.url = None
-        warnings += check_line(f"{PYPROJECT}: {requirement.name}", str(requirement))
+        warnings += check_line(f"{PYPROJECT} (package {requirement.name})", str(requirement))
         lines.append(str(requirement))
 
     warnings += [
-        f"pods ignore {lock}, and may get newer versions; to pin them, export it to {REQUIREMENTS}"
+        f"The pods ignore {lock}, so they may install newer versions. To pin the versions, export"
+        f" the lock file to {REQUIREMENTS}."
         for lock in LOCK_FILES
         if (folder / lock).exists()
     ]
@@ -71,8 +72,8 @@ def find_indexes(folder: Path) -> Iterator[tuple[str, str]]:
         for file, key, export in INDEX_SETTINGS:
             if _read(root, key, file=file):
                 warning = (
-                    f"{file}: pods ignore {key}, and take those packages' names from PyPI unless"
-                    " you set workerDefaults.packageIndex.url"
+                    f"{file} sets {key}, which the pods ignore. Set workerDefaults.packageIndex.url"
+                    " to your index, or the pods install whatever has the same name on PyPI."
                 )
                 yield warning, export
 
@@ -80,26 +81,26 @@ def find_indexes(folder: Path) -> Iterator[tuple[str, str]]:
 def _refuse_other_origins(folder: Path, requirements: list[Requirement]) -> None:
     for warning, export in find_indexes(folder):
         raise ConfigError(
-            f"{warning}. They also need a {REQUIREMENTS}, without any --index-url line. {export}"
+            f"{warning} The pods also need a {REQUIREMENTS} without any --index-url line. {export}"
         )
 
     if names := _read_names(folder, "tool.poetry.dependencies") - {"python"}:
-        found = f"tool.poetry.dependencies has {min(names)}"
-        raise ConfigError(f"{PYPROJECT}: {found}, but pods can't read that table. {RUN_POETRY}")
+        found = f"{PYPROJECT} lists {min(names)} in tool.poetry.dependencies"
+        raise ConfigError(f"{found}, which the pods can't read. {RUN_POETRY}")
 
     needed = {canonicalize_name(requirement.name) for requirement in requirements}
     for root in _find_roots(folder):
         if names := _read_names(root, "tool.uv.sources") & needed:
-            found = f"tool.uv.sources has {min(names)}"
-            raise ConfigError(f"{PYPROJECT}: {found}, but pods can't read that table. {RUN_UV}")
+            found = f"{PYPROJECT} lists {min(names)} in tool.uv.sources"
+            raise ConfigError(f"{found}, which the pods can't read. {RUN_UV}")
 
     if "dependencies" in _read(folder, "project.dynamic", []):
-        found = "the dependencies are dynamic"
-        raise ConfigError(f"{PYPROJECT}: {found}, so only a build knows them. {RUN_UV}")
+        found = f"{PYPROJECT} has dynamic dependencies"
+        raise ConfigError(f"{found}, which the pods can't read. {RUN_UV}")
 
     if canonicalize_name(_read(folder, "project.name", "")) in needed:
-        found = "the project depends on its own extras"
-        raise ConfigError(f"{PYPROJECT}: {found}, which pods would look for on PyPI. {RUN_UV}")
+        found = f"{PYPROJECT} depends on its own extras"
+        raise ConfigError(f"{found}, which the pods would look for on PyPI. {RUN_UV}")
 
 
 def _find_roots(folder: Path) -> Iterator[Path]:
@@ -118,8 +119,8 @@ def _read_dependencies(folder: Path) -> list[Requirement]:
             requirements.append(Requirement(line))
         except (InvalidRequirement, TypeError):  # Don't quote the line: it may hold a password.
             raise ConfigError(
-                f"{PYPROJECT}: project.dependencies[{index}] is invalid; expected one such as"
-                " 'httpx>=0.28'"
+                f"{PYPROJECT} has an invalid requirement at project.dependencies[{index}]. Write"
+                " it like 'httpx>=0.28'."
             ) from None
     return requirements
 
@@ -136,7 +137,7 @@ def _read(folder: Path, key: str, default: Any = None, file: str = PYPROJECT) ->
     except FileNotFoundError:
         return default
     except (OSError, ValueError) as error:
-        raise ConfigError(f"{file}: {error}; expected a TOML file") from None
+        raise ConfigError(f"{file} can't be read as TOML ({error}). Correct the file.") from None
 
     for name in key.split("."):
         if not isinstance(value, dict) or name not in value:
@@ -145,5 +146,7 @@ def _read(folder: Path, key: str, default: Any = None, file: str = PYPROJECT) ->
 
     if default is not None and not isinstance(value, type(default)):
         found, expected = type(value).__name__, type(default).__name__
-        raise ConfigError(f"{file}: {key} is of type {found}; expected {expected}")
+        raise ConfigError(
+            f"{file} has a value of type {found} at {key}. Change it to a {expected}."
+        )
     return value

@@ -93,18 +93,19 @@ def check_line(place: str, line: str) -> list[str]:
     _refuse_credentials_in_line(place, line)
     if LOCAL_PATH.match(line):
         raise ConfigError(
-            f"{place}: pods can't install a local path. Remove it if it is this project or"
-            " rabbitmq-workers, which they have; otherwise build an image and pass --no-code"
+            f"{place} names a local path, which the pods can't install. If the path is this"
+            " project or rabbitmq-workers, remove the requirement, because the pods already have"
+            " both. Otherwise, build a custom image and pass --no-code."
         )
 
     url = URL.match(line)
     if not url or url[2].endswith(".whl"):
         return []
 
-    warning = f"{place}: each pod runs this URL's build code, which can read the pod's Secrets"
+    warning = f"{place} makes each pod run a URL's build code, which can read the pod's Secrets."
     if url[1].startswith("git"):
-        warning += ", and the default images have no git"
-    return [f"{warning}; prefer a wheel, or build an image"]
+        warning += " Also, the default images have no git."
+    return [f"{warning} Use a wheel instead, or build a custom image."]
 
 
 def refuse_credentials(path: str, text: str) -> None:
@@ -116,9 +117,10 @@ def refuse_credentials(path: str, text: str) -> None:
 def _refuse_credentials_in_line(place: str, line: str) -> None:
     if CREDENTIALS.search(HARMLESS.sub("", line)):
         raise ConfigError(
-            f"{place}: a URL has credentials, which a ConfigMap would expose. Remove"
-            " them. For an index, set workerDefaults.packageIndex.url and its existingSecret;"
-            " otherwise write ${NAME}, and set that variable from a Secret in the worker's env"
+            f"{place} has a URL with credentials, which a ConfigMap would expose. Remove the"
+            " credentials. For a package index, set workerDefaults.packageIndex.url and its"
+            " existingSecret. For any other URL, write ${NAME} in their place, and set that"
+            " variable from a Secret in the worker's env."
         )
 
 

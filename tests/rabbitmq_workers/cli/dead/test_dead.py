@@ -157,11 +157,11 @@ def test_odd_letters_are_skipped_and_the_rest_moves(harness: WorkerHarness) -> N
     assert "\x1b" not in dead(harness, "list", "--each").stdout
     done = dead(harness, "redrive", "--id", "fine", "lost", "absent")
     assert done.stdout.splitlines()[1:] == [
-        f"skipped 1: {describe_unroutable('', 'missing')}",
-        "no message has the id absent",
+        f"Skipped 1 dead letter. {describe_unroutable('', 'missing')}",
+        "No dead letter has the id absent.",
     ]
     assert (done.returncode, ids(harness, harness.queue)) == (Exit.FAILED, ["fine"])
-    assert "skipped 2: original queue unknown" in dead(harness, "redrive").stdout
+    assert "2 dead letters. The original queue is unknown" in dead(harness, "redrive").stdout
     assert dead(harness, "redrive", "--to", harness.queue).returncode == Exit.DRAINED
     with keep_raw_properties():
         moved: Any = harness.fetch(harness.queue)
@@ -224,7 +224,7 @@ def test_list_without_a_queue_covers_the_workers_queues_and_names_the_unreadable
     assert f"1 dead letter in {harness.dead}\n" in done.stdout
     assert f"2 dead letters in {other.dead}\n" in done.stdout
     assert "missing.dead doesn't exist" in done.stdout
-    assert "routed dead-letters to the exchange failures" in done.stdout
+    assert "routed sends its dead letters to the exchange failures" in done.stdout
     assert done.returncode == Exit.FAILED
 
 
@@ -242,12 +242,12 @@ def test_list_without_a_queue_finds_an_id_in_any_queue_of_the_app(
     found = json.loads(program.run("dead", "list", "--json", "--id", "b", "z", **worker).stdout)
 
     assert [each["count"] for each in found["queues"]] == [0, 1]
-    assert found["problems"] == ["no message has the id z"]
+    assert found["problems"] == ["No dead letter has the id z."]
 
 
 def test_list_without_a_queue_or_a_worker_asks_for_one() -> None:
     done = program.run("dead", "list", MQ_URL="amqp://u:p@127.0.0.1:9")
-    assert (done.returncode, done.stderr[:12]) == (Exit.MISCONFIGURED, "name a QUEUE")
+    assert (done.returncode, done.stderr[:20]) == (Exit.MISCONFIGURED, "The queue is missing")
 
 
 def test_unreachable_hosts_are_tried_in_turn_and_named_without_the_password() -> None:
@@ -261,7 +261,9 @@ def test_unreachable_hosts_are_tried_in_turn_and_named_without_the_password() ->
 def test_full_target_keeps_the_letters(harness: WorkerHarness) -> None:
     harness.replace_queue(x_max_length=1, x_overflow="reject-publish")
     plant(harness, ["a", "b", "c"])
-    assert "skipped 2: the broker refused the message" in dead(harness, "redrive").stdout
+    assert (
+        "Skipped 2 dead letters. The broker refused the message" in dead(harness, "redrive").stdout
+    )
     assert ids(harness, harness.dead) == ["b", "c"]
 
 
@@ -340,7 +342,7 @@ def test_purge_spares_fresh_messages_and_retries_in_a_live_queue(harness: Worker
 
     output = dead(harness, "purge", "--exact", "--yes").stdout
 
-    assert "skipped 2: no failure is recorded" in output
+    assert "Skipped 2 dead letters. No failure is recorded" in output
     assert "--cause" not in output
     assert harness.broker.depth(harness.queue) == 2
 
@@ -411,7 +413,7 @@ def test_reading_restores_a_letter_that_a_delivery_limit_drops(
     ("option", "expected"),
     [
         ("--older-than=2", "such as 90s"),
-        ("--limit=0", "a positive int"),
+        ("--limit=0", "a whole number above 0"),
         ("--to=", "1 to 255 bytes"),
     ],
 )

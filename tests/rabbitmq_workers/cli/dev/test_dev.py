@@ -60,7 +60,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
     packages.mkdir(parents=True)
     save(tmp_path, "v1")
     with dev(tmp_path, "--url", url) as terminal:
-        terminal.expect("retries wait only 0.1 s")
+        terminal.expect("Retries wait only 0.1 s")
         assert publish("order.new", '{"n": 0}').returncode == 0
         terminal.expect("dead_lettered .* attempts=11 .*ZeroDivisionError")
 
@@ -181,7 +181,7 @@ def test_app_that_calls_patch_all_is_told_to_remove_it(tmp_path: Path) -> None:
 @pytest.mark.parametrize("invalid", ["", "http://ann:hunter2@host"])
 def test_invalid_url_option_is_refused_without_its_password(invalid: str) -> None:
     done = program.run("dev", "shop:app", "--url", invalid)
-    assert (done.returncode, done.stderr[:7]) == (2, "--url: ")
+    assert (done.returncode, done.stderr[:21]) == (2, "--url must start with")
     assert "hunter2" not in done.stderr
 
 
@@ -198,7 +198,7 @@ def test_dev_ignores_an_exported_broker_starts_its_own_and_removes_it_on_ctrl_c(
     temporary.mkdir()
     with dev(tmp_path, TMPDIR=str(temporary), **exported) as terminal:
         terminal.expect("Ignoring MQ_URL")
-        page = terminal.expect(r"Management page: (\S+)")[1]
+        page = terminal.expect(r"Management UI: (\S+)")[1]
         url = terminal.expect(r"export MQ_URL=(\S+)")[1]
         terminal.expect("connected")
         variables = {} if ":5672/" in url else {"MQ_URL": url}
@@ -270,7 +270,7 @@ def test_unreachable_management_api_leaves_no_queue_without_its_policy(
 ) -> None:
     save(tmp_path, "v1")
     with dev(tmp_path, "--url", url, "--management", "http://127.0.0.1:9") as terminal:
-        terminal.expect("cannot set the queues' policies.*check --management")
+        terminal.expect("policies could not be set. Can't reach .* with --management")
 
     assert broker.ask(f"/api/queues/{url.rpartition('/')[2]}") == (200, "[]")
 
@@ -296,7 +296,7 @@ def test_delay_that_cannot_work_is_refused_in_one_line(
 def test_header_option_is_split_at_its_first_equals_sign(harness: WorkerHarness) -> None:
     publish = partial(program.run, "publish", harness.queue, "one", MQ_URL=harness.broker.url())
 
-    assert "expected NAME=VALUE" in publish("--header", "kind").stderr
+    assert "Write it as NAME=VALUE" in publish("--header", "kind").stderr
     assert publish("--header", "kind=x=y").returncode == 0
     assert [each.headers for each, _ in harness.fetch(harness.queue)] == [{"kind": "x=y"}]
 

@@ -10,7 +10,7 @@ from tests.support.broker import Broker
 
 @pytest.mark.needs("broker")
 @pytest.mark.parametrize(
-    ("password", "error"), [("wrong", "refuses the user guest"), ("guest", "answers 400; expected")]
+    ("password", "error"), [("wrong", "refuses the user guest"), ("guest", "answers with HTTP 400")]
 )
 def test_refused_login_or_policy_is_an_error(broker: Broker, password: str, error: str) -> None:
     url = f"http://127.0.0.1:{broker.management_port}"
@@ -20,5 +20,5 @@ def test_refused_login_or_policy_is_an_error(broker: Broker, password: str, erro
 
 
 def test_url_without_a_scheme_is_refused() -> None:
-    with pytest.raises(ConfigError, match="expected http://host:15672"):
+    with pytest.raises(ConfigError, match="Write it as http://host:15672"):
         Management("host:15672", load_connection("amqp://guest:guest@host", environ={}))

@@ -117,8 +117,8 @@ def test_link_to_anything_but_a_bundled_file_is_left_out(folder: Path, target: s
     (folder / "alias.py").symlink_to("requirements.txt")
     bundle = collect(folder)
     assert bundle.files == PACKAGE | {"alias.py": "sqlalchemy\n"}
-    assert [warning.partition(":")[0] for warning in bundle.warnings] == [
-        "pods can't import link.py"
+    assert [warning.partition(",")[0] for warning in bundle.warnings] == [
+        "The pods can't import link.py"
     ]
 
 
@@ -156,8 +156,8 @@ def test_app_that_is_ignored_or_elsewhere_is_an_error(
     monkeypatch.chdir(folder.parent / "other")
     elsewhere = program.run("values", "shop:app", PYTHONPATH=folder)
     assert (ignored.returncode, ignored.stdout, elsewhere.returncode) == (2, f"{NOT_VALUES}\n", 2)
-    assert "whether git ignores it" in ignored.stderr
-    assert "run this in the folder that has it" in elsewhere.stderr
+    assert "whether git ignores the file" in ignored.stderr
+    assert "Run the command in the folder that contains your code" in elsewhere.stderr
 
 
 @pytest.mark.needs("helm3", "helm4")
@@ -253,7 +253,7 @@ def test_files_that_the_requirements_refer_to_ship_or_are_reported_missing(folde
 def test_credentials_in_any_dependency_list_are_refused(folder: Path, path: str, line: str) -> None:
     write(folder, {"requirements.txt": "-r base", "base": "", "pyproject.toml": ""})
     write(folder, {path: f"six\n{line}"})
-    with pytest.raises(ConfigError, match=f"^{path}:2: a URL has credentials"):
+    with pytest.raises(ConfigError, match=f"^{path}:2 has a URL with credentials"):
         collect(folder, ["pyproject.toml"])
 
 
@@ -275,7 +275,7 @@ def test_requirement_without_a_secret_ships(folder: Path, line: str) -> None:
 def test_password_in_the_requirements_is_refused_and_the_output_is_not_values(folder: Path) -> None:
     write(folder, {"requirements.txt": "--extra-index-url https://bob:hunter2@example.com/simple"})
     failed = program.run("values", "shop:app")
-    assert "requirements.txt:1: a URL has credentials" in failed.stderr
+    assert "requirements.txt:1 has a URL with credentials" in failed.stderr
     assert "hunter2" not in failed.stdout + failed.stderr
     with pytest.raises(yaml.YAMLError):
         yaml.safe_load(failed.stdout)

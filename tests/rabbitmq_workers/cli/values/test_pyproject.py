@@ -81,7 +81,7 @@ def test_own_index_is_refused_and_still_gets_a_warning_after_the_export(
     with (tmp_path / file).open("a") as settings:
         settings.write(text)
 
-    with pytest.raises(ConfigError, match=f"^{file}: .*packageIndex.url.* {tool} export") as error:
+    with pytest.raises(ConfigError, match=f"^{file} .*packageIndex.url.*`{tool} export") as error:
         collect(tmp_path)
     assert "hunter2" not in str(error.value)
 
@@ -123,24 +123,24 @@ def test_workers_come_from_the_pod_whatever_their_source(tmp_path: Path, text: s
 @pytest.mark.parametrize(
     ("text", "error"),
     [
-        ("[project", "expected a TOML file"),
-        (DYNAMIC, "the dependencies are dynamic.* uv export"),
-        (project("my-shop[pdf]"), "its own extras.* uv export"),
-        ('[project]\ndependencies = "a"', "project.dependencies is of type str; expected list"),
-        (project("a", "https://hunter2@example.com"), r"dependencies\[1\] is invalid"),
-        (project("a @ file:///a"), "a: pods can't install a local path"),
-        (project("a @ {root:uri}/a"), "a: pods can't install a local path"),
-        (project("a @ git+https://hunter2@a/a"), "a: a URL has credentials"),
-        (project("a-b") + UV + 'A_b = {git = "https://hunter2@a/a"}', "has a-b, .* uv export"),
-        (POETRY + 'a = "^1"', "has a, .* poetry export"),
-        (DYNAMIC + POETRY + 'a = "^1"', "has a, .* poetry export"),
-        (project("a") + POETRY + 'a = {path = "../a"}', "has a, .* poetry export"),
+        ("[project", "can't be read as TOML"),
+        (DYNAMIC, "has dynamic dependencies.*`uv export"),
+        (project("my-shop[pdf]"), "its own extras.*`uv export"),
+        ('[project]\ndependencies = "a"', "type str at project.dependencies. Change it to a list"),
+        (project("a", "https://hunter2@example.com"), r"invalid .*dependencies\[1\]"),
+        (project("a @ file:///a"), r"package a\) names a local path"),
+        (project("a @ {root:uri}/a"), r"package a\) names a local path"),
+        (project("a @ git+https://hunter2@a/a"), r"package a\) has a URL with credentials"),
+        (project("a-b") + UV + 'A_b = {git = "https://hunter2@a/a"}', "lists a-b .*`uv export"),
+        (POETRY + 'a = "^1"', "lists a .*`poetry export"),
+        (DYNAMIC + POETRY + 'a = "^1"', "lists a .*`poetry export"),
+        (project("a") + POETRY + 'a = {path = "../a"}', "lists a .*`poetry export"),
     ],
 )
 def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
     tmp_path: Path, text: str, error: str
 ) -> None:
-    with pytest.raises(ConfigError, match=f"^pyproject.toml: .*{error}") as refusal:
+    with pytest.raises(ConfigError, match=f"^pyproject.toml .*{error}") as refusal:
         bundle(tmp_path, text)
     assert "hunter2" not in str(refusal.value)
 
@@ -151,7 +151,7 @@ def test_what_pods_cannot_install_is_refused_until_there_is_a_requirements_file(
 @pytest.mark.parametrize(
     ("text", "warning"),
     [
-        (project("a @ http://host/a.tar.gz"), "a: each pod runs this URL's build code"),
+        (project("a @ http://host/a.tar.gz"), "(package a) makes each pod run a URL's build code"),
         (project("a @ git+https://host/a"), "the default images have no git"),
     ],
 )
@@ -182,7 +182,7 @@ def test_pyproject_that_only_configures_tools_adds_nothing(tmp_path: Path) -> No
 )
 def test_local_path_in_the_requirements_is_refused(tmp_path: Path, line: str) -> None:
     (tmp_path / "requirements.txt").write_text(f"six\n{line}")
-    with pytest.raises(ConfigError, match=r"^requirements.txt:2: pods can't install a local path"):
+    with pytest.raises(ConfigError, match=r"^requirements.txt:2 names a local path"):
         collect(tmp_path)
 
 
@@ -199,4 +199,4 @@ def test_local_path_in_the_requirements_is_refused(tmp_path: Path, line: str) ->
 )
 def test_url_that_runs_build_code_gets_a_warning(tmp_path: Path, line: str, builds: bool) -> None:
     (tmp_path / "requirements.txt").write_text(line)
-    assert ("runs this URL's build code" in str(collect(tmp_path).warnings)) == builds
+    assert ("run a URL's build code" in str(collect(tmp_path).warnings)) == builds
