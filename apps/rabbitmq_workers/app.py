@@ -151,20 +151,23 @@ class ConsumerSpec:
 
 
 class App:
-    """A service: handlers for one or more queues. Run it with `workers run module:app`.
+    """A set of handlers for one or more queues. Run it with `workers run module:app`.
 
-    `lifespan` returns a context manager, plain or async. It opens before the first message and
-    closes after the last. An async one runs on the event loop of the async handlers. With
-    `pool="processes"`, each process has its own. If it fails, the worker exits with code 1.
-    Handlers run in other threads or tasks, so share pools with them, not thread-bound connections
-    or context variables.
+    Args:
+        lifespan: A function that opens what the handlers share, such as a database pool, yields
+            once, and then cleans up. The worker starts it before the first message, and ends it
+            after the last. It may be async, may take the app, and may return a context manager
+            instead of yielding. If it fails, the worker exits with code 1.
+        message_context: Like `lifespan`, but it wraps each call of a handler, for example in
+            Flask's app context. It may take the `Message`, or a batch's list of them. If it fails,
+            the message fails too. It can't suppress a handler's exception.
 
-    `message_context` returns a context manager that wraps each handler call, such as Flask's app
-    context. If it fails, so does the message. It can't suppress a handler's exception. Don't make
-    it a transaction: a rollback can't take back what the handler has mailed or published.
+    Handlers run in other threads or tasks than the lifespan. So share a pool with them, and not a
+    context variable or a connection that belongs to one thread. An async lifespan runs on the event
+    loop of the async handlers. With `pool="processes"`, each process runs its own lifespan.
 
-    Both may be generators that yield once. `lifespan` may take the app, and `message_context` the
-    Message, or the list of a batch.
+    Don't use `message_context` for a transaction, because a rollback can't take back what the
+    handler has mailed or published.
 
     Example:
         ```python
@@ -204,24 +207,26 @@ class App:
         message_context: MessageContext | None = None,
         **options: Unpack[ConsumerOptions],
     ) -> TaskDecorator:
-        """Return a decorator that makes a function a task: `function.send(...)` has it run later.
+        """Return a decorator that turns a function into a task, which runs in the background.
 
-        Use tasks for your own jobs, and `consumer` for other programs' messages and for batches.
-        A task is a handler like any other, and calling the function still runs it at once.
+        Call the task's `send` method to have a worker run it. Calling the function itself still
+        runs it at once. For batches, or for messages from other programs, use `consumer` instead.
 
-        Each parameter needs an annotation that pydantic can read from JSON, or a default that is a
-        bool, a number or a str. A first parameter that is annotated Message gets the message.
-        A message with an unknown argument fails and is retried, since a newer worker may know it.
+        Each parameter needs a type annotation that pydantic can read from JSON, or a default that
+        is a bool, a number or a str. If the first parameter is annotated `Message`, it gets the
+        message. A message with an unknown argument is retried, because a newer worker may know the
+        argument.
 
         Args:
-            queue: The queue's name. Many tasks can share a queue.
-            type: The type of its messages. Default: the function's name. Given several, as after a
-                rename, the task sends the first type and accepts all of them.
-            message_context: Replaces the app's for this task.
-            **options: Such as `concurrency=8`. See `ConsumerOptions` and `HandlerOptions`.
+            queue: The queue's name, which is required. Many tasks can share a queue.
+            type: The type of the task's messages, which is the function's name by default. After a
+                rename, list the new type and the old one. The task sends the first type, and
+                accepts all of them.
+            message_context: A context manager to use for this task instead of the app's.
+            **options: Any of `HandlerOptions` and `ConsumerOptions`, such as `concurrency=8`.
 
         Raises:
-            ConfigError: No message could fill the function's parameters, or an option is invalid.
+            ConfigError: A parameter can't be sent in a message, or an option is invalid.
 
         Example:
             ```python
@@ -268,29 +273,29 @@ class App:
         message_context: MessageContext | None = None,
         **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
-        """Return a decorator that registers a function, unchanged, as a handler of a queue.
+        """Return a decorator that registers a function as a handler of a queue.
 
-        The annotation of the function's first parameter decides what it gets: a pydantic model,
-        dataclass, union or `dict` from JSON, or `str`, `bytes` or Message. `list[...]` of one of
-        these is a batch. A second parameter gets the Message, or the list of them.
+        The annotation of the function's first parameter says how to read the message. A pydantic
+        model, a dataclass, a union of those, or `dict` gets the body as validated JSON. You can
+        also use `str`, `bytes` or `Message`. To get a batch of messages, use a list, such as
+        `list[dict]`. An optional second parameter gets the `Message`, or a batch's list of them.
 
-        A queue can have several handlers. The message's type selects one, or else its exchange and
-        routing key do. `timeout`, `retries`, `backoff` and `message_context` belong to the handler.
-        The other options belong to the queue, so set them on any one of its handlers.
-
-        An option that you leave out comes from its MQ_ variable. Times are in seconds.
+        A queue can have several handlers. The worker chooses one by the message's type, or else by
+        the message's exchange and routing key.
 
         Args:
             queue: The queue's name.
-            type: The message type that it takes, or several; `"*"` for what no other handler takes.
-                With `type`, it needs no parameter. Default: the type of its model or dataclass.
-            exchange: An exchange to bind the queue to; a topic exchange unless you declare it.
-                With `"orders.dead"`, the queue gets a copy of each dead letter of the app's queue
-                `orders`.
-            routing_key: The binding's key, or several. Default: every message, or on a direct
-                exchange the queue's name.
-            message_context: Replaces the app's for this handler.
-            **options: Such as `concurrency=8`. See `ConsumerOptions` and `HandlerOptions`.
+            type: The message type that the handler takes, or a list of types. The default is the
+                type of the handler's model or dataclass. `"*"` takes the messages that no other
+                handler takes. If you set `type`, the function needs no parameter.
+            exchange: An exchange to bind the queue to. It is a topic exchange, unless you call
+                `declare_exchange`. With `"orders.dead"`, the queue gets a copy of each dead letter
+                of the app's queue `orders`.
+            routing_key: The binding's key, or a list of keys. By default, the queue gets all of the
+                exchange's messages. On a direct exchange, the default is the queue's name.
+            message_context: A context manager to use for this handler instead of the app's.
+            **options: Any of `HandlerOptions` and `ConsumerOptions`, such as `concurrency=8`. An
+                option that you leave out comes from its `MQ_` variable.
 
         Raises:
             ConfigError: An option is invalid, or contradicts another handler of the queue.
@@ -343,21 +348,25 @@ class App:
         message_context: MessageContext | None = None,
         **options: Unpack[ConsumerOptions],
     ) -> Callable[[Function], Function]:
-        """Return a decorator that registers a function, unchanged, to run on a schedule.
+        """Return a decorator that registers a function to run on a schedule.
 
-        `workers values` turns it into a CronJob, which publishes a message for each run. Without
-        the chart, `workers schedule` publishes them. A run that still waits to start or be retried
-        when the next is due is skipped. The function takes no argument, or only the Message.
+        Each run starts as a message. In the chart, a CronJob that `workers values` generates
+        publishes those messages. Without the chart, `workers schedule` publishes them. If a run is
+        still waiting to start or to be retried when the next run is due, it is skipped.
+
+        The function takes no arguments, or only the `Message`.
 
         Args:
-            schedule: Five cron fields, or a macro such as `@daily`.
-            queue: The queue of its messages, which only periodic handlers may share.
-            time_zone: The schedule's time zone, such as `Europe/Berlin`.
-            name: Names its messages and its CronJob. Default: the function's name.
-            **options: See `ConsumerOptions` and `HandlerOptions`.
+            schedule: Five cron fields, such as `"0 3 * * *"`, or a macro such as `"@daily"`.
+            queue: The queue for the runs. Only periodic handlers can share this queue.
+            time_zone: The schedule's time zone, such as `"Europe/Berlin"`.
+            name: The name of the handler's messages and CronJob. The default is the function's
+                name.
+            message_context: A context manager to use for this handler instead of the app's.
+            **options: Any of `HandlerOptions` and `ConsumerOptions`, such as `timeout=600`.
 
         Raises:
-            ConfigError: The schedule or an option is invalid, or the name is taken.
+            ConfigError: The schedule or an option is invalid, or the name is already taken.
 
         Example:
             ```python
@@ -389,12 +398,32 @@ class App:
         return register
 
     def declare_queue(self, name: str) -> None:
-        """Add a queue that the app publishes to, for `workers dev` and `workers values`."""
+        """Add a queue that the app publishes to, but has no handler for.
+
+        This call doesn't contact the broker. It adds the queue to what `workers dev`, `workers
+        values` and `workers definitions` create.
+
+        Args:
+            name: The queue's name.
+
+        Raises:
+            ConfigError: The name is empty, too long or reserved.
+        """
         _check_queue(name)
         self._queues.append(name)
 
     def declare_exchange(self, name: str, type: ExchangeType = "topic") -> None:  # noqa: A002 (AMQP's word)
-        """Add an exchange that the app publishes to, or set the type of one that it binds."""
+        """Add an exchange that the app publishes to, or set the type of one that a handler uses.
+
+        Like `declare_queue`, this call doesn't contact the broker.
+
+        Args:
+            name: The exchange's name.
+            type: `"topic"`, `"direct"` or `"fanout"`.
+
+        Raises:
+            ConfigError: The name or the type is invalid, or the exchange already has another type.
+        """
         _check_binding(name, ())
         if type not in get_args(ExchangeType):
             raise ConfigError(

@@ -44,9 +44,10 @@ class Arguments:
 
 
 class RabbitMQBackend(BaseTaskBackend):
-    """Makes each declared task a handler of an App, on each of the backend's `QUEUES`.
+    """A backend for `django.tasks` that has the workers run your tasks.
 
-    `OPTIONS` has `app`, the App's dotted path, and any of `ConsumerOptions`, such as `retries`.
+    Each task becomes a handler of your App, on each of the backend's `QUEUES`. In `OPTIONS`, set
+    `app` to the App's dotted path. You can add any of `ConsumerOptions`, such as `retries`.
     """
 
     supports_defer = True
@@ -55,7 +56,13 @@ class RabbitMQBackend(BaseTaskBackend):
     supports_priority = False
 
     def validate_task(self, task: Task) -> None:
-        """Register a task. Raises InvalidTask, ImproperlyConfigured or ConfigError."""
+        """Register a task as a handler. Django calls this when it declares the task.
+
+        Raises:
+            InvalidTask: The task is a generator, or uses a feature that this backend lacks.
+            ImproperlyConfigured: The backend's settings name no queue or no app.
+            ConfigError: An option is invalid.
+        """
         super().validate_task(task)
         if inspect.isgeneratorfunction(task.func) or inspect.isasyncgenfunction(task.func):
             raise InvalidTask(f"The task {task.name!r}{defined_at(task.func)} {IS_GENERATOR}")
@@ -76,9 +83,15 @@ class RabbitMQBackend(BaseTaskBackend):
                 _registered.add((app, queue, task.module_path))
 
     def enqueue(self, task: Task, args: list[Any], kwargs: dict[str, Any]) -> TaskResult:
-        """Publish a call, and wait until the broker has confirmed it. Raises PublishError.
+        """Publish a call of a task, and wait until the broker has confirmed it.
 
-        Inside `atomic()` on the default database, all that happens after the commit.
+        Inside `atomic()` on the default database, the call is published after the commit.
+
+        Returns:
+            A result with the message's id. The backend never updates the result.
+
+        Raises:
+            PublishError: The broker didn't confirm the message.
         """
         result = self._new_result(task, str(uuid4()), Arguments(args, kwargs))
 

@@ -1,5 +1,6 @@
-"""The exceptions that users raise or catch.
+"""The exceptions that you can raise or catch. Import them from `rabbitmq_workers`.
 
+```text
 WorkersError
     ConfigError
     LifespanError
@@ -8,12 +9,13 @@ WorkersError
         UnroutableError
         RefusedError
         UnconfirmedError
-    Reject                  raised by handlers
-    Retry                   raised by handlers
+    Reject                  you raise it in a handler
+    Retry                   you raise it in a handler
     InvalidPayloadError
         UnknownTypeError
         MalformedPayloadError (also a Reject)
-HandlerTimeout              raised in handlers, so `except Exception` must not catch it
+HandlerTimeout              not an Exception, so handlers don't swallow it
+```
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ class WorkersError(Exception):
 
 
 class ConfigError(WorkersError):
-    """The settings are invalid. The message has one line per error."""
+    """A setting, an option or a handler is invalid. The error has one line for each problem."""
 
 
 class LifespanError(WorkersError):
@@ -41,26 +43,30 @@ class BadMessageError(WorkersError, ValueError):
 
 
 class PublishError(WorkersError):
-    """A message was not confirmed."""
+    """The broker didn't confirm a message. The subclasses say why."""
 
     unconfirmed: Sequence[Publishing] = ()
-    """The messages without a confirm, in order and with their ids. Some may have arrived."""
+    """The messages that weren't confirmed, in order and with their ids. Some may have arrived. To
+    send them again, pass them to `publish_many`."""
 
 
 class UnroutableError(PublishError):
-    """The message was not routed to any queue."""
+    """The message reached no queue, for example because the queue's name is misspelled."""
 
 
 class RefusedError(PublishError):
-    """The broker refused the login, the exchange or the message."""
+    """The broker refused the credentials, the exchange or the message."""
 
 
 class UnconfirmedError(PublishError, TimeoutError):
-    """The confirm timed out. The message may have arrived: publish it again with the same id."""
+    """The broker didn't confirm the message in time, but the message may have arrived.
+
+    Publish it again with the same id, so that a handler can recognize the duplicate.
+    """
 
 
 class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
-    """Raise this in a handler to dead-letter a message without retries.
+    """Raise this in a handler to make the message a dead letter at once, without retries.
 
     Example:
         ```python
@@ -74,10 +80,18 @@ class Reject(WorkersError):  # noqa: N818 (an instruction, not an error)
 
 
 class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
-    """Raise this in a handler to run it again later, without an error in the log.
+    """Raise this in a handler to retry the message later, without an error in the log.
 
-    `after` is seconds or a timedelta, and replaces the backoff for this retry. It uses up one of
-    the handler's `retries`, like any failure.
+    It uses up one of the handler's `retries`, like any other failure.
+
+    Args:
+        reason: Why the message must wait. The worker logs it.
+        after: The delay before this retry, in seconds or as a timedelta. By default, the handler's
+            `backoff` applies.
+
+    Raises:
+        TypeError: `reason` is not a str.
+        ValueError: `after` is not a valid delay.
 
     Example:
         ```python
@@ -107,14 +121,14 @@ class Retry(WorkersError):  # noqa: N818 (an instruction, not an error)
 
 
 class InvalidPayloadError(WorkersError):
-    """A body doesn't fit the handler's annotation. The error names the invalid fields.
+    """A message's body doesn't match the handler's annotation. The error names the invalid fields.
 
-    It is retried like any failure, since a rollout or rollback may bring a handler that accepts it.
+    The message is retried, because a rollout or a rollback may bring a handler that accepts it.
     """
 
 
 class UnknownTypeError(InvalidPayloadError):
-    """The message's type and routing key select no handler, or no member of its union."""
+    """The message's type and routing key match no handler, or no class in the handler's union."""
 
 
 class MalformedPayloadError(InvalidPayloadError, Reject):
@@ -122,7 +136,8 @@ class MalformedPayloadError(InvalidPayloadError, Reject):
 
 
 class HandlerTimeout(BaseException):
-    """Raised in a handler that exceeds its timeout. `except Exception` doesn't catch it.
+    """The worker raises this inside a handler that runs longer than its `timeout`.
 
-    A handler that is blocked in C code, such as `time.sleep`, gets it when that call returns.
+    `except Exception` doesn't catch it. A handler that is blocked in C code, such as `time.sleep`,
+    gets the exception only when that call returns.
     """

@@ -28,7 +28,19 @@ MAX_BODY_BYTES = 16 * 1024 * 1024
 
 
 class Message:
-    """A delivered message. Two are equal only when they are the same delivery.
+    """A message that a handler receives, with its body and its properties.
+
+    You create a Message yourself only to test a handler. Two messages are equal only if they are
+    the same object.
+
+    Args:
+        body: The message's body.
+        id: The message's id.
+        redelivered: Whether the broker may have delivered the message before.
+        content_type: The body's MIME type.
+        headers: The message's headers.
+        attempt: The number of this attempt, starting at 1.
+        is_last_attempt: Whether the message has no retry left.
 
     Example:
         ```python
@@ -61,21 +73,23 @@ class Message:
         attempt: int = 1,
         is_last_attempt: bool = False,
     ) -> None:
-        """Create a message, for example to test a handler."""
-        self.body = body
-        self.attempt = attempt
+        self.body: bytes = body
+        """The body, as it was sent."""
+        self.attempt: int = attempt
         """1 for the first attempt, 2 for the first retry. Crashes and shutdowns don't count."""
-        self.is_last_attempt = is_last_attempt
-        """True if a failure now makes it a dead letter. Always False in a batch of several: if the
-        batch fails, each message runs alone before it is dead-lettered."""
-        self.redelivered = redelivered
-        """True if the broker may have delivered it before."""
-        self.exchange = self.routing_key = ""
-        """How the broker routed this delivery. For a retry, see `original_routing_key`."""
-        self.properties = BasicProperties(
+        self.is_last_attempt: bool = is_last_attempt
+        """True if a failure now makes the message a dead letter. In a batch of several messages
+        it is always False, because each message of a failed batch runs again alone."""
+        self.redelivered: bool = redelivered
+        """True if the broker may have delivered the message before."""
+        self.exchange: str = ""
+        """The exchange of this delivery. A retry has none, so see `original_exchange`."""
+        self.routing_key: str = ""
+        """The routing key of this delivery. A retry changes it, so see `original_routing_key`."""
+        self.properties: BasicProperties = BasicProperties(
             message_id=id, content_type=content_type, headers=dict(headers) if headers else None
         )
-        """All AMQP 0-9-1 properties, by pika's names."""
+        """All of the message's AMQP properties, under pika's names."""
 
     @classmethod
     def delivered(cls, method: Any, properties: BasicProperties, body: bytes) -> Message:
@@ -89,7 +103,7 @@ class Message:
 
     @property
     def id(self) -> str | None:
-        """The publisher's message_id; the same for each delivery and each republish."""
+        """The id that the publisher set. It stays the same in retries and duplicates."""
         return decode_short_string(self.properties.message_id)
 
     @property
@@ -99,7 +113,7 @@ class Message:
 
     @property
     def type(self) -> str | None:
-        """The kind of message. It selects the handler; see `message_type`."""
+        """The message's type, which selects its handler. See `message_type`."""
         return decode_short_string(self.properties.type)
 
     @property
@@ -109,24 +123,24 @@ class Message:
 
     @property
     def correlation_id(self) -> str | None:
-        """Matches a reply to its request."""
+        """The id that matches a reply to its request."""
         return decode_short_string(self.properties.correlation_id)
 
     @property
     def headers(self) -> Mapping[str, Any]:
-        """The headers; empty when there are none."""
+        """The message's headers, which may be empty."""
         return self.properties.headers or {}
 
     @property
     def original_exchange(self) -> str:
-        """The exchange before a retry or a redrive; empty if it was sent straight to the queue."""
+        """The exchange that the message was first published to, or `""` if it had none."""
         return self._read_origin(ORIGINAL_EXCHANGE, self.exchange)
 
     @property
     def original_routing_key(self) -> str:
-        """The routing key before a retry or a redrive.
+        """The routing key that the message was first published with, before any retry or redrive.
 
-        Anyone who may publish to the default exchange can forge this and `original_exchange`.
+        Anyone who may publish to the default exchange can forge this key and `original_exchange`.
         """
         return self._read_origin(ORIGINAL_ROUTING_KEY, self.routing_key)
 
@@ -138,13 +152,13 @@ class Message:
 
     @property
     def due_at(self) -> datetime | None:
-        """When its delay or backoff ends, or None if it had none."""
+        """When the message's delay or retry delay ends, or None if it had no delay."""
         due_at = read_due_time(self.headers)
         return datetime.fromtimestamp(due_at, UTC) if due_at else None
 
     @property
     def repeated(self) -> bool:
-        """True when it may have been handled before: it was redelivered, republished or delayed."""
+        """True if the message may be a duplicate: it was redelivered, republished or delayed."""
         return self.redelivered or REPUBLISHED in self.headers or DUE_AT in self.headers
 
     def __repr__(self) -> str:
@@ -158,23 +172,26 @@ def decode_short_string(text: str | bytes | None) -> str | None:
 
 
 class Result(Enum):
-    """How a handler ended; the value is the metric's label."""
+    """How a call of a handler ended. The values are also the labels of the worker's metrics."""
 
     HANDLED = "handled"
+    """The handler returned."""
     FAILED = "failed"
+    """The handler raised an exception."""
     REJECTED = "rejected"
+    """The handler raised `Reject`."""
     TIMEOUT = "timeout"
-    """It exceeded its timeout, which counts as a failure."""
+    """The handler exceeded its timeout, which counts as a failure."""
     RETRY = "retry"
-    """It raised Retry, which counts as a failure."""
+    """The handler raised `Retry`, which counts as a failure."""
     INTERRUPTED = "interrupted"
-    """It raised an exception during a shutdown, which costs no attempt."""
+    """The handler raised an exception during a shutdown, which costs no attempt."""
     SKIPPED = "skipped"
-    """It didn't run, because the periodic handler's next run was already due."""
+    """The periodic handler didn't run, because its next run was already due."""
 
     @property
     def failed(self) -> bool:
-        """True if it uses up an attempt."""
+        """True if this result uses up an attempt."""
         return self in (Result.FAILED, Result.TIMEOUT, Result.RETRY)
 
 
@@ -185,9 +202,9 @@ class Dataclass(Protocol):
 
 
 Payload: TypeAlias = bytes | str | BaseModel | Dataclass | Mapping[str, Any] | list[Any] | Message
-"""What can be published. Models, dataclasses, dicts and lists become JSON, as pydantic writes it.
+"""What you can publish. Pydantic writes models, dataclasses, dicts and lists as JSON.
 
-A Message is forwarded with its body, content type, content encoding and type.
+If you publish a `Message`, its body, content type, content encoding and type are forwarded.
 """
 
 
@@ -212,7 +229,10 @@ class Properties(TypedDict, total=False):
 
 @dataclass(frozen=True, slots=True)
 class Publishing:
-    """A message to publish, with its properties.
+    """A message to publish, together with its properties.
+
+    Use it with `publish_many`, or in a source. `publish` takes the same fields as keyword
+    arguments.
 
     Example:
         ```python
@@ -224,34 +244,38 @@ class Publishing:
     """
 
     body: Payload
+    """What to send. See `Payload`."""
     id: str | None = None
-    """The message_id, which identifies duplicates. Generated by default."""
+    """The message's id, by which a handler can recognize duplicates. By default it is random."""
     headers: Mapping[str, Any] | None = None
+    """Your own headers, with str keys."""
     content_type: str | None = None
-    """Default: application/json, text/plain for str, or application/octet-stream for bytes."""
+    """The body's MIME type. By default, it is application/json, text/plain for a str, or
+    application/octet-stream for bytes."""
     reply_to: str | None = None
     """The queue for replies."""
     correlation_id: str | None = None
-    """Matches a reply to its request."""
+    """The id that matches a reply to its request."""
     priority: int | None = None
     """Higher priorities are delivered first. The range depends on the queue type and version."""
     expiration: float | None = None
-    """Seconds that it may wait in a queue; then it is dropped, or dead-lettered."""
+    """How many seconds the message may wait in a queue before it is dropped or dead-lettered."""
     content_encoding: str | None = None
-    """Such as gzip."""
+    """How you have encoded the body, such as gzip. The library doesn't compress anything itself."""
     type: str | None = None
-    """The kind of message. Default: a model's or dataclass's name, or its `message_type`."""
+    """The type, which selects a handler. By default, it is the class's name or `message_type`."""
     app_id: str | None = None
-    """Default: MQ_APP_ID."""
+    """The name of the publishing app. The default is `MQ_APP_ID`."""
     user_id: str | None = None
-    """The broker refuses it unless it is the publisher's username."""
+    """The publisher's username. The broker refuses the message if it names another user."""
     timestamp: int | None = None
-    """Seconds since 1970. Default: now."""
+    """When the message was created, in seconds since 1970. The default is now."""
     persistent: bool = True
-    """False lets a classic queue lose it when the broker restarts."""
+    """If False, a classic queue may lose the message when the broker restarts."""
     delay: Duration | None = None
-    """Seconds or a timedelta before a worker may handle it. It needs a queue with delay queues,
-    and can't be combined with an exchange or `expiration`. A negative delay counts as 0."""
+    """How long the message waits before a worker may handle it, in seconds or as a timedelta. The
+    queue must have delay queues. You can't combine a delay with an exchange or `expiration`. A
+    negative delay counts as 0."""
 
 
 Body: TypeAlias = Payload | Publishing

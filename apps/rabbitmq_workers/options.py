@@ -56,7 +56,7 @@ Backoff = Annotated[Duration | Sequence[Duration], BeforeValidator(parse_backoff
 
 @with_config(ConfigDict(use_attribute_docstrings=True))
 class HandlerOptions(TypedDict, total=False):
-    """The options in which the handlers of one queue can differ. Times are in seconds."""
+    """The options that each handler of a queue can set for itself. Times are in seconds."""
 
     timeout: Annotated[Seconds | None, Field(default=None)]
     """Seconds after which a call is interrupted, and its message fails. Default: no limit, or 25
@@ -71,7 +71,10 @@ class HandlerOptions(TypedDict, total=False):
 
 
 class ConsumerOptions(HandlerOptions, total=False):
-    """The options of a decorator: those of its handler, and these, which belong to its queue."""
+    """The options that all handlers of a queue share. Set them on any one of the handlers.
+
+    A decorator takes these options and those of `HandlerOptions`. Times are in seconds.
+    """
 
     concurrency: Annotated[int, Field(ge=1, le=10_000)]
     """How many calls run at once for a queue. Default: 1 for regular handlers, 100 for async

@@ -30,15 +30,16 @@ MAX_ERRORS = 1000
 
 
 def message_type(name: str) -> Callable[[Class], Class]:
-    """Return a decorator that sets the type of a model's or dataclass's messages.
+    """Return a decorator that sets the message type of a pydantic model or a dataclass.
 
-    Without it, the type is the class's name. A subclass doesn't inherit it.
+    By default, a message's type is the name of its class. With this decorator, you can rename the
+    class without changing its messages. A subclass doesn't inherit the type.
 
     Args:
-        name: What `publish` sends as the message's `type`.
+        name: The `type` that `publish` sends, and that selects the class's handler.
 
     Raises:
-        ConfigError: The name is empty or too long, or the class is no model or dataclass.
+        ConfigError: The name is empty or too long, or the class is not a model or a dataclass.
 
     Example:
         ```python
@@ -174,6 +175,8 @@ def type_name(annotation: Any) -> str:
         return " | ".join(map(type_name, arguments))
     if origin is not None and arguments:
         return f"{type_name(origin)}[{', '.join(map(type_name, arguments))}]"
+    if isinstance(annotation, str):  # a value of a Literal
+        return repr(annotation)
     if annotation is Ellipsis:
         return "..."
     return str(getattr(annotation, "__name__", annotation)).replace("NoneType", "None")

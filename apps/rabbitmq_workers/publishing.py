@@ -41,11 +41,17 @@ replacement: ContextVar[Sender | None] = ContextVar("replacement", default=None)
 
 
 class Publisher:
-    """A confirming publisher that is safe across threads, forks, event loops and gevent.
+    """A connection for publishing to a second broker.
 
-    It connects on demand using the MQ_ variables. `url` overrides MQ_URL and the login. Use it in
-    a `with` block, or keep it for the life of the program. The functions `publish`, `publish_many`
-    and `publish_async` share one Publisher, so you need your own only for a second broker.
+    For the broker in `MQ_URL`, call the functions `publish`, `publish_many` and `publish_async`
+    instead. A Publisher has the same three as methods.
+
+    A Publisher connects when you first publish. You can share it between threads, forks, event
+    loops and gevent's greenlets. Use it in a `with` block, or keep it for the life of your program.
+
+    Args:
+        url: The broker's URL, to use instead of `MQ_URL`. A username and password in this URL
+            override `MQ_USERNAME` and `MQ_PASSWORD`. The other `MQ_` variables still apply.
 
     Example:
         ```python
@@ -78,13 +84,24 @@ class Publisher:
     ) -> None:
         """Publish a message, and return once the broker has confirmed it.
 
-        Models, dataclasses, dicts and lists are sent as JSON.
-        Without an exchange, the routing key is a queue's name. See Publishing for the properties.
-        After a lost connection the message is resent with the same id and the x-republished header.
-        With `mandatory=False`, a message that reaches no queue is dropped without an error.
+        If the connection is lost meanwhile, the message is sent again with the same id and the
+        header `x-republished`, so it may arrive twice.
 
-        Raises UnroutableError, RefusedError, UnconfirmedError after `timeout` seconds (None:
-        never), BadMessageError or ConfigError.
+        Args:
+            body: A pydantic model, a dataclass, a dict or a list is sent as JSON. `str` and `bytes`
+                are sent as they are.
+            routing_key: The queue's name, or the routing key if you pass an exchange.
+            exchange: The exchange to publish to. By default, the message goes straight to a queue.
+            mandatory: If False, a message that reaches no queue is dropped without an error.
+            timeout: How many seconds to wait for the confirm, 10 by default. None waits forever.
+            **properties: Any fields of `Publishing`, such as `id`, `headers` or `delay`.
+
+        Raises:
+            UnroutableError: The message reached no queue.
+            RefusedError: The broker refused the credentials, the exchange or the message.
+            UnconfirmedError: The timeout has passed. The message may still have arrived.
+            BadMessageError: The body or a property is invalid. Nothing was sent.
+            ConfigError: `MQ_URL` is not set, or another setting is invalid.
 
         Example:
             ```python
@@ -108,10 +125,22 @@ class Publisher:
         mandatory: bool = True,
         timeout: float | None = TIMEOUT,
     ) -> None:
-        """Publish many messages, and return once the broker has confirmed them all.
+        """Publish several messages, and return once the broker has confirmed them all.
 
-        `timeout` counts from the last confirm, so a long list may take longer. Raises like
-        `publish` for the first failure. To continue, publish the error's `unconfirmed` messages.
+        Args:
+            messages: The bodies to publish. To give a message properties, wrap it in `Publishing`.
+            routing_key: The queue's name, or the routing key if you pass an exchange.
+            exchange: The exchange to publish to. By default, the messages go straight to a queue.
+            mandatory: If False, a message that reaches no queue is dropped without an error.
+            timeout: How many seconds to wait for each further confirm, 10 by default. So a long
+                list may take longer in all. None waits forever.
+
+        Raises:
+            PublishError: A message was not confirmed, for one of the reasons that `publish` lists.
+                To continue, publish the error's `unconfirmed` messages.
+            BadMessageError: A message is invalid. None of the messages was sent.
+            ConfigError: `MQ_URL` is not set, or another setting is invalid.
+            TypeError: `messages` is a single body, such as a dict.
 
         Example:
             ```python
@@ -138,7 +167,9 @@ class Publisher:
         timeout: float | None = TIMEOUT,
         **properties: Unpack[Properties],
     ) -> None:
-        """Like `publish`, without blocking the asyncio event loop.
+        """Publish a message without blocking the asyncio event loop.
+
+        The arguments and the exceptions are those of `publish`.
 
         Example:
             ```python
@@ -162,7 +193,7 @@ class Publisher:
             raise
 
     def close(self) -> None:
-        """Close the connection. The next message reopens it. Also happens at exit."""
+        """Close the connection, as also happens at exit. The next message opens it again."""
         for background in list(self._by_process.values()):
             background.close()
 

@@ -51,7 +51,7 @@ SIMPLE_TYPES = (bool, int, float, str)
 
 
 class SendOptions(Properties, total=False):
-    """What `using` takes: the fields of `Publishing`, and the `timeout` of `publish`."""
+    """The options of `using`: the fields of `Publishing`, and the `timeout` of `publish`."""
 
     timeout: float | None
 
@@ -110,23 +110,40 @@ class TaskSender(Generic[Sent]):
     def send(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
         """Have a worker run the task, and return once the broker has confirmed the message.
 
-        The body is a JSON object of the arguments that you pass. The worker adds the defaults.
+        Args:
+            *args: The task's positional arguments.
+            **kwargs: The task's keyword arguments. All arguments travel as one JSON object, and the
+                worker fills in the defaults.
 
         Raises:
-            TypeError: An argument is unknown, missing, of the wrong type, or can't be written as
-                JSON. Nothing was sent.
-            PublishError: The broker has not confirmed the message, as with `publish`.
+            TypeError: An argument is unknown, is missing, has the wrong type, or can't be written
+                as JSON. Nothing was sent.
+            PublishError: The broker didn't confirm the message. See `publish`.
         """
         publish(self._encode(args, kwargs), self._queue, **self._options)
 
     async def send_async(self, /, *args: Sent.args, **kwargs: Sent.kwargs) -> None:
-        """Like `send`, without blocking the asyncio event loop."""
+        """Send the task like `send`, without blocking the asyncio event loop.
+
+        Raises:
+            TypeError: An argument is invalid. Nothing was sent.
+            PublishError: The broker didn't confirm the message.
+        """
         await publish_async(self._encode(args, kwargs), self._queue, **self._options)
 
     def using(self, **options: Unpack[SendOptions]) -> TaskSender[Sent]:
-        """Return a sender whose messages have these fields of `Publishing`, such as `delay`.
+        """Choose options for sending the task, as in `welcome.using(delay=60).send(7)`.
 
-        `timeout` is how many seconds `send` waits for the broker. It doesn't limit the task.
+        Args:
+            **options: Any fields of `Publishing`, such as `delay` or `id`. You can also pass
+                `timeout`, which is how many seconds `send` waits for the broker. It doesn't limit
+                how long the task runs.
+
+        Returns:
+            An object whose `send` and `send_async` use these options. The task stays unchanged.
+
+        Raises:
+            TypeError: An option is unknown.
         """
         known = list(SendOptions.__annotations__)
         if unknown := [name for name in options if name not in known]:
@@ -153,7 +170,11 @@ class TaskSender(Generic[Sent]):
 
 
 class Task(TaskSender[Sent], Generic[Sent, Called, Returned]):
-    """A task as type checkers see it. At run time it is your own function, with these methods."""
+    """A function that is decorated with `@app.task`.
+
+    At run time, a task is your own function with three more methods. Use this class only in type
+    annotations.
+    """
 
     __name__: str
     __call__: Callable[Called, Returned]

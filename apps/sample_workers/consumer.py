@@ -1,4 +1,9 @@
-"""The sample consumer. `workers run` calls it for each message in the queue."""
+"""The sample consumer, which logs each message in its queue.
+
+The handler is a bare function, so that the chart's values can choose its queue. Don't copy it to
+start your own worker, because `workers values` needs an `App`. Follow the tutorial instead:
+docs/getting-started/first-worker.md.
+"""
 
 import logging
 

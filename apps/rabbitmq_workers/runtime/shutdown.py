@@ -47,9 +47,13 @@ _has_begun = False
 
 
 def is_shutting_down() -> bool:
-    """Return True once the worker has begun to shut down, so that a long handler can stop early.
+    """Check whether the worker is shutting down, so that a long handler can stop early.
 
-    Raise an exception then, and the message is retried. Returning acknowledges it.
+    To stop early, raise an exception. Another worker then gets the message, and no retry is used
+    up. If the handler returns instead, the message counts as handled.
+
+    Returns:
+        True once the worker has begun to shut down.
 
     Example:
         ```python

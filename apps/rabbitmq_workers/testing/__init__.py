@@ -1,7 +1,7 @@
-"""Unit tests for apps and handlers, without a broker.
+"""Test your handlers and tasks without RabbitMQ.
 
-They run the worker's own dispatch and retry policy. What user code publishes meanwhile is
-captured, even if MQ_URL is set.
+`MemoryBroker` chooses handlers and retries messages with the same code as a real worker. It
+captures what your code publishes, even if `MQ_URL` is set.
 """
 
 from rabbitmq_workers.message import Result

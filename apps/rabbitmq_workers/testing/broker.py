@@ -46,33 +46,35 @@ NEEDS_ASYNC = (
 
 
 class MemoryBroker:
-    """Takes the place of RabbitMQ within a `with` block, and runs an app's handlers.
+    """Takes the place of RabbitMQ inside a `with` block, and runs an app's handlers.
 
-    The block opens and closes the app's lifespan. Whatever any thread of this process publishes in
-    it is captured and routed. A message for an unknown queue, exchange or key fails as on a broker.
+    The block starts and ends the app's lifespan. It captures and routes whatever any thread of your
+    process publishes. A message for an unknown queue, exchange or routing key fails as it would on
+    a real broker. The `MQ_` variables are ignored.
 
-    Handlers run when you call a method and when the block ends, one at a time, until all queues
-    are empty. Plain ones run in your thread, so they share your database transaction. Retries don't
-    wait. A message with a `delay` waits until you call `advance`.
+    The handlers run when you call one of the broker's methods, and when the block ends. They run
+    one at a time, until all queues are empty. Regular functions run in your thread, so they share
+    your database transaction. Retries run at once, but a message with a `delay` waits until you
+    call `advance`.
 
-    The first error of a handler is raised, even if a retry succeeds. Reject doesn't count as an
-    error, and Retry counts only in the last attempt.
+    If a handler raises an exception, the broker raises it in your test, even if a retry then
+    succeeds. `Reject` doesn't count as an error, and `Retry` counts only in the last attempt.
 
     In async code, use `async with` and the methods that end in `_async`. Async handlers and an
-    async lifespan then run on your event loop, and plain handlers in a thread.
-
-    The MQ_ variables are ignored.
+    async lifespan then run on your event loop, and regular functions run in a thread.
 
     Args:
-        app: An App, or plain functions by queue, such as `{"orders": handle}`. Without it the
-            broker only captures. With neither `app` nor `queues`, it accepts any route.
-        queues: Other services' queues: `["receipts"]`, or with their routing keys by exchange,
-            `{"audit": {"shop": ["order.*"]}}`.
-        eager: True runs the handlers before `publish`, `send` or their async forms return, like
-            Celery's `task_always_eager`. Errors are raised when the block ends.
-        raise_errors: False only keeps the errors in `consumed`, as a test of retries needs.
-        timeout: Seconds after which a handler that hangs ends the test with TimeoutError. If it
-            blocks your thread in C code, the error comes only when that code returns.
+        app: An `App`, or a handler for each queue, such as `{"orders": book}`. Without an app, the
+            broker only captures messages. If you pass no `queues` either, it accepts every queue
+            and exchange.
+        queues: The queues of other services, such as `["receipts"]`. To bind them, give their
+            routing keys for each exchange, as in `{"audit": {"shop": ["order.*"]}}`.
+        eager: If True, the handlers run before `publish`, `send` or their async forms return, as
+            with Celery's `task_always_eager`. Errors are raised when the block ends.
+        raise_errors: If False, the handlers' errors are only recorded in `consumed`. Use this to
+            test retries.
+        timeout: How many seconds a handler may run before the test fails with TimeoutError. If the
+            handler blocks your thread in C code, the error comes when that code returns.
 
     Raises:
         ConfigError: A handler is invalid.
@@ -165,7 +167,17 @@ class MemoryBroker:
     def publish(
         self, body: Payload, routing_key: str, exchange: str = "", **properties: Unpack[Properties]
     ) -> None:
-        """Publish and raise like `rabbitmq_workers.publish`, then `join`."""
+        """Publish a message like `rabbitmq_workers.publish`, and then run the handlers.
+
+        Args:
+            body: The message's body.
+            routing_key: The queue's name, or the routing key if you pass an exchange.
+            exchange: The exchange to publish to. By default, the message goes straight to a queue.
+            **properties: Any fields of `Publishing`, such as `type` or `delay`.
+
+        Raises:
+            PublishError: The message reached no queue, or a real broker would refuse it.
+        """
         self._require_running()
         Publisher().publish(body, routing_key, exchange, **properties)
         self.join()
@@ -173,60 +185,140 @@ class MemoryBroker:
     async def publish_async(
         self, body: Payload, routing_key: str, exchange: str = "", **properties: Unpack[Properties]
     ) -> None:
-        """Like `publish`, within `async with`."""
+        """Like `publish`, for use inside `async with`.
+
+        Example:
+            ```python
+            import asyncio
+
+            from rabbitmq_workers.testing import MemoryBroker
+
+            async def test_order_is_published() -> None:
+                async with MemoryBroker(queues=["orders"]) as broker:
+                    await broker.publish_async({"id": 1}, "orders")
+                assert broker.published("orders", dict) == [{"id": 1}]
+
+            asyncio.run(test_order_is_published())
+            ```
+        """
         self._require_running()
         await Publisher().publish_async(body, routing_key, exchange, **properties)
         await self.join_async()
 
     def deliver(self, queue: str, messages: Iterable[Body]) -> Consumed:
-        """Put messages into one queue together, as for a batch, then `join`. Returns their history.
+        """Put several messages into a queue at once, as a batch needs, and run the handlers.
 
-        Payloads get the ids `test-1`, `test-2` and so on. A Message arrives as it is, for example
-        as redelivered.
+        Args:
+            queue: A queue that the app has a handler for.
+            messages: The bodies, which get the ids `test-1`, `test-2` and so on. A `Message`
+                arrives as it is, so you can test a redelivered message, for example.
 
-        Raises KeyError like `consumed`.
+        Returns:
+            What became of these messages.
+
+        Raises:
+            KeyError: The app has no handler for the queue.
+
+        Example:
+            ```python
+            from rabbitmq_workers.testing import MemoryBroker
+
+            def book(order: dict) -> None:
+                print(order["id"])
+
+            with MemoryBroker({"orders": book}, raise_errors=False) as broker:
+                consumed = broker.deliver("orders", [{"id": 1}, {}])
+
+            assert [message.id for message in consumed.dead] == ["test-2"]
+            ```
         """
         histories: list[MessageResult] = []
         self._run(partial(self._deliver, queue, list(messages), histories))
         return Consumed(tuple(histories))
 
     async def deliver_async(self, queue: str, messages: Iterable[Body]) -> Consumed:
-        """Like `deliver`, within `async with`."""
+        """Like `deliver`, for use inside `async with`."""
         histories: list[MessageResult] = []
         await self._run_async(partial(self._deliver, queue, list(messages), histories))
         return Consumed(tuple(histories))
 
     def advance(self, time: Duration) -> None:
-        """Let seconds or a timedelta pass, and handle the delayed messages as they become due.
+        """Move the broker's clock forward, and handle the delayed messages that become due.
 
-        Only the broker's clock moves, not that of `datetime.now()`.
+        Args:
+            time: How far to move the clock, in seconds or as a timedelta. `datetime.now()` is not
+                affected.
+
+        Raises:
+            ValueError: The time is negative, or is not a duration.
+
+        Example:
+            ```python
+            from rabbitmq_workers.testing import MemoryBroker
+
+            def remind(text: str) -> None:
+                print(text)
+
+            with MemoryBroker({"reminders": remind}) as broker:
+                broker.publish("pay", "reminders", delay=600)
+                assert not broker.consumed("reminders").acked
+
+                broker.advance(600)
+                assert broker.consumed("reminders").acked
+            ```
         """
         self._run(partial(self._advance, time))
 
     async def advance_async(self, time: Duration) -> None:
-        """Like `advance`, within `async with`."""
+        """Like `advance`, for use inside `async with`."""
         await self._run_async(partial(self._advance, time))
 
     def trigger(self, name: str) -> MessageResult:
-        """Run a periodic handler once, like `workers trigger`, then `join`. Returns its history.
+        """Run a periodic handler once, like the command `workers trigger`.
 
-        Raises KeyError for an unknown name.
+        Args:
+            name: The periodic handler's name.
+
+        Returns:
+            What became of the run.
+
+        Raises:
+            KeyError: The app has no periodic handler of this name.
+
+        Example:
+            ```python
+            from rabbitmq_workers import App
+            from rabbitmq_workers.testing import MemoryBroker
+
+            app = App()
+
+            @app.periodic("@daily", queue="periodic")
+            def send_digest() -> None:
+                print("good morning")
+
+            with MemoryBroker(app) as broker:
+                assert broker.trigger("send_digest").acked
+            ```
         """
         return self.deliver(*self._create_run(name)).results[0]
 
     async def trigger_async(self, name: str) -> MessageResult:
-        """Like `trigger`, within `async with`."""
+        """Like `trigger`, for use inside `async with`."""
         consumed = await self.deliver_async(*self._create_run(name))
         return consumed.results[0]
 
     def join(self) -> None:
-        """Run handlers until every message that is due is acknowledged or dead-lettered."""
+        """Run the handlers until every message that is due is handled or has become a dead letter.
+
+        Call this after your own code has published, if you want to check the effects before the
+        `with` block ends.
+        """
         self._require_running()
         if self._has_work:
             self._run(self._join)
 
     async def join_async(self) -> None:
-        """Like `join`, within `async with`."""
+        """Like `join`, for use inside `async with`."""
         self._require_running()
         if self._has_work:
             await self._run_async(self._join)
@@ -244,11 +336,19 @@ class MemoryBroker:
     def published(
         self, routing_key: str | None = None, model: Any = Message, *, exchange: str | None = None
     ) -> list[Any]:
-        """Return what was published with this key and to this exchange; None matches all.
+        """Run the handlers, and return what has been published so far.
 
-        With a `model`, return the payloads, as a handler with that annotation would get them.
-        If `model` is a model or dataclass, messages of other types are left out. Raises
-        InvalidPayloadError if a body doesn't fit.
+        Args:
+            routing_key: Return only the messages with this routing key or queue's name.
+            model: An annotation, such as `dict` or your dataclass, to read the bodies with. With a
+                model or a dataclass, messages of other types are left out.
+            exchange: Return only the messages that were published to this exchange.
+
+        Returns:
+            The messages in order, or their decoded bodies if you pass a `model`.
+
+        Raises:
+            InvalidPayloadError: A body doesn't match the `model`.
         """
         if self._stack:
             self.join()
@@ -267,7 +367,14 @@ class MemoryBroker:
         return [decode(message) for message in messages]
 
     def consumed(self, queue: str) -> Consumed:
-        """Return what became of a queue's messages. Raises KeyError for an unknown queue."""
+        """Run the handlers, and return what became of a queue's messages so far.
+
+        Args:
+            queue: A queue that the app has a handler for.
+
+        Raises:
+            KeyError: The app has no handler for the queue.
+        """
         self._require_consumer(queue)
         if self._stack:
             self.join()

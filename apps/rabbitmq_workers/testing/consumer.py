@@ -29,38 +29,59 @@ MAX_ATTEMPTS = 1000
 
 
 class Attempt(NamedTuple):
-    """One delivery of a message."""
+    """One attempt to handle a message."""
 
     message: Message
-    """The message as it was delivered, with what the broker adds: `redelivered`, headers."""
+    """The message as the handler got it, including the headers that a retry adds."""
     result: Result
+    """How the attempt ended."""
     error: BaseException | None
     """The handler's exception for this message, if any."""
 
 
 @dataclass(eq=False)
 class MessageResult:
-    """The history of one message."""
+    """What became of one message.
+
+    Example:
+        ```python
+        from rabbitmq_workers import Message
+        from rabbitmq_workers.testing import MemoryBroker, Result
+
+        def book(order: dict, message: Message) -> None:
+            if message.attempt == 1:
+                raise ConnectionError("the database is down")
+
+        with MemoryBroker({"orders": book}, raise_errors=False) as broker:
+            [order] = broker.deliver("orders", [{"id": 1}]).results
+
+        assert order.results == [Result.FAILED, Result.HANDLED]
+        ```
+    """
 
     message: Message
     """The original message."""
     attempts: list[Attempt] = field(default_factory=list)
+    """Each attempt to handle the message, in order."""
     dead: Message | None = None
-    """The dead letter with its cause in the headers, or None."""
+    """The message's dead letter, whose headers give the cause, or None if it has none."""
 
     @property
     def acked(self) -> bool:
-        """True when it was handled."""
+        """True if the message was handled, or was a periodic run that was skipped."""
         return Result.HANDLED in self.results or Result.SKIPPED in self.results
 
     @property
     def results(self) -> list[Result]:
-        """How each of its attempts ended."""
+        """How each attempt ended."""
         return [attempt.result for attempt in self.attempts]
 
     @property
     def reason(self) -> str | None:
-        """Why it was dead-lettered: `rejected`, or `delivery_limit` after its last retry."""
+        """Why the message became a dead letter, or None if it didn't.
+
+        The reason is `rejected`, or `delivery_limit` if the message's retries ran out.
+        """
         if self.dead is None:
             return None
         if self.results[-1].failed:
@@ -70,13 +91,14 @@ class MessageResult:
 
 @dataclass(frozen=True)
 class Consumed:
-    """The history of all messages, in input order."""
+    """What became of several messages, as `deliver` and `consumed` return it."""
 
     results: tuple[MessageResult, ...]
+    """The result of each message, in the order in which the messages arrived."""
 
     @property
     def acked(self) -> list[Message]:
-        """The messages that were acknowledged."""
+        """The messages that were handled."""
         return [history.message for history in self.results if history.acked]
 
     @property
@@ -90,7 +112,7 @@ class Consumed:
 
     @property
     def dead(self) -> list[Message]:
-        """The messages that were dead-lettered."""
+        """The messages that became dead letters."""
         return [history.message for history in self.results if history.dead]
 
 
