@@ -288,3 +288,76 @@ def test_monitor_may_select_the_pods_of_an_operator(name: str, expected: list[st
 def test_knative_service_needs_no_ports() -> None:
     service = "apiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: web}\n---\n"
     assert severities("url-names-a-service", service + config_map("a", "http://web:80/")) == []
+
+
+@pytest.mark.parametrize(
+    ("source", "container", "expected"),
+    [
+        ("configMap: {name: release-name}", "", "warning"),
+        ("projected: {sources: [secret: {name: release-name}]}", "", "warning"),
+        ("configMap: {name: release-name}", "volumeMounts: [{name: v, mountPath: /v}]", "error"),
+        ("persistentVolumeClaim: {claimName: release-name}", "", "error"),
+    ],
+)
+def test_missing_files_of_a_volume_are_a_warning_if_nothing_mounts_it(
+    source: str, container: str, expected: str
+) -> None:
+    user = pod(f"{{containers: [{{name: a, {container}}}], volumes: [{{name: v, {source}}}]}}")
+    assert severities("reference-names-an-object", user) == [expected]
+
+
+def test_unmounted_volume_hides_no_other_use_of_its_missing_object() -> None:
+    unused = pod("{containers: [], volumes: [{name: v, configMap: {name: release-name}}]}")
+    user = pod("{containers: [{name: a, envFrom: [configMapRef: {name: release-name}]}]}")
+    assert severities("reference-names-an-object", unused + user) == ["error"]
+
+
+def test_missing_key_is_a_warning_if_nothing_mounts_its_volume() -> None:
+    volume = "{name: v, configMap: {name: a, items: [{key: b, path: b}]}}"
+    user = pod(f"{{containers: [], volumes: [{volume}]}}")
+    assert severities("reference-names-a-key", config_map("a", "") + user) == ["warning"]
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"), [("''", "warning"), ("null", "warning"), ("release-name", "error")]
+)
+def test_missing_pull_secret_is_a_warning_if_its_name_is_empty(name: str, expected: str) -> None:
+    user = pod(f"{{containers: [], imagePullSecrets: [name: {name}]}}")
+    assert severities("reference-names-an-object", user) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("annotations", "expected"),
+    [
+        ("helm.sh/hook: post-delete", []),
+        ("helm.sh/hook: pre-install, helm.sh/hook-delete-policy: hook-succeeded", []),
+        ("helm.sh/hook: pre-install", ["error"]),
+        ("helm.sh/hook: 'pre-delete,post-delete'", ["error"]),
+    ],
+)
+def test_selectors_overlap_only_if_the_workloads_exist_together(
+    annotations: str, expected: list[str]
+) -> None:
+    workload = (
+        "apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {name: %s, annotations: {%s}}\n"
+        "spec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}}}\n---\n"
+    )
+    template = workload % ("agent", "") + workload % ("clean", annotations)
+    assert severities("selectors-do-not-overlap", template) == expected
+
+
+@pytest.mark.parametrize(
+    ("path", "values", "function"),
+    [("auth.password", "auth: {password: ''}", "sha1sum"), ("password", "password: ''", "b64enc")],
+)
+def test_value_that_a_helper_reads_by_its_quoted_path_is_not_called_unread(
+    tmp_path: Path, path: str, values: str, function: str
+) -> None:
+    template = (
+        f'{{{{ $value := .Values.AsMap }}}}{{{{ range splitList "." "{path}" }}}}'
+        "{{ $value = index $value . }}{{ end }}"
+        f"a: {{{{ $value | default (randAlpha 9) | {function} }}}}"
+    )
+    files = {"values.yaml": f"{values}\ndead: 1", "templates/a.yaml": template}
+    findings = found_with("value-is-read", write_chart(tmp_path, files))
+    assert [finding.field for finding in findings] == ["dead"]

@@ -56,6 +56,15 @@ def unavailable_reason(needed: Manifest, manifest: Manifest, event: str) -> str 
     return f"Helm creates it at {' and '.join(sorted(created_at))}"
 
 
+def exist_together(one: Manifest, other: Manifest) -> bool:
+    """Return whether either object exists at a time when Helm creates the other."""
+    return any(
+        unavailable_reason(earlier, later, event) is None
+        for earlier, later in ((one, other), (other, one))
+        for event in events(later)
+    )
+
+
 def _run_order(manifest: Manifest) -> tuple[int, str, int]:
     """Return the sort key for hooks of the same event."""
     try:

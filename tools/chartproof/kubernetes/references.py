@@ -1,13 +1,13 @@
 """References between objects."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from chartproof.chart.helm.kinds import effective_namespace
 from chartproof.chart.rendering.manifest import Manifest
 from chartproof.chart.rendering.release import Release, cached_per_release
-from chartproof.kubernetes.pods import pods
+from chartproof.kubernetes.pods import Pod, pods
 from chartproof.kubernetes.reference_fields import (
     BACKENDS,
     CONFIG_MAP,
@@ -18,6 +18,7 @@ from chartproof.kubernetes.reference_fields import (
     ReferenceField,
 )
 from chartproof.kubernetes.scope import namespace_of
+from chartproof.kubernetes.volumes import mounts
 from chartproof.paths import FieldPath, dig, each
 
 _NOT_OBJECTS = {"User", "Group"}
@@ -54,7 +55,8 @@ def references(release: Release) -> Iterator[Reference]:
     """Yield all references of the release."""
     for pod in pods(release):
         for field in IN_PODS:
-            yield from _references_in(pod.owner, field, pod.spec)
+            for found in _references_in(pod.owner, field, pod.spec):
+                yield replace(found, is_essential=False) if _is_unused(pod, found) else found
     for manifest in release.of_kind(*IN_OBJECTS):
         for field in IN_OBJECTS[manifest.kind]:
             yield from _references_in(manifest, field)
@@ -83,6 +85,18 @@ def backend_port(reference: Reference) -> tuple[FieldPath, Any]:
     if port is None and reference.manifest.kind.endswith(("WebhookConfiguration", "APIService")):
         return reference.path, _DEFAULT_WEBHOOK_PORT
     return (*backend, "port"), port
+
+
+def _is_unused(pod: Pod, reference: Reference) -> bool:
+    """Return whether the kubelet ignores a reference, so that the pod starts without the target.
+
+    The kubelet skips a volume that no container mounts. The scheduler still waits for its claim.
+    """
+    field, *inside = reference.path[len(pod.spec) :]
+    if field == "volumes" and reference.kind in (CONFIG_MAP, SECRET):
+        volume = dig(pod.owner.body, *pod.spec, field, inside[0], "name")
+        return all(mount.get("name") != volume for _, mount in mounts(pod))
+    return field == "imagePullSecrets" and not reference.name
 
 
 def _references_in(

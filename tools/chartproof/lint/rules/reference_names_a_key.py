@@ -2,7 +2,8 @@
 
 The rule checks env entries, items in volumes and projected volumes, KEDA and monitor credentials,
 and `tls.crt` and `tls.key` in Ingress and Gateway TLS Secrets. Objects that aren't rendered are
-left to reference-names-an-object.
+left to reference-names-an-object. A missing key is only a warning if no container mounts its
+volume.
 """
 
 from collections.abc import Iterator
@@ -11,7 +12,9 @@ from chartproof.chart.rendering.release import Release
 from chartproof.errors import nearest
 from chartproof.kubernetes.keys import keys_of
 from chartproof.kubernetes.references import find, references
-from chartproof.lint.findings import Finding
+from chartproof.lint.findings import Finding, Severity
+
+SEVERITIES = (Severity.ERROR, Severity.WARNING)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -31,4 +34,5 @@ def check(release: Release) -> Iterator[Finding]:
                 f"{target.kind} {target.name} has no key {reference.key!r}, "
                 f"it has {', '.join(keys) or 'none'}",
                 hint=nearest(reference.key, keys),
+                severity=Severity.ERROR if reference.is_essential else Severity.WARNING,
             )

@@ -10,10 +10,15 @@ is never created, and an Ingress without its Service returns 503. The rule check
 - HorizontalPodAutoscaler and KEDA targets, and KEDA and monitor credentials
 - the Services of StatefulSets, webhooks and APIs
 
-If the chart generates a name, it must render the object. A StatefulSet's Service and a
-ServiceAccount's Secrets aren't essential, so those are warnings. So is a fixed name in a chart
-that doesn't name its objects after the release, because a sibling release may create it, and a
-Secret in a release that is allowed to create Secrets. You get only a note for:
+If the chart generates a name, it must render the object. You get only a warning for:
+
+- a StatefulSet's Service and a ServiceAccount's Secrets, which aren't essential
+- the ConfigMap or Secret of a volume that no container mounts, and a pull Secret with an empty name
+- a fixed name in a chart that doesn't name its objects after the release, because a sibling
+  release may create the object
+- a Secret in a release that is allowed to create Secrets
+
+You get only a note for:
 
 - the Service of a StatefulSet with one pod, whose DNS name nothing uses
 - names from the values, such as an existing Secret, which you must create first
@@ -54,7 +59,7 @@ def check(release: Release) -> Iterator[Finding]:
     """Report each referenced object that isn't rendered, once."""
     generated = set(generated_objects(release))
     missing: dict[tuple[str, str, str], Reference] = {}
-    for reference in references(release):
+    for reference in sorted(references(release), key=lambda it: not it.is_essential):
         known = reference.target in generated or exists_in_every_cluster(*reference.target)
         if not (known or reference.optional or find(release, reference)):
             missing.setdefault(reference.target, reference)

@@ -3,12 +3,15 @@
 Kubernetes doesn't check this. The controllers can fight over the pods, a HorizontalPodAutoscaler
 counts both sets, and `kubectl rollout` shows the wrong ones. Give each workload a distinct label,
 such as `app.kubernetes.io/component`.
+
+Workloads that never exist together, such as a DaemonSet and a post-delete hook, may overlap.
 """
 
 from collections.abc import Iterator
 from itertools import permutations
 
 from chartproof.chart.rendering.release import Release
+from chartproof.kubernetes.hooks import exist_together
 from chartproof.kubernetes.pods import pods
 from chartproof.kubernetes.selectors import matches
 from chartproof.lint.findings import Finding
@@ -26,7 +29,8 @@ def check(release: Release) -> Iterator[Finding]:
         pair = frozenset((owner, other_owner))
         if owner.namespace != other_owner.namespace or pair in reported:
             continue
-        if matches(fields(owner.body, "spec", "selector"), other.labels):
+        selector = fields(owner.body, "spec", "selector")
+        if matches(selector, other.labels) and exist_together(owner, other_owner):
             reported.add(pair)
             yield Finding.at(
                 owner,

@@ -17,6 +17,8 @@ Changes = Mapping[FieldPath, Any]
 
 _KEY = re.compile(r'[."]([A-Za-z_][\w-]*)')
 _MARKER = re.compile(r"changed\d+x")
+_ENCODED_MARKER = "Y2hhbmdl"
+"""How every marker starts in base64."""
 
 
 @dataclass(frozen=True)
@@ -101,6 +103,9 @@ class Trial:
         """Return whether `lines` differ from the unchanged output, ignoring its random lines."""
         if lines == self.lines or self.lines is None:
             return False
+        # A Secret's line is random by default, but still shows the password that replaces it.
+        if any(_ENCODED_MARKER in line for line in {*lines} - {*self.lines}):
+            return True
 
         stable = Counter(self.lines) & Counter(self._second_render)
         is_resized = len(lines) != len(self.lines) == len(self._second_render)

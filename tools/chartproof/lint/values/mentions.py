@@ -70,6 +70,9 @@ class Mentions:
         for local, mentioned in self._scopes(path):
             if _dotted(local) in mentioned.names or _dotted(local) in mentioned.parents:
                 return True
+            # A helper may look a value up by its quoted path, such as "auth.password".
+            if len(local) > 1 and _dotted(local) in mentioned.keys:
+                return True
 
             for depth in _named_depths(local, mentioned):
                 if _dotted(local[:depth]) in mentioned.copied:
