@@ -153,11 +153,14 @@ def test_baseline_of_a_generated_case_does_not_cover_the_defaults(run: Run) -> N
     assert run("lint", "other/alone").code == 1
 
 
+NEEDS_AN_UNGUESSABLE_NAME = '{{ if ne (len (print .Values.name)) 1 }}{{ fail "no" }}{{ end }}'
+
+
 @pytest.mark.parametrize(
     "waivers", ["[]", "[{rule: values-are-accepted, reason: the pipeline sets it}]"]
 )
 def test_chart_that_never_renders_cannot_be_baselined_or_waived(run: Run, waivers: str) -> None:
-    append("other/alone/templates/a.yaml", '# {{ required "give a name" .Values.name }}')
+    append("other/alone/templates/a.yaml", NEEDS_AN_UNGUESSABLE_NAME)
     append("other/alone/chartproof.yaml", f"waivers: {waivers}")
 
     code, out, _ = run("lint", "other/alone", "--update-baseline")
@@ -168,9 +171,19 @@ def test_chart_that_never_renders_cannot_be_baselined_or_waived(run: Run, waiver
     assert run("lint", "other/alone").code == 0
 
 
-def test_chart_that_needs_values_claims_no_reached_branches(run: Run) -> None:
-    template = '# {{ required "give a name" .Values.name }}{{ if .Values.name }}a{{ end }}'
-    append("other/alone/templates/a.yaml", template)
+def test_chart_that_lint_checks_with_made_up_values_fails_only_with_strict(run: Run) -> None:
+    append("other/alone/templates/a.yaml", '# {{ required "give a name" .Values.name }}')
+
+    code, out, _ = run("lint", "other/alone")
+
+    assert (code, "set name in ci/default-values.yaml" in out) == (0, True)
+    assert run("lint", "other/alone", "--strict").code == 1
+    append("other/alone/ci/default-values.yaml", "name: a")
+    assert run("lint", "other/alone", "--strict").code == 0
+
+
+def test_chart_that_never_renders_claims_no_reached_branches(run: Run) -> None:
+    append("other/alone/templates/a.yaml", NEEDS_AN_UNGUESSABLE_NAME)
     append("other/alone/values.yaml", "name: ''")
 
     for command in ("lint", "coverage"):

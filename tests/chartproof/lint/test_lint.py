@@ -62,7 +62,7 @@ def test_refused_defaults_are_a_note_if_a_case_supplies_the_values() -> None:
     (refused,) = by_rule(lint(requiring, [DEFAULTS, *requiring.cases()]), "values-are-accepted")
     assert (refused.severity, refused.cases) == (Severity.NOTE, ("defaults",))
     (alone,) = by_rule(lint(requiring, [DEFAULTS]), "values-are-accepted")
-    assert alone.severity is Severity.ERROR
+    assert alone.severity is Severity.WARNING
 
 
 def test_chart_wide_finding_applies_to_every_case() -> None:

@@ -29,17 +29,21 @@ VALUES_ARE_ACCEPTED = Documented(
     """The chart accepts the values of every case.
 
 The values must match values.schema.json and pass every `required` and `fail`. Other rules can't
-check a rejected case. Rejected defaults are only a note if a case supplies the required
-values.""",
-    (Severity.ERROR, Severity.NOTE),
+check a rejected case.
+
+A chart may require values on purpose. Its rejected defaults are only a note if one of your cases
+supplies those values. If you have written no case, and lint can make the values up, you get a
+warning that names the values to put into ci/default-values.yaml.""",
+    tuple(Severity),
 )
 TEMPLATES_RENDER = Documented(
     "templates-render",
     """Every template renders valid YAML in every case.
 
 The finding gives the template's file and line, or the invalid line of output. Other rules can't
-check a case that doesn't render.""",
-    (Severity.ERROR,),
+check a case that doesn't render. You get only a warning if the template fails in a generated case
+that empties a default list.""",
+    (Severity.ERROR, Severity.WARNING),
 )
 VALUE_IS_HONORED = Documented(
     "value-is-honored",

@@ -113,7 +113,9 @@ def _lint(chart: Chart, cases: Sequence[Case], options: LintOptions) -> Report:
 
     reached = None
     if options.generates_cases and regular:
-        generated, reached = check_generated(chart, regular, findings)
+        generated, reached, supplied = check_generated(chart, regular, findings)
+        if supplied and len(regular) == 1:
+            findings = [_ask_for_values(finding, regular[0].case, supplied) for finding in findings]
         findings += generated
 
     releases = [result for _, result in regular if isinstance(result, Release)]
@@ -189,19 +191,32 @@ def _error_text(result: Release | Finding) -> str | None:
 
 
 def _downgrade_rejected_defaults(finding: Finding, outcomes: Sequence[_Outcome]) -> Finding:
-    """Downgrade rejected defaults to a note if another case supplies the required values.
-
-    This applies only to the implicit first case, which sets no values. Any other case was written
-    by the chart's author, who expects it to render.
-    """
-    first = outcomes[0].case
-
-    is_about_defaults = finding.cases == (first.name,) and first.home is None and not first.values
-    if finding.rule != VALUES_ARE_ACCEPTED.id or not is_about_defaults:
-        return finding
-    if any(isinstance(outcome.result, Release) for outcome in outcomes):
+    """Downgrade rejected defaults to a note if another case supplies the required values."""
+    has_rendered = any(isinstance(outcome.result, Release) for outcome in outcomes)
+    if has_rendered and _rejects_defaults(finding, outcomes[0].case):
         return replace(finding, severity=Severity.NOTE)
     return finding
+
+
+def _ask_for_values(finding: Finding, first: Case, supplied: Sequence[str]) -> Finding:
+    """Downgrade rejected defaults to a warning, because lint has `supplied` what they lack."""
+    if not _rejects_defaults(finding, first):
+        return finding
+
+    advice = (
+        "The chart requires values, so lint checked it with made-up ones."
+        f" To check it with realistic values, set {', '.join(supplied)} in ci/default-values.yaml"
+    )
+    return replace(finding, severity=Severity.WARNING, message=f"{finding.message}\n{advice}")
+
+
+def _rejects_defaults(finding: Finding, first: Case) -> bool:
+    """Return whether a finding says that the chart rejects the implicit case without values.
+
+    Any other case was written by the chart's author, who expects it to render.
+    """
+    is_about_defaults = finding.cases == (first.name,) and first.home is None and not first.values
+    return finding.rule == VALUES_ARE_ACCEPTED.id and is_about_defaults
 
 
 def _cases_for_helm_lint(outcomes: Sequence[_Outcome]) -> list[_Outcome]:

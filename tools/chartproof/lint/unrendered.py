@@ -1,6 +1,7 @@
 """Makes lint fail if none of a chart's cases renders, despite any waiver or baseline.
 
-Most checks can't run on such a chart, so a pass would mean nothing.
+Most checks can't run on such a chart, so a pass would mean nothing. A chart that lint could check
+with made-up values has only a warning, and may pass.
 """
 
 from collections.abc import Sequence
@@ -8,7 +9,7 @@ from dataclasses import replace
 
 from chartproof.chart.config.cases import Case
 from chartproof.lint.explanations import TEMPLATES_RENDER, VALUES_ARE_ACCEPTED
-from chartproof.lint.findings import Finding
+from chartproof.lint.findings import Finding, Severity
 from chartproof.lint.run import Report
 
 _ADVICE = (
@@ -27,6 +28,7 @@ def split_total_failure(report: Report, cases: Sequence[Case]) -> tuple[Report, 
         finding
         for finding in (*report.kept, *(finding for finding, _ in report.waived))
         if finding.rule in (TEMPLATES_RENDER.id, VALUES_ARE_ACCEPTED.id)
+        and finding.severity is Severity.ERROR
         and names & {*finding.cases}
     ]
     if not failures or names - {name for finding in failures for name in finding.cases}:

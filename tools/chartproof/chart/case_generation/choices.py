@@ -23,6 +23,8 @@ _PORT = re.compile(r"(?:\bport|(?<!node)Port)$|[pP]orts\.\w+$")
 _NAME = re.compile(r"\b(?:name|portName|serviceName)$")
 _PORT_OFFSET, _MAX_PORT = 10000, 65535
 _REPLICAS = ("replicas", "replicaCount")
+_INCOMPLETE_CHOICE = re.compile(r".*=(?:ExternalName|Localhost)|.*[dD]nsPolicy=None")
+"""Matches `key=choice` if Kubernetes needs a second field with that choice, such as `dnsConfig`."""
 
 
 class Choices:
@@ -136,7 +138,8 @@ class Choices:
     def _choices(self, path: Path) -> Iterator[Any]:
         current, enum = self.current(path), self._node(path).get("enum")
         if isinstance(enum, list) and not isinstance(current, bool | list | dict):
-            yield from (choice for choice in enum if choice and isinstance(choice, str | int))
+            members = (choice for choice in enum if choice and isinstance(choice, str | int))
+            yield from (choice for choice in members if self._is_supported(path, choice))
             return
 
         # Offer the strings that templates compare this value with, but only if its key is in the
@@ -148,6 +151,16 @@ class Choices:
             yield from _SERVICE_TYPES
         if path[-1] in _REPLICAS and current == 1:
             yield 3
+
+    def _is_supported(self, path: Path, choice: str | int) -> bool:
+        """Return False for a choice that needs a second field, unless a template names the choice.
+
+        A schema often copies a whole enum from Kubernetes, although the chart supports only a part.
+        """
+        if not _INCOMPLETE_CHOICE.fullmatch(f"{path[-1]}={choice}"):
+            return True
+        lines = (line for text in self._chart.templates.values() for line in text.splitlines())
+        return any(path[-1] in line and f'"{choice}"' in line for line in lines)
 
     def _node(self, path: Path) -> Mapping[str, Any]:
         return node_at(self._chart.schema or {}, path)

@@ -19,6 +19,7 @@ from chartproof.chart.case_generation.changes import (
     Kind,
     apply,
     format_options,
+    shrink,
 )
 from chartproof.chart.case_generation.choices import Choices
 from chartproof.chart.case_generation.goals import Goal, changes_for, combine, goal_for
@@ -80,7 +81,8 @@ class Search:
         self._files = {self.chart.locate(name): name for name in self.chart.templates}
         self._culprits = set(self._refused_guesses())
         self._refusals = 0
-        self._needed = self._needed_changes()
+        self.needed = self._needed_changes()
+        """The changes without which the chart refuses the base case. Every case gets them."""
         self.switches_on: Changes = ()
         """The switches that can all be turned on at once without the chart failing."""
 
@@ -95,7 +97,7 @@ class Search:
         """Generate the cases, and record in `reach` which branches they take."""
         if isinstance(self.result(()), ChartproofError):
             return
-        if self._needed:
+        if self.needed:
             self._accept((), reach)
 
         everything = self._add(self._without_culprits(self._everything()), reach)
@@ -176,25 +178,32 @@ class Search:
     def _needed_changes(self) -> Changes:
         """Return the changes without which the chart refuses the base case.
 
-        Each is a sample or a choice for a value that the chart's error message names.
+        Each sets a value that the chart's error message names, or that the refusal depends on.
         """
+
+        def error_with(changes: Changes) -> ChartproofError | None:
+            values = apply(self.base.values, changes)
+            return render_error(self._checked_chart, values, self.base.options)
+
         firsts = (others[0] for others in self.choices.alternatives.values())
-        unused = [*self.choices.samples.values(), *firsts]
+        switches = (switch for switch in self.choices.switches if switch.value)
+        unused = (*self.choices.samples.values(), *firsts, *switches)
         needed: Changes = ()
-        while True:
-            error = render_error(
-                self._checked_chart, apply(self.base.values, needed), self.base.options
-            )
-            message = str(error) if isinstance(error, ValuesError) else ""
-            change = next((change for change in unused if _mentions(message, change)), None)
-            if change is None:
-                return needed
-            unused.remove(change)
-            needed = (*needed, change)
+        while isinstance(error := error_with(needed), ValuesError):
+            suspects = self.suspects(unused, error.places, str(error))
+            if not suspects:
+                break
+            change = min(suspects, key=self._intrusiveness)
+            unused, needed = _without(unused, change), (*needed, change)
+        return shrink(needed, lambda some: error_with(some) is None) if error is None else needed
+
+    def _intrusiveness(self, change: Change) -> tuple[bool, bool]:
+        """Rank filling in an empty value first, then turning a switch on, then changing a value."""
+        return bool(self.choices.current(change.path)), change.kind is Kind.SWITCH
 
     def _with_needed(self, changes: Changes) -> Changes:
         paths = {change.path for change in changes}
-        return (*(change for change in self._needed if change.path not in paths), *changes)
+        return (*(change for change in self.needed if change.path not in paths), *changes)
 
     def _without_culprits(self, changes: Changes) -> Changes:
         return tuple(change for change in changes if change not in self._culprits)

@@ -36,7 +36,9 @@ from chartproof.lint.synthetic.made_up import (
     turns_off,
     with_made_up_severity,
 )
+from chartproof.lint.synthetic.misread_values import is_copied_guess, sets_a_false_switch
 from chartproof.lint.synthetic.partly_honored import find_partly_honored
+from chartproof.paths import format_path
 
 _Key = tuple[str, object, str]
 _SLOW_RULES = ("api-is-served", "immutable-field-carries-no-version", "release-fits-its-secret")
@@ -72,10 +74,21 @@ class Reached(NamedTuple):
     branches: int
 
 
+class Generated(NamedTuple):
+    """The problems that only generated cases show, and the template coverage of all cases.
+
+    `supplied` names the empty values that lint had to fill in before the chart rendered.
+    """
+
+    findings: list[Finding]
+    reached: Reached
+    supplied: list[str]
+
+
 def check_generated(
     chart: Chart, outcomes: Sequence[tuple[Case, Release | Finding]], known: Collection[Finding]
-) -> tuple[list[Finding], Reached]:
-    """Return the problems that only generated cases show, and the template coverage of all cases.
+) -> Generated:
+    """Generate cases and lint them.
 
     `outcomes` are the written cases, and `known` their findings. Each new problem is reported once.
     The name of its case lists the fewest `--set` options that reproduce it.
@@ -95,9 +108,21 @@ def check_generated(
         *_rule_findings(search, reported, templates),
         *find_partly_honored(search),
     ]
-    return findings, Reached(
-        cases=len(search.accepted), taken=len(reach.taken), branches=len(reach.branches)
-    )
+    reached = Reached(len(search.accepted), len(reach.taken), len(reach.branches))
+    return Generated(findings, reached, _supplied_values(search))
+
+
+def _supplied_values(search: Search) -> list[str]:
+    """Return the values that the chart requires, or [] if it fails for another reason too."""
+    paths = [change.path for change in search.needed]
+    if not paths or any(map(search.choices.current, paths)):
+        return []
+
+    # The search's fake keys accept any argument, so only the original chart proves that it renders.
+    case = search.case(())
+    if render_error(search.chart, case.values, case.options):
+        return []
+    return sorted(map(format_path, paths))
 
 
 def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
@@ -120,12 +145,14 @@ def _crashes(search: Search, reported: set[_Key]) -> Iterator[Finding]:
         error = render_error(search.chart, case.values, case.options)
         if error is None or isinstance(error, InputError) or _may_be_bad_input(crash, changes):
             continue
+        if sets_a_false_switch(search, changes):
+            continue
 
         is_new = _crash_key(error, changes) not in seen
         seen |= {key, _crash_key(error, changes)}
         finding = replace(Finding.from_error(error, TEMPLATES_RENDER.id), cases=(case.name,))
         if is_new and reported.isdisjoint(_keys(finding)):
-            yield finding
+            yield with_made_up_severity(finding, changes)
 
 
 def _crash_key(error: ChartproofError, changes: Sequence[Change]) -> str:
@@ -231,6 +258,10 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
         others = _findings(RULES[finding.rule], release) if isinstance(release, Release) else ()
         return next((other for other in others if _keys(other) & _keys(finding)), None)
 
+    def is_at_same_field(subset: Changes) -> bool:
+        other = same_finding(subset)
+        return other is not None and other.path == finding.path
+
     if same_finding(changes) is None:
         return None
 
@@ -249,7 +280,11 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
     finding = same_finding(smallest) or finding
     if not all(_is_chart_at_fault(finding, change) for change in smallest):
         return None
-    return replace(with_made_up_severity(finding), cases=(case.name,))
+    if sets_a_false_switch(search, smallest, is_at_same_field):
+        return None
+    if is_copied_guess(search, smallest, finding):
+        return None
+    return replace(with_made_up_severity(finding, smallest), cases=(case.name,))
 
 
 def _is_chart_at_fault(finding: Finding, change: Change) -> bool:

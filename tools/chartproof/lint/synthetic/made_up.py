@@ -9,11 +9,13 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from chartproof.chart.case_generation.changes import Changes
 from chartproof.chart.case_generation.expressions import ITEM
 from chartproof.chart.case_generation.usage import Path, Usage
 from chartproof.chart.chart import Chart
 from chartproof.chart.values import merge
 from chartproof.errors import ProblemKind
+from chartproof.lint.explanations import TEMPLATES_RENDER
 from chartproof.lint.findings import Finding, Severity
 from chartproof.paths import FieldPath, dig, fields
 
@@ -38,9 +40,13 @@ _GAP_IN_NAME = re.compile(r"^[-.:/]|(?://|@)[-.:/]|[-.:]$|^[^:]*/$")
 """A separator with nothing on one side, as in `-settings`. A URL may end in a slash."""
 
 
-def with_made_up_severity(finding: Finding) -> Finding:
-    """Return a rule's finding as an error if it is an unknown field, or else as a warning."""
-    is_error = finding.kind is ProblemKind.UNKNOWN_FIELD
+def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
+    """Return a crash or an unknown field as an error, and any other finding as a warning.
+
+    A finding is always a warning if its `changes` empty a default list, which few users do.
+    """
+    is_serious = finding.rule == TEMPLATES_RENDER.id or finding.kind is ProblemKind.UNKNOWN_FIELD
+    is_error = is_serious and all(change.value != [] for change in changes)
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
 
 
@@ -60,7 +66,12 @@ def turns_off(path: FieldPath, value: Any) -> bool:
 
     Users who do that create the object themselves, so its absence is no mistake.
     """
-    return value is False and _CREATES.search(str(path[-1])) is not None
+    return value is False and is_named_like_a_switch(path)
+
+
+def is_named_like_a_switch(path: FieldPath) -> bool:
+    """Return whether a value has a name such as `enabled` or `createSecret`."""
+    return _CREATES.search(str(path[-1])) is not None
 
 
 def lacks_input(chart: Chart, values: Mapping[str, Any], finding: Finding) -> bool:
