@@ -97,9 +97,7 @@ def test_same_files_again_change_nothing_even_if_repacked(
         assert content(site) == before
 
 
-@pytest.mark.parametrize(
-    "missing", [None, "index.yaml", "shop-1.0.0.tgz"], ids=["listed", "unlisted", "elsewhere"]
-)
+@pytest.mark.parametrize("missing", [None, "index.yaml"], ids=["listed", "unlisted"])
 def test_other_content_under_a_published_version_is_refused_and_changes_nothing(
     site: Path, tmp_path: Path, chartproof: Run, missing: str | None
 ) -> None:
@@ -116,6 +114,20 @@ def test_other_content_under_a_published_version_is_refused_and_changes_nothing(
     assert sha256(first.read_bytes()) in done.err
     assert sha256(other.read_bytes()) in done.err
     assert content(site) == before
+
+
+def test_version_whose_archive_is_hosted_elsewhere_is_not_called_different(
+    chartproof: Run, site: Path, tmp_path: Path
+) -> None:
+    site.mkdir()
+    (site / "index.yaml").write_text(FOREIGN_INDEX)
+
+    done = chartproof("publish", packed(tmp_path, version="1.0.0+1"), "--to", site, "--apply")
+
+    assert done.code == 1
+    assert "shop-1.0.0+1.tgz isn't in this folder, so chartproof can't compare" in done.err
+    assert "different content" not in done.err
+    assert content(site) == {"index.yaml": FOREIGN_INDEX.encode()}
 
 
 def test_existing_entries_and_other_files_survive(site: Path, tmp_path: Path) -> None:

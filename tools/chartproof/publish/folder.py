@@ -11,7 +11,7 @@ from typing import Any
 from chartproof import yamlio
 from chartproof.chart.config.node import Node
 from chartproof.chart.helm import helm_sdk
-from chartproof.errors import InputError
+from chartproof.errors import ChartproofError, InputError
 from chartproof.files import PART, write
 from chartproof.publish.archives import Archive, Outcome, sha256
 from chartproof.semver import Version
@@ -90,6 +90,14 @@ def _look_up(archive: Archive, folder: Path, index: Index) -> Outcome:
         return Outcome(archive, is_new=True)
 
     digest = str(entries[archive.version].get("digest", "unknown")).removeprefix("sha256:")
+    if digest != archive.digest and existing is None:
+        # For example, chart-releaser keeps only the index here. Packaging the same files again with
+        # Helm gives another digest, so a different digest doesn't prove a change.
+        raise ChartproofError(
+            f"{folder / INDEX}: {archive} is already published, but {archive.file} isn't in this"
+            " folder, so chartproof can't compare the two archives. If you have changed the chart,"
+            f" bump its version. Otherwise leave {archive.path} out of the command."
+        )
     if digest != archive.digest and not archive.has_same_files(existing):
         raise archive.conflict_error(folder / INDEX, digest)
 
