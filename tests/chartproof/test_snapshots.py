@@ -116,6 +116,18 @@ def test_pinned_random_functions_need_no_mask_and_hide_no_change_beside_them(tes
     assert "+ config: port=81 key=" in test("chart").out
 
 
+def test_failure_is_explained_without_generating_real_keys(test: Run) -> None:
+    # The real function refuses this IP address, so the explanation would fail if it called it.
+    certificate = '{{ (genSelfSignedCert "a" (list "not.an.ip") nil 1).Cert | quote }}'
+    edit("chart/templates/pod.yaml", "spec:", f"cert: {certificate}\nspec:")
+    Path("chartproof.yaml").write_text("snapshots: {pinRandom: true}")
+    test("chart", "--update")
+
+    edit("chart/values.yaml", "replicas: 1", "replicas: 2")
+
+    assert "spec.replicas is from chart/templates/pod.yaml:" in test("chart").out
+
+
 def test_object_equal_to_the_default_case_is_stored_and_shown_once(test: Run) -> None:
     assert (SNAPSHOTS / "ha/same-as-default.txt").read_text() == "web-configmap.yaml\n"
     assert not (SNAPSHOTS / "ha/web-configmap.yaml").exists()

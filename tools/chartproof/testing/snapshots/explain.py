@@ -9,8 +9,8 @@ from pathlib import Path
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
 from chartproof.chart.rendering.manifest import Manifest
+from chartproof.chart.rendering.pinning import FIXED, render_pinned
 from chartproof.chart.rendering.release import Release
-from chartproof.chart.rendering.render import render
 from chartproof.paths import FieldPath, format_path, indexed
 from chartproof.testing.snapshots.files import CRDS, Texts
 from chartproof.testing.snapshots.identity import by_file_name
@@ -35,7 +35,8 @@ def explain(
 
     For the first few differences in a file, also name the template line that renders the field.
     """
-    release = render(chart, case.values, case.options)
+    # This render only locates the fields, so it needs no real keys, which take seconds to generate.
+    release = render_pinned(chart, case.values, case.options, FIXED)
     manifests = by_file_name(release.manifests, case.masks)
 
     for file, new in rendered.items():
