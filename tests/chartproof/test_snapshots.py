@@ -228,20 +228,23 @@ def test_changed_default_that_every_case_overrides_fails(test: Run, files: dict[
     assert (code, "+   color: blue" in out) == (1, True)
 
 
-@pytest.mark.parametrize("name", ["no-values", "defaults"])
-def test_defaults_are_stored_as_no_values_if_default_sets_values(test: Run, name: str) -> None:
+def test_every_command_says_no_values_if_the_chart_has_a_case_called_default(
+    test: Run, chartproof: Run
+) -> None:
     Path("chart/ci/default-values.yaml").write_text("color: green")
 
-    test("chart", "--update", "--case", name)
+    test("chart", "--update", "--case", "no-values")
 
     assert sorted(folder.name for folder in SNAPSHOTS.iterdir()) == ["default", "ha", "no-values"]
+    assert "3 cases: no-values, default, ha" in chartproof("lint", "chart", "--quick").out
+    assert "3 cases: no-values, default, ha" in chartproof("diff", "chart", "chart").out
 
 
 @pytest.mark.parametrize("text", ["# The defaults.\n", "---\n{}\n"])
 def test_default_case_without_values_stands_for_the_defaults(test: Run, text: str) -> None:
     Path("chart/ci/default-values.yaml").write_text(text)
     assert test("chart").out == "chartproof: 2 cases, 4 snapshots unchanged\n"
-    assert test("chart", "--case", "defaults").out == "chartproof: 1 case, 2 snapshots unchanged\n"
+    assert test("chart", "--case", "no-values").out == "chartproof: 1 case, 2 snapshots unchanged\n"
 
 
 @pytest.mark.parametrize("action", ["required `a host` .Values.db", ".Values.db.host"])

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from chartproof.chart.chart import Chart
 from chartproof.chart.config.cases import Case
-from chartproof.chart.config.file import DEFAULTS, all_cases
+from chartproof.chart.config.file import all_cases
 from chartproof.errors import InputError, nearest
 
 
@@ -52,7 +52,8 @@ def select_cases(old: Chart, new: Chart, selection: CaseSelection) -> list[Case]
     elif selection.files or selection.sets:
         return [Case("given values").with_values(selection.files, selection.sets)]
     else:
-        chosen = list(dict.fromkeys((DEFAULTS, *old_cases, *new_cases)))
+        defaults = next(iter(new_cases))
+        chosen = list(dict.fromkeys((defaults, *old_cases, *new_cases)))
 
     cases = [case for name in chosen for case in _cases_named(name, old_cases, new_cases)]
     return [case.with_values(selection.files, selection.sets) for case in cases]

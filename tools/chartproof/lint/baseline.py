@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from chartproof import yamlio
 from chartproof.chart.case_generation.changes import is_generated
-from chartproof.chart.config.file import DEFAULTS
+from chartproof.chart.config.file import DEFAULTS, NO_VALUES
 from chartproof.chart.config.node import Node
 from chartproof.errors import ProblemKind
 from chartproof.files import write
@@ -107,7 +107,7 @@ class Baseline:
 
 
 def _scope(finding: Finding) -> str:
-    if DEFAULTS in finding.cases:
+    if DEFAULTS in finding.cases or NO_VALUES in finding.cases:
         return DEFAULTS
     if not any(map(is_generated, finding.cases)):
         return ""

@@ -17,6 +17,8 @@ from chartproof.workspace import SETTINGS_FILE, Workspace
 
 DEFAULTS = "defaults"
 """The name of the case that has only the chart's own values."""
+NO_VALUES = "no-values"
+"""That case's name if the chart has a case called `default`, which `defaults` would resemble."""
 
 _SECTIONS = ("cases", "defaults", "environments", "masks", "snapshots", "waivers")
 _SHARED_SECTIONS = ("defaults", "environments", "exclude", "masks", "snapshots", "waivers")
@@ -127,8 +129,8 @@ def load_cases(folder: Path) -> list[Case]:
 def all_cases(folder: Path) -> list[Case]:
     """Return the cases that every command checks, the defaults first. Raises InputError."""
     cases = cases_by_name(folder)
-    name = "values.yaml" if DEFAULTS in cases else DEFAULTS
-    return [base_case(folder, name), *cases.values()]
+    name = NO_VALUES if "default" in cases else DEFAULTS
+    return [base_case(folder, "values.yaml" if name in cases else name), *cases.values()]
 
 
 def load_case(folder: Path, name: str) -> Case:

@@ -24,7 +24,7 @@ def run(
 
     suite = Suite(folder, snapshot_folder(folder, Path.cwd(), snapshots), Path.cwd())
     chosen = [name if name in suite.cases else load_case(folder, name).name for name in cases]
-    # The case that lint calls `defaults` is called `default` or `no-values` in snapshots.
+    # The case without values is stored as `default`, unless a case of that name sets values.
     chosen = [name if name in suite.cases else suite.defaults_name for name in chosen]
     names = chosen or [*suite.cases, *suite.deleted_cases()]
     suite.prerender(names)

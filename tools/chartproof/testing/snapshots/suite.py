@@ -35,8 +35,6 @@ DEFAULT = "default"
 
 It renders the chart's defaults, unless the chart defines a case of this name.
 """
-NO_VALUES = "no-values"
-"""The name of the case that renders the chart's defaults, if the case `default` sets values."""
 _VALUES_LINE = re.compile(rb"^ *(?!#|---\s*$|\{\})\S", re.MULTILINE)
 _PIN_RANDOM = "# Or give all random functions fixed results: snapshots: {pinRandom: true}"
 
@@ -56,7 +54,7 @@ class Suite:
         self.cases = {case.name: with_secrets_masked(case) for case in written}
         self.defaults_name = DEFAULT
         if DEFAULT in self.cases and _overrides(self.cases[DEFAULT], defaults):
-            self.defaults_name = defaults.name if NO_VALUES in self.cases else NO_VALUES
+            self.defaults_name = defaults.name
         self.cases.setdefault(self.defaults_name, replace(defaults, name=self.defaults_name))
 
         self._pins = read_pins(folder)
