@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, ClassVar, Literal, TypeVar
 
 from pydantic import (
     AfterValidator,
@@ -197,6 +197,8 @@ class ProducerSettings(ProcessSettings):
 class ConsumerSettings(ProcessSettings):
     """What `workers run` reads."""
 
+    is_dev: ClassVar[bool] = False
+
     handler: str = Field(
         default="sample_workers.consumer:handle",
         description="The app or function to run, unless the command line names one.",
@@ -235,6 +237,12 @@ class ConsumerSettings(ProcessSettings):
         return {queue: _read_entry(queue, entry) for queue, entry in entries.items()}
 
 
+class DevSettings(ConsumerSettings):
+    """What `workers dev` reads. Its log shows successes, and hides repeated failures."""
+
+    is_dev = True
+
+
 def variable(field: object) -> str:
     """Return the variable of a setting or an option."""
     return f"{PREFIX}{field}".upper()
@@ -267,7 +275,7 @@ def load_settings(
         problems.append(f"{QUEUE_ALIAS}={alias} contradicts MQ_QUEUE={queue}. Set only MQ_QUEUE.")
 
     given = _read_variables(model.model_fields, {**environ, "MQ_QUEUE": queue or alias})
-    if model is ConsumerSettings:
+    if issubclass(model, ConsumerSettings):
         given["options"] = _read_variables(QueueOptions.__annotations__, environ)
 
     with _collect(problems):

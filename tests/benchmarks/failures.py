@@ -72,7 +72,7 @@ def measure(broker: Broker, library: str, case: Case) -> Cost:
     """Run a case in a new worker, after one message to warm it up."""
     job = {"kind": "upload", "size": case.size, "url": case.url}
 
-    # Our retries log no traceback, so they would flatter us.
+    # Our retries log no traceback, so measure first attempts, of which ten a minute log one.
     with running_worker(broker, library, concurrency=1, MQ_BACKOFF="600") as worker:
         worker.send(job)
         worker.wait_for_attempts("upload", 1)

@@ -177,7 +177,7 @@ def test_message_is_rejected_if_its_copy_is_not_confirmed(harness: WorkerHarness
     proxy.to_broker.cut_after = 5000  # Only the dead letter's copy is that large.
     harness.publish(b"reject " + b"x" * 10_000)
     assert dead_letter(harness)[0].headers["x-first-death-reason"] == "rejected"
-    assert "not confirmed" in consumer.wait_for("given_up")["reason"]
+    assert "didn't confirm" in consumer.wait_for("given_up")["reason"]
     assert not consumer.find("dead_lettered")
     assert consumer.metric("dead_lettered_total") == 0
     proxy.close()

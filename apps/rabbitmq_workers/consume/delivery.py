@@ -56,6 +56,7 @@ class Failure(NamedTuple):
     location: str
     """Where it was raised, such as orders.py:12; empty if unknown."""
     traceback: str
+    """Empty unless the failure may make a dead letter."""
     error: BaseException | None = None
     """The exception itself, until `release`."""
     retry_after: float | None = None
@@ -63,6 +64,11 @@ class Failure(NamedTuple):
     is_shared: bool = False
     """True if a whole batch failed with this error, so another message may be the cause."""
     handler: str = NO_HANDLER
+
+    @property
+    def cause(self) -> tuple[str, str]:
+        """The exception's type and location, by which failures count as alike."""
+        return self.type, self.location
 
     @property
     def detail(self) -> str:

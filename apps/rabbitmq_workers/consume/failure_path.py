@@ -33,9 +33,10 @@ LONGEST_TRACEBACK = 16 * 1024
 KEEP_SECONDS = 600
 """The wait before another attempt, when a handler of NAME.dead rejects or has no retry left."""
 CONSUMER_TIMED_OUT = (
-    "the broker took the message back, as it does after the queue's consumer timeout;"
-    " give the handler a timeout and apply `workers values` or `workers definitions` again, which"
-    " raises that, or lower MQ_PREFETCH if messages wait for others"
+    "The broker took the message back, probably because this worker held it for longer than the"
+    " queue's consumer timeout. Give the handler a timeout, and then apply the output of"
+    " `workers values` or `workers definitions` again, which raises the consumer timeout to match."
+    " If the message was waiting behind other messages, lower MQ_PREFETCH instead."
 )
 
 
@@ -72,7 +73,7 @@ class FailurePath:
         message = delivery.message
         error: BaseException
         if unreadable:
-            error = Reject(f"the header {unreadable[0]!r} nests too deeply to be read")
+            error = Reject(f"The header {unreadable[0]!r} nests too deeply to be read.")
         elif self._timed_out and message.redelivered and identity(message) in self._timed_out:
             self._timed_out.remove(identity(message))
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
@@ -111,7 +112,7 @@ class FailurePath:
 
         self._dead_letters.find_stalled()
         for copy in self._dead_letters.cancel_stalled():
-            copy.then(f"its copy was not confirmed: {self._sender.stall_reason}")
+            copy.then(f"The broker didn't confirm the dead letter: {self._sender.stall_reason}")
 
     def end(self) -> None:
         """Forget everything that is unsettled: the broker redelivers it."""
@@ -154,7 +155,11 @@ class FailurePath:
 
         self._acks.reject(delivery, requeue=False)
         self._metrics.given_up.inc()
-        reason = f"{copy_error}; the broker drops it unless the queue has a dead-letter exchange"
+        reason = (
+            "The worker couldn't publish the dead letter, so it rejected the message instead. The"
+            " broker drops a rejected message unless the queue has a dead-letter exchange."
+            f" Publishing failed with: {copy_error}"
+        )
         logs.event("given_up", logging.ERROR, **fields, reason=reason)
 
 

@@ -1,11 +1,17 @@
-"""Logs a handler's errors in its own thread, task or process, so that Sentry gets their context."""
+"""Logs how a handler's calls end.
+
+An error is logged in the handler's own thread, task or process, so that Sentry gets its context.
+"""
 
 from __future__ import annotations
 
 import logging
 import re
+from collections import deque
 from contextlib import suppress
 from pathlib import Path
+from threading import Lock
+from time import monotonic
 from types import TracebackType
 from typing import Any
 
@@ -21,14 +27,50 @@ from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 
 MAX_CAUSES = 100
+TRACEBACKS_PER_MINUTE = 10
+
+Cause = tuple[str, str]
+"""The type and location of an error."""
+
+
+class TracebackLimit:
+    """Decides which of one handler's failures are logged with a traceback. Thread-safe."""
+
+    def __init__(self) -> None:
+        self._lock = Lock()
+        self._logged_at: dict[Cause, deque[float]] = {}
+        self._reported: set[Cause] = set()
+        """The causes that have been logged as an error, and so have reached Sentry."""
+
+    def allow(self, cause: Cause, attempt: int | None) -> bool:
+        """Return True if a traceback may be logged now, and count it.
+
+        A retry gets one only if its cause is new. `attempt` is None for a warning that precedes
+        the errors, such as that of a whole batch.
+        """
+        with self._lock:
+            if attempt not in (None, 1) and cause in self._reported:
+                return False
+
+            if cause not in self._logged_at and len(self._logged_at) >= MAX_CAUSES:
+                self._logged_at.clear()
+                self._reported.clear()
+
+            times = self._logged_at.setdefault(cause, deque(maxlen=TRACEBACKS_PER_MINUTE))
+            if len(times) == TRACEBACKS_PER_MINUTE and monotonic() - times[0] < 60:
+                return False
+
+            times.append(monotonic())
+            if attempt is not None:
+                self._reported.add(cause)
+            return True
 
 
 class Reporter:
-    """Logs a line per failed attempt. None of its methods raises.
+    """Logs a line for each failed attempt and each successful call. None of its methods raises.
 
-    A message's first failure is logged as an error with a traceback. Later failures are warnings
-    without one, unless their cause is new to this worker. `Retry` and interruptions by a shutdown
-    are logged as information.
+    A failure is an error with a traceback if `TracebackLimit` allows that, or else a warning.
+    `Retry` and interruptions by a shutdown are logged as information.
     """
 
     def __init__(
@@ -37,21 +79,36 @@ class Reporter:
         queue: str,
         options: HandlerOptions,
         handler: str = NO_HANDLER,
+        is_periodic: bool = False,
     ) -> None:
-        self.causes: set[tuple[str, str]] = set()
-        """The type and location of each error that was logged with its traceback."""
+        self.allow_traceback = TracebackLimit().allow
+        """A handler's process replaces this function, to share the limit of its worker."""
         self.is_muted = False
         """True once the worker has given up on its handlers and cancels them."""
         self.policy = RetryPolicy(options)
         self._handler = handler
         self._origin = logs.handler_fields(queue, handler)
         self._package = re.split(r"[.:]", settings.handler)[0]
+        self._is_dev = settings.is_dev
+
+        self._success_level = logging.INFO if settings.is_dev or is_periodic else logging.DEBUG
+        self.logs_success = self._success_level == logging.INFO or settings.log_level == "debug"
+        """False if the log would drop the line of `report_success`, which then needs no call."""
+
+    def report_success(self, messages: list[Message], seconds: float) -> None:
+        """Log that a call has handled these messages."""
+        if messages:
+            fields = self._call_fields(messages)
+            logs.event("succeeded", self._success_level, **fields, seconds=round(seconds, 3))
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Log a call's exception, and return it as the failure of each of the call's messages."""
         failure = describe(error, self._package)._replace(handler=self._handler)
+        if self._may_dead_letter(messages, failure):  # Later, the error's frames are cleared.
+            failure = failure._replace(traceback=logs.format_traceback(error))
+
         if len(messages) > 1 and self._needs_split(messages, failure):
-            self._log_batch(len(messages), failure)
+            self._log_batch(messages, failure)
             return dict.fromkeys(messages, failure._replace(is_shared=True))
 
         for message in messages:
@@ -60,7 +117,7 @@ class Reporter:
 
     def report_skipped(self, run: Message) -> Failures:
         """Log that a periodic run is skipped because the next one is due, and return its result."""
-        detail = "the next run is due"
+        detail = "This run is skipped, because the handler's next run is already due."
         fields = {**self._origin, **logs.message_fields(run), "attempt": run.attempt}
         logs.event("skipped", logging.WARNING, **fields, detail=detail)
         skipped = Failure(
@@ -68,11 +125,26 @@ class Reporter:
         )
         return {run: skipped}
 
-    def remember(self, failure: Failure) -> None:
-        """Note that a cause has been logged with its traceback."""
-        if len(self.causes) >= MAX_CAUSES:
-            self.causes = set()
-        self.causes.add((failure.type, failure.location))
+    def report_overdue(self, messages: list[Message], error: BaseException) -> None:
+        """Warn that a call has outlasted its timeout. The error's traceback says where it is."""
+        shown = error if self.allow_traceback(describe(error, self._package).cause, None) else None
+        detail = f"{error} It was interrupted, but it is still running."
+        logs.event("overdue", logging.WARNING, shown, **self._call_fields(messages), detail=detail)
+
+    def _call_fields(self, messages: list[Message]) -> dict[str, Any]:
+        fields = dict(self._origin)
+        with suppress(Exception):  # The handler may have modified the messages.
+            if len(messages) == 1:
+                fields |= logs.message_fields(messages[0])
+            else:
+                fields["ids"] = [message.id for message in messages]
+        return fields
+
+    def _may_dead_letter(self, messages: list[Message], failure: Failure) -> bool:
+        with suppress(Exception):  # The handler may have modified the messages.
+            if not any(self.policy.is_last(message.attempt) for message in messages):
+                return failure.result is Result.REJECTED
+        return True
 
     def _needs_split(self, batch: list[Message], failure: Failure) -> bool:
         """Return True if a failed batch must run again one message at a time.
@@ -83,11 +155,18 @@ class Reporter:
             return any(self.policy.is_last(message.attempt) for message in batch)
         return failure.result is not Result.INTERRUPTED
 
-    def _log_batch(self, size: int, failure: Failure) -> None:
+    def _log_batch(self, batch: list[Message], failure: Failure) -> None:
         """Log a failed batch as a warning. The error is logged when a message fails alone."""
-        if not self.is_muted:
-            fields: dict[str, Any] = {**self._origin, "size": size, "detail": failure.detail}
-            logs.event("batch_failed", logging.WARNING, failure.error, failure.traceback, **fields)
+        if self.is_muted:
+            return
+
+        fields: dict[str, Any] = {**self._origin, "size": len(batch), "detail": failure.detail}
+        if self._is_dev and all(message.attempt != 1 for message in batch):
+            logs.event("batch_failed", logging.DEBUG, **fields)
+            return
+
+        shown = failure.error if self.allow_traceback(failure.cause, None) else None
+        logs.event("batch_failed", logging.WARNING, shown, failure.traceback, **fields)
 
     def _log(self, message: Message, failure: Failure) -> None:
         if self.is_muted:
@@ -102,27 +181,25 @@ class Reporter:
         fields["detail"] = failure.detail
 
         name = failure.result.value
-        if failure.result in (Result.RETRY, Result.INTERRUPTED):
-            logs.event(name, **fields)
-            return
-
-        is_new = fields.get("attempt") == 1 or (failure.type, failure.location) not in self.causes
-        if not is_new:
-            logs.event(name, logging.WARNING, **fields)
-            return
-
-        self.remember(failure)
-        logs.event(name, logging.ERROR, failure.error, failure.traceback, **fields)
+        attempt = fields.get("attempt", 1)
+        is_error = failure.result in (Result.FAILED, Result.TIMEOUT)
+        if is_error and self.allow_traceback(failure.cause, attempt):
+            logs.event(name, logging.ERROR, failure.error, failure.traceback, **fields)
+        elif self._is_dev and attempt != 1 and failure.result.failed:
+            logs.event(name, logging.DEBUG, **fields)  # All the retries come within a second.
+        else:
+            logs.event(name, logging.WARNING if is_error else logging.INFO, **fields)
 
     def _describe_retry(self, message: Message, failure: Failure) -> str:
         if failure.result is Result.INTERRUPTED:
-            return "by the next worker; a shutdown costs no attempt"
+            return "by the next worker, without using up a retry"
         return self.policy.describe(message.attempt, failure.retry_after)
 
 
 def describe(error: BaseException, package: str = "") -> Failure:
     """Turn an exception into text without secrets, and remove our frames from its traceback.
 
+    The traceback is not formatted, because that is slow and most failures don't need it.
     `package` is the app's top-level package, which may be installed among the libraries.
     """
     location = ""
@@ -136,9 +213,8 @@ def describe(error: BaseException, package: str = "") -> Failure:
         location = _location(frames, package)
 
     text = logs.error_text(error)
-    trace = logs.format_traceback(error)
     after = _requested_delay(error)
-    return Failure(_result(error), _type_name(type(error)), text, location, trace, error, after)
+    return Failure(_result(error), _type_name(type(error)), text, location, "", error, after)
 
 
 def _result(error: BaseException) -> Result:

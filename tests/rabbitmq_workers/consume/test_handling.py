@@ -154,7 +154,7 @@ def test_unusual_headers_are_parsed_or_dead_letter_only_that_message(
     consumer.until(lambda: consumer.handled.keys() == produced, "all others")
     assert consumer.metric("consumed_total", result="handled") == 2 + len(produced)
     consumer.until(lambda: harness.dead_letters == 1, "a dead letter")
-    consumer.wait_for("dead_lettered", detail="Reject: the header 'n' nests too deeply to be read")
+    consumer.wait_for("dead_lettered", detail="Reject: The header 'n' nests too deeply to be read.")
     assert consumer.metric("consumed_total", result="rejected") == 1
     assert consumer.stop() == 0
     assert not consumer.find("disconnected")

@@ -85,7 +85,7 @@ def test_slow_handler_leaves_room_for_the_others_and_then_gets_its_waiting_runs(
 
     publish(shop, *(run("export", day) for day in "abcd"), run("heartbeat", "beat"))
 
-    worker.until(lambda: worker.metric("consumed_total", result="handled"), "a heartbeat", 30)
+    worker.until(lambda: worker.find("succeeded", id="beat", level="info"), "a heartbeat", 30)
     release(shop)
     assert_ran_in_turns(worker, *"abcd")
     assert [line["id"] for line in worker.find("postponed")] == ["b", "c", "d"]

@@ -6,7 +6,10 @@ import logging
 
 import pytest
 
-from rabbitmq_workers.consume.reports import describe
+from rabbitmq_workers import Message
+from rabbitmq_workers.consume.reports import Reporter, describe
+from rabbitmq_workers.options import resolve
+from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.masking import mask_secrets
 from tests.rabbitmq_workers.fake_queue import consume
@@ -137,7 +140,8 @@ def error_with_secrets() -> Exception:
 
 
 def test_failure_masks_its_message_causes_members_and_notes() -> None:
-    failure = describe(error_with_secrets())
+    reporter = Reporter(ConsumerSettings(), "orders", resolve({}, {"retries": 0}, {}))
+    [failure] = reporter.report([Message(b"")], error_with_secrets()).values()
     assert failure.message.startswith("https://ann:***@host")
     assert failure.traceback.count("***") == 4
     assert SECRET not in failure.traceback

@@ -25,7 +25,7 @@ from rabbitmq_workers.consume.definitions import app_definitions
 from rabbitmq_workers.consume.retries import UNLIMITED
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime.shutdown import Exit
-from rabbitmq_workers.settings import ConnectionSettings, ConsumerSettings, load_settings
+from rabbitmq_workers.settings import ConnectionSettings, DevSettings, load_settings
 from rabbitmq_workers.telemetry import logs
 
 RETRY_DELAY = 0.1
@@ -54,7 +54,7 @@ def main() -> None:
 
 def work(name: str, queues: Sequence[str], state: Path, management: str) -> Exit:
     """Declare what an app needs, and run it with quick retries. Raises ConfigError."""
-    connection, settings = load_settings(ConsumerSettings)
+    connection, settings = load_settings(DevSettings)
     # Only the app's own topology is declared here, so a configured target may not exist.
     options = settings.options | {"dead_letter_exchange": "", "dead_letter_routing_key": ""}
     settings = settings.model_copy(update={"handler": name, "queues": {}, "options": options})

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable, Sequence
@@ -21,7 +20,6 @@ from rabbitmq_workers.consume.runners.invocation import Dispatcher, Route
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
-from rabbitmq_workers.telemetry import logs
 
 Job = list[Delivery]
 """The deliveries of one handler call: a single message, or a batch."""
@@ -180,9 +178,11 @@ class Runner(ABC):
         return route
 
     def _handle_overdue(self, job: Job, watch: Watch) -> None:
+        messages = [delivery.message for delivery in job]
+        reporter = self.dispatcher.reporters[watch.handler]
         if watch.overdue_seconds >= LOG_AFTER_SECONDS and not watch.is_logged:
             watch.is_logged = True
-            self._log_overdue(job, watch)
+            reporter.report_overdue(messages, self._describe_overdue(watch))
 
         if watch.overdue_seconds < STUCK_SECONDS:
             return
@@ -194,8 +194,6 @@ class Runner(ABC):
         self.problem = STUCK
         # Fail the job only during the drain for a restart, since it still occupies its slot.
         if self.is_restarting:
-            messages = [delivery.message for delivery in job]
-            reporter = self.dispatcher.reporters[watch.handler]
             failures = reporter.report(messages, self._describe_overdue(watch))
             started = monotonic() - watch.overdue_seconds - watch.timeout
             self._announce(job, watch.handler, failures, started)
@@ -214,18 +212,6 @@ class Runner(ABC):
     def _describe_overdue(self, watch: Watch) -> BaseException:
         error = timeout_error(watch.timeout)
         return error.with_traceback(self._loop.locate(watch))
-
-    def _log_overdue(self, job: Job, watch: Watch) -> None:
-        error = self._describe_overdue(watch)
-        fields = logs.handler_fields(self.spec.queue, watch.handler)
-        with suppress(Exception):  # The handler may have modified the messages.
-            if len(job) == 1:
-                fields |= logs.message_fields(job[0].message)
-            else:
-                fields["ids"] = [delivery.message.id for delivery in job]
-
-        detail = f"{error} It was interrupted, but it is still running."
-        logs.event("overdue", logging.WARNING, error=error, **fields, detail=detail)
 
     def _ages_of_live_jobs(self) -> list[float]:
         now = monotonic()
@@ -267,6 +253,11 @@ class Runner(ABC):
             failures = release(failures)
         if watch := self._watches.pop(id(job), None):
             watch.stop()
+
+        reporter = route.invocation.reporter
+        if reporter.logs_success:
+            handled = [message for message in route.messages if message not in failures]
+            reporter.report_success(handled, monotonic() - started)
         self._announce(job, route.invocation.name, route.refused | failures, started)
 
     def _announce(self, job: Job, handler: str, failures: Failures, started: float) -> None:

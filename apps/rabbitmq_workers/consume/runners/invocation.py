@@ -111,7 +111,7 @@ class Invocation:
         self._context = None if spec.context is None else ManagerFactory(spec.context)
         self._awaiter = awaiter
         self._spans = Spans(queue) if settings.trace else None
-        self.reporter = Reporter(settings, queue, spec.options, handler.name)
+        self.reporter = Reporter(settings, queue, spec.options, handler.name, spec.is_periodic)
 
     def run(self, invoke: Callable[[Call], object], messages: list[Message]) -> Failures:
         """Handle messages with `invoke`, and block until its result is awaited. Never raises."""

@@ -25,6 +25,7 @@ from rabbitmq_workers import handlers
 from rabbitmq_workers.amqp.loop import hide_from_forks
 from rabbitmq_workers.app import ConsumerSpec, load_app
 from rabbitmq_workers.consume.delivery import Failure, Failures, release
+from rabbitmq_workers.consume.reports import Cause
 from rabbitmq_workers.consume.runners.event_loop import Awaiter, EventLoop
 from rabbitmq_workers.consume.runners.invocation import Invocation
 from rabbitmq_workers.consume.runners.lifespan import RunningLifespan
@@ -164,17 +165,12 @@ class Process:
             self.wait_until_ready()
 
         self._message_count += len(messages)
-        timeout = invocation.timeout
         try:
-            self._connection.send((invocation.name, messages, invocation.reporter.causes.copy()))
-            if not self._connection.poll(timeout):
-                raise self._stop_overdue(timeout)
-            failures: dict[int, Failure] = self._connection.recv()
+            self._connection.send((invocation.name, messages))
+            failures = self._wait_for_failures(invocation)
         except (EOFError, OSError):
             raise ProcessCrashError(self._clean_up()) from None
 
-        for failure in failures.values():
-            invocation.reporter.remember(failure)
         return {messages[index]: failure for index, failure in failures.items()}
 
     def disconnect(self) -> None:
@@ -190,6 +186,15 @@ class Process:
             self._kill()
             self._child.wait()
             return None
+
+    def _wait_for_failures(self, invocation: Invocation) -> dict[int, Failure]:
+        """Return a call's failures by index. Meanwhile, answer `Child._allow_traceback`."""
+        while self._connection.poll(invocation.timeout):
+            received = self._connection.recv()
+            if isinstance(received, dict):
+                return received
+            self._connection.send(invocation.reporter.allow_traceback(*received))
+        raise self._stop_overdue(invocation.timeout)
 
     def _stop_overdue(self, timeout: float | None) -> HandlerTimeout:
         """Kill the child, and return an error that says where its handler was."""
@@ -324,11 +329,8 @@ class Child:
 
         self._connection.send(None)
         while True:
-            name, messages, causes = self._connection.recv()
+            name, messages = self._connection.recv()
             invocation = self._invocations[name]
-            # The parent tracks which errors were logged with a traceback, so that a retry in
-            # another child doesn't log it again.
-            invocation.reporter.causes = causes
             failures = release(copy_context().run(invocation.run, invocation.invoke, messages))
 
             by_index = {messages.index(message): failure for message, failure in failures.items()}
@@ -380,7 +382,15 @@ class Child:
         for name, options in by_handler.items():
             handler = replace(found[name], spec=replace(found[name].spec, options=options))
             invocations[name] = Invocation(settings, spec.queue, handler, awaiter)
+            invocations[name].reporter.allow_traceback = self._allow_traceback
         return invocations
+
+    def _allow_traceback(self, cause: Cause, attempt: int | None) -> bool:
+        """Ask the parent, which counts the tracebacks of all its children."""
+        with suppress(EOFError, OSError):
+            self._connection.send((cause, attempt))
+            return bool(self._connection.recv())
+        return True
 
     def _locate(self) -> TracebackType | None:
         return self._loop.locate(self._watch)

@@ -63,12 +63,13 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         terminal.expect("Retries wait only 0.1 s")
         assert publish("order.new", '{"n": 0}').returncode == 0
         terminal.expect("dead_lettered .* attempts=11 .*ZeroDivisionError")
+        assert terminal.text.count(" failed  queue=orders") == 1
 
         (tmp_path / "shop.py").write_text("def (")
         terminal.expect(r"SyntaxError: .*shop.py:1\)\nWaiting for the next save")
         publish("order.new", '{"n": 2}')
         save(tmp_path, "v2")
-        terminal.expect("v2 0.5")
+        terminal.expect(r"v2 0.5\n.* succeeded  queue=orders  handler=book  id=\S+  seconds=")
 
         (packages / "library.py").touch()
         save(tmp_path, "v3", key="sale.*")
@@ -319,4 +320,4 @@ def test_periodic_page_runs_its_handler_under_dev_by_trigger(tmp_path: Path, url
 
         done = program.run(*words, MQ_URL=url, PYTHONPATH=tmp_path)
         assert done.returncode == 0, done.stderr
-        terminal.expect("sent the digest")
+        terminal.expect("sent the digest\n.* succeeded  queue=periodic  handler=send_digest")
