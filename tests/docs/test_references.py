@@ -65,7 +65,7 @@ def test_commands_and_their_options_exist(path: Path) -> None:
             assert usage, line
             for option in re.findall(r" (--[a-z-]+)", arguments):
                 assert option in usage, line
-        for target in re.findall(r"^make ([a-z-]+)", line):
+        for target in re.findall(r"^make (?:--[a-z-]+ )*([a-z-]+)", line):
             assert f"\n{target}:" in makefile, line
 
 
