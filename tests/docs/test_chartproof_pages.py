@@ -71,12 +71,12 @@ def test_renamed_value_needs_a_major_version(tmp_path: Path) -> None:
 
 
 def test_python_tests_pass_with_the_fixtures_and_the_new_helper(tmp_path: Path) -> None:
-    assert check_page(read_guide("pytest.md"), copy_sample("subprocess", tmp_path)) == [0, 0, 0, 0]
+    assert check_page(read_guide("pytest.md"), copy_sample("subprocess", tmp_path)) == [0] * 5
 
 
 def test_helm_unittest_suites_are_replaced_and_lint_finds_their_gap(tmp_path: Path) -> None:
     project = copy_sample("unittest", tmp_path)
-    assert check_page(read_guide("from-helm-unittest.md"), project) == [0, 0, 0, 1]
+    assert check_page(read_guide("helm-unittest.md"), project) == [0, 0, 0, 1]
 
 
 @pytest.mark.parametrize(
@@ -103,7 +103,19 @@ def test_ci_commands_pass_on_a_new_repository(tmp_path: Path) -> None:
     git(tmp_path / "checkout", "switch", "--detach")
     git(tmp_path / "checkout", "branch", "--delete", "main")
 
-    assert check_page(read_guide("ci.md"), tmp_path / "checkout") == [0] * 8
+    assert check_page(read_guide("ci.md"), tmp_path / "checkout") == [0] * 12
+
+
+def test_bots_job_commits_the_snapshots_of_a_new_app_version(tmp_path: Path) -> None:
+    job = section(read_guide("ci.md"), "Let a bot update the snapshots")
+    helm_create(tmp_path / "shop")
+    commit(tmp_path)
+    check_page(job, tmp_path)
+    metadata = tmp_path / "shop/Chart.yaml"
+    metadata.write_text(re.sub(r"(?m)^appVersion: .*", "appVersion: 9.9.9", metadata.read_text()))
+
+    assert check_page(job, tmp_path) == [0] * 4
+    assert ":9.9.9" in git(tmp_path, "show", "HEAD", "--", "tests")
 
 
 @pytest.mark.parametrize(
