@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -53,9 +54,24 @@ def test_jobs_that_keep_killing_the_worker_are_marked_as_failed(reports: Reports
 def test_job_that_fails_in_a_database_outage_is_marked_afterwards(reports: Reports) -> None:
     [job_id] = reports.start_jobs("exception")
     reports.postgres.stop()
-    reports.start_worker().wait_for("failed", queue="reports.failures")
+    reports.start_worker(MQ_BACKOFF=0.1).wait_for("failed", queue="reports.failures")
 
     reports.postgres.start()
 
     reports.wait_for(job_id, ("failed", 0, None, "sqlalchemy.exc.OperationalError"))
     assert_done_after_a_redrive(reports, job_id)
+
+
+def test_jobs_are_done_after_a_database_outage_of_half_a_minute(reports: Reports) -> None:
+    reports.fix()
+    job_ids = reports.start_jobs(*["exception"] * 20)
+    reports.postgres.stop()
+    worker = reports.start_worker()
+    worker.wait_for("failed")
+
+    time.sleep(30)
+    reports.postgres.start()
+
+    assert len(worker.find("dead_lettered")) == 0
+    for job_id in job_ids:
+        reports.wait_for(job_id, DONE)

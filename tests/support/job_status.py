@@ -76,9 +76,9 @@ class Reports:
         return done.stdout
 
     def start_worker(self, **options: object) -> WorkerProcess:
-        """Start a worker that retries quickly. `options`, such as MQ_POOL, override the task's."""
-        queues = json.dumps({"reports": options, "reports.failures": {}})
-        settings = {"health_port": 0, "backoff": 0.1, "queues": queues}
+        """Start a worker. `options`, such as MQ_POOL, override the task's."""
+        queues = json.dumps({"reports": options, "reports.failures": {"MQ_BACKOFF": 0.1}})
+        settings = {"health_port": 0, "queues": queues}
         worker = WorkerProcess("run reports:app", settings, None, **self._environment)
         self._cleanup.callback(worker.end)
         return worker

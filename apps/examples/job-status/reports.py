@@ -6,7 +6,7 @@ from rabbitmq_workers import App, Message
 app = App()
 
 
-@app.task("reports", prefetch=1, timeout=3600, retries=2)
+@app.task("reports", prefetch=1, timeout=3600, retries=2, backoff=[60, 600])
 def build_report(message: Message, year: int) -> None:
     sales: list[int] = []
     for month in range(1, 13):
