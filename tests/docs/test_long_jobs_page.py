@@ -2,18 +2,42 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
+from tests.support import program
 from tests.support.broker import Broker
 from tests.support.guide import read_files
 from tests.support.job_status import DONE, EXAMPLE, deployed_reports
+
+WAIT = """\
+import threading, jobs, web
+jobs.table.create(jobs.engine)
+job_id = jobs.create()
+print(jobs.wait(job_id, seconds=0.1)["status"])
+
+threading.Timer(0.3, jobs.update, [job_id], {"status": "done"}).start()
+print(web.app.test_client().get(f"/jobs/{job_id}/wait").json["status"])
+print(jobs.wait(job_id, seconds=3600)["status"], jobs.wait("unknown", seconds=3600))
+"""
 
 
 def test_page_shows_the_files_of_the_example() -> None:
     files = {name: (EXAMPLE / name).read_text() for name in ("jobs.py", "reports.py", "web.py")}
     assert read_files("guides/workers/long-jobs.md") == files
+
+
+@pytest.mark.slow
+def test_wait_returns_once_the_job_has_ended_or_the_time_is_up(tmp_path: Path) -> None:
+    variables = program.environment(PYTHONPATH=EXAMPLE)
+    command = [sys.executable, "-B", "-c", WAIT]
+
+    printed = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True, timeout=60)
+
+    assert printed.split() == ["waiting", "done", "done", "None"]
 
 
 @pytest.mark.slow

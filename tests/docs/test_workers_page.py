@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 from uuid import uuid4
 
 import pytest
+from pika import BasicProperties
 from prometheus_client import REGISTRY
 
 from devcluster.host.forward import free_ports
@@ -171,6 +172,40 @@ def test_dead_letter_that_was_set_aside_returns_to_its_queue(shop_broker: Broker
 
     assert aside == "moved 1 from orders.dead: 1 to orders.parked\n"
     assert back == "moved 1 from orders.parked: 1 to orders\n"
+
+
+@pytest.mark.needs("broker")
+def test_rpc_recipe_answers_both_kinds_of_client_and_retries_for_none_that_has_left(
+    shop_broker: Broker, tmp_path: Path
+) -> None:
+    check_page(section(read_page("guides/workers/publishing.md"), "Answer an RPC client"), tmp_path)
+    shop_broker.declare("prices")
+    settings = {"url": shop_broker.url(), "health_port": 0, "count": 4}
+    replies: dict[str | None, bytes] = {}
+
+    def on_reply(_channel: object, _method: object, reply: BasicProperties, body: bytes) -> None:
+        replies[reply.correlation_id] = body
+
+    def has_both_replies() -> bool:
+        channel.connection.process_data_events(0.05)
+        return len(replies) == 2
+
+    with shop_broker.channel() as channel, ExitStack() as stack:
+        own = channel.queue_declare("", exclusive=True).method.queue or ""
+        direct = "amq.rabbitmq.reply-to"
+        for queue in (own, direct):
+            channel.basic_consume(queue, on_reply, auto_ack=True)
+        for reply_to in ("amq.gen-left", None, own, direct):
+            request = BasicProperties(reply_to=reply_to, correlation_id=reply_to)
+            channel.basic_publish("", "prices", b"teapot", request)
+
+        worker = WorkerProcess("run prices:app", settings, PYTHONPATH=str(tmp_path))
+        stack.callback(worker.end)
+        wait_until(has_both_replies)
+        assert not worker.find("failed")
+        assert worker.exit_code() == 0
+
+    assert replies == dict.fromkeys([own, direct], b'{"cents":1999}')
 
 
 @pytest.mark.needs("broker")

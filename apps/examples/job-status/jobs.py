@@ -1,4 +1,5 @@
 import os
+import time
 from typing import Any
 from uuid import uuid4
 
@@ -30,6 +31,16 @@ def read(job_id: str) -> dict[str, Any] | None:
     with engine.begin() as database:
         row = database.execute(table.select().where(table.c.id == job_id)).mappings().first()
     return dict(row) if row else None
+
+
+def wait(job_id: str, seconds: float) -> dict[str, Any] | None:
+    """Return a job's row as soon as the job has ended, or else after `seconds`."""
+    deadline = time.monotonic() + seconds
+    while (job := read(job_id)) and job["status"] in ("waiting", "running"):
+        if time.monotonic() >= deadline:
+            break
+        time.sleep(0.2)
+    return job
 
 
 def update(job_id: str | None, **columns: object) -> bool:

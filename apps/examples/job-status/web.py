@@ -25,6 +25,11 @@ def show(job_id: str) -> dict[str, Any]:
     return jobs.read(job_id) or abort(404)
 
 
+@app.get("/jobs/<job_id>/wait")
+def wait(job_id: str) -> dict[str, Any]:
+    return jobs.wait(job_id, seconds=5) or abort(404)
+
+
 @app.post("/jobs/<job_id>/cancel")
 def cancel(job_id: str) -> dict[str, Any]:
     jobs.update(job_id, status="cancelled")
