@@ -409,6 +409,11 @@ def _describe_missing(name: str) -> str:
         return "MQ_QUEUE is not set. Set it to the name of the queue to publish to."
 
     error = "MQ_URL is not set. Set it to the broker's URL, such as amqp://guest:guest@localhost."
+    if os.path.isfile(".env"):  # noqa: PTH113 - never raises
+        return (
+            f"{error} Your .env file is not read automatically. If MQ_URL is in that file, run"
+            ' `pip install "python-dotenv[cli]"`, and then put `dotenv run --` before your command.'
+        )
     return f"{error} If you have no broker yet, `workers dev` starts one and prints its URL."
 
 

@@ -128,6 +128,15 @@ def test_invalid_variable_gives_exact_error_message(
     assert PASSWORD not in line
 
 
+def test_missing_url_beside_an_env_file_says_how_to_load_that_file() -> None:
+    Path(".env").write_text(f"MQ_URL={URL}")
+
+    with pytest.raises(ConfigError, match=r"^MQ_URL is not set.*\.env.*`dotenv run --`") as caught:
+        load_settings(ConsumerSettings, {})
+
+    assert PASSWORD not in str(caught.value)
+
+
 def test_all_config_errors_are_reported_together(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MQ_MAX_UNCONFIRMED", "0")
     monkeypatch.setenv("MQ_SHUTDOWN_TIMEOUT", "soon")
