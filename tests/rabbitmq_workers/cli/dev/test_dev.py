@@ -66,7 +66,7 @@ def test_saves_reload_through_a_syntax_error_and_lose_no_message(tmp_path: Path,
         assert terminal.text.count(" failed  queue=orders") == 1
 
         (tmp_path / "shop.py").write_text("def (")
-        terminal.expect(r"SyntaxError: .*shop.py:1\)\nWaiting for the next save")
+        terminal.expect(r"SyntaxError: .*shop.py:1\)\.\nWaiting for the next save")
         publish("order.new", '{"n": 2}')
         save(tmp_path, "v2")
         terminal.expect(r"v2 0.5\n.* succeeded  queue=orders  handler=book  id=\S+  seconds=")
