@@ -131,6 +131,7 @@ def test_every_value_is_described_and_the_schema_says_the_same(
     assert {key: schema[key].get("description") for key in leaves} == leaves
 
 
+@pytest.mark.slow
 def test_a_typo_anywhere_fails_with_its_path(
     schema: dict[str, dict[str, Any]], render: Render
 ) -> None:

@@ -103,6 +103,7 @@ ODD_VALUES: list[object] = [None, 7, True, "text", "http://a:1", [], [None], {},
 # Hypothesis's warning about a large example would bury the rule's own error.
 @pytest.mark.filterwarnings("ignore:Generating overly large repr")
 @given(st.deferred(nodes), st.sampled_from(ODD_VALUES))
+@pytest.mark.slow
 def test_no_oddly_shaped_object_makes_a_rule_fail(
     node: tuple[Release, int, FieldPath], odd_value: object
 ) -> None:

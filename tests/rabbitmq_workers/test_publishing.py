@@ -218,6 +218,7 @@ rabbitmq_workers.publish("parent", sys.argv[2])
 
 
 @pytest.mark.parametrize("patched", ["before", "after"])
+@pytest.mark.slow
 def test_publish_works_in_a_fork_with_gevent(harness: WorkerHarness, patched: str) -> None:
     command = [sys.executable, "-c", GEVENT, patched, harness.queue]
     subprocess.run(command, env={"MQ_URL": harness.broker.url()}, check=True, timeout=60)

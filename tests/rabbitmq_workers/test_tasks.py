@@ -302,6 +302,7 @@ class Hero(HeroBase, table=True):
 """
 
 
+@pytest.mark.slow
 def test_row_that_a_commit_has_expired_is_refused_until_it_is_refreshed(
     load: Callable[[str], Any],
 ) -> None:
