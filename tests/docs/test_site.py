@@ -26,7 +26,6 @@ def test_key_in_a_table_can_wrap_after_its_dots_and_keeps_its_anchor() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.extended
 def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) -> None:
     build(REPOSITORY, tmp_path)
 
