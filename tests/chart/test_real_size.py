@@ -135,7 +135,7 @@ def test_200_queues_without_a_listed_permission_are_refused_with_advice(
     found = refusals(render, {"users": {"shop": {}}, "consumer": {"queues": MANY, **worker}})
 
     (error,) = (each for each in found if each.startswith(f"{login} needs a read permission"))
-    assert "RabbitMQ allows 1024: give each worker its own `user`" in error
+    assert "RabbitMQ allows 1024. Give each worker its own `user`" in error
     assert f"{path}.permissions./.read" in error
 
 

@@ -45,6 +45,6 @@ the same way.
 {{- if and .facts.installer .Values.networkPolicy.enabled (not .Values.networkPolicy.egress.workers) }}
 {{- $url := $index.url | default "" }}
 {{- $port := regexFind ":[0-9]+(/|$)" $url | trimAll ":/" | default (hasPrefix "http:" $url | ternary 80 443) }}
-- networkPolicy.enabled is true, but the workers install packages at start-up and could not reach the package index: allow it in networkPolicy.egress.workers, such as [{ports: [{port: {{ $port }}{{ "}" }}]}], or set workerDefaults.image to an image that has your code and its packages
+- networkPolicy.enabled is true, but the workers install packages at start-up and could not reach the package index. Set workerDefaults.image to a custom image that has your code and its packages, or add a rule to networkPolicy.egress.workers. For example, [{ports: [{port: {{ $port }}{{ "}" }}]}] opens that port to every address, unless you narrow the rule with `to`
 {{- end }}
 {{- end -}}

@@ -16,7 +16,7 @@ password and permissions.
 {{- $taken := dict }}
 {{- range $path, $name := $usernames }}
 {{- if and (eq $name "guest") (not (contains "loopback_users" $.Values.broker.extraConfig)) }}
-- {{ $path }} is guest, which RabbitMQ only accepts from localhost: choose another name, or set broker.extraConfig to `loopback_users = none`
+- {{ $path }} is guest, which RabbitMQ only accepts from localhost. Choose another name. If your clients need this one, add `loopback_users = none` to broker.extraConfig, which lets guest log in from anywhere
 {{- end }}
 {{- /* Skip a user whose name may come from an existing Secret: it may differ from $name. */}}
 {{- $login := dig (trimPrefix "users." $path) (pick $auth "existingSecret") $.Values.users }}
@@ -184,7 +184,7 @@ Usage: SCOPE
 {{- range $permission, $pattern := $patterns }}
 {{- if gt (len $pattern) 1024 }}
 {{- $isShared := eq $role "worker" }}
-- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024: give each worker its own `user`. If it has one, or you have many workers, match more of the names with a short pattern, such as ^orders\. or .*, in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}; see docs/guides/chart/resources.md#many-queues
+- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024. Give each worker its own `user`. If that isn't enough, put a short pattern, such as ^orders\., in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}. The user gets that permission for every name that matches. See docs/guides/chart/resources.md#many-queues
 {{- end }}
 {{- end }}
 {{- end }}

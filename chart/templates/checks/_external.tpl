@@ -13,7 +13,7 @@ print the password.
 {{- else if not (or $hasPassword $external.existingSecret) }}
 - externalBroker.url has no password, and externalBroker.existingSecret is not set: provide the password in one of them
 {{- else if and $hasPassword $external.existingSecret }}
-- externalBroker.url has a password, and externalBroker.existingSecret is set: remove one of them
+- externalBroker.url has a password, and externalBroker.existingSecret is set. Remove the password from the URL, or remove externalBroker.existingSecret
 {{- end }}
 {{- range .facts.externalPorts }}
 {{- if and $isAddress (or (lt (int .) 1) (gt (int .) 65535)) }}
@@ -38,7 +38,7 @@ print the password.
 {{- include "rabbitmq-workers.checks.secretKeys" (dict
       "root" . "path" "externalBroker.tls" "secret" $external.tls.existingSecret "values" $external.tls "needed" (list "ca" "certificate" "key")) }}
 {{- if and (or $external.tls.existingSecret $external.tls.serverName) (hasPrefix "amqp://" $external.url) }}
-- externalBroker.tls is set, but externalBroker.url is not amqps://: change the scheme to use TLS
+- externalBroker.tls is set, but externalBroker.url is not amqps://. To use TLS, change the URL's scheme to amqps and its port to the broker's TLS port, usually 5671
 {{- end }}
 
 {{- if .facts.isShared }}
@@ -108,7 +108,7 @@ work on a shared broker too.
 {{- define "rabbitmq-workers.checks.unusedExternalBroker" -}}
 {{- with .Values.externalBroker }}
 {{- if or .url .existingSecret .management.existingSecret }}
-- externalBroker is set, but broker.enabled is true: set it to false to use the external broker
+- externalBroker is set, but broker.enabled is true. To use the external broker, set broker.enabled to false. That removes any brokers of this release, so let their queues run empty first
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -25,7 +25,7 @@
       "root" . "path" "broker.tls" "field" "existingClientSecret" "secret" $tls.existingClientSecret "values" $tls "needed" (list "certificate" "key")) }}
 {{- range $key := list "verifyClients" "interNode" }}
 {{- if and (get $tls $key) (not $tls.secretKeys.ca) }}
-- broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty: verifying certificates needs a CA
+- broker.tls.{{ $key }} is true, but broker.tls.secretKeys.ca is empty, and verifying certificates needs a CA. Add the CA's certificate to your Secret, and name its key in broker.tls.secretKeys.ca. Or set broker.tls.{{ $key }} to false, which {{ eq $key "interNode" | ternary "leaves the traffic between brokers unencrypted" "lets clients connect without a certificate" }}
 {{- end }}
 {{- end }}
 {{- if and $tls.verifyClients (not $tls.existingClientSecret) .facts.workers }}
@@ -42,7 +42,7 @@ switch could not rejoin the others, so the upgrade would hang.
 {{- $isEncrypted := hasKey ($liveConfig.data | default dict) "inter_node_tls.config" }}
 {{- $isWanted := and $tls.enabled $tls.interNode }}
 {{- if and $isWanted (not $isEncrypted) }}
-- broker.tls.interNode is true, but the running brokers do not use TLS between them: a cluster cannot mix the two. Set it to false, or see docs/operations/runbooks.md#stop-all-brokers
+- broker.tls.interNode is true, but the running brokers do not use TLS between them, and a cluster cannot mix the two. To encrypt that traffic, follow docs/operations/runbooks.md#stop-all-brokers. To leave it unencrypted, set broker.tls.interNode to false
 {{- else if and $isEncrypted (not $isWanted) }}
 - broker.tls.interNode is off, but the running brokers use TLS between them: a cluster cannot mix the two. Keep it on, or see docs/operations/runbooks.md#stop-all-brokers
 {{- end }}
@@ -67,7 +67,9 @@ switch could not rejoin the others, so the upgrade would hang.
 - broker.service.alias is {{ $service.alias }}, but the release already has a Service of that name: remove the alias
 {{- end }}
 {{- range $service.ports }}
-{{- if not (has . $clientPorts) }}
+{{- if and (not $.Values.broker.tls.enabled) (has . (list "amqps" "management-tls" "metrics-tls")) }}
+- broker.service.ports has {{ . }}, but TLS is off. To get that port, set broker.tls.enabled to true
+{{- else if not (has . $clientPorts) }}
 - broker.service.ports has {{ . }}, but the broker has no such port: use one of {{ join ", " $clientPorts }}
 {{- end }}
 {{- end }}
@@ -75,7 +77,7 @@ switch could not rejoin the others, so the upgrade would hang.
 {{- if not (or (hasKey $names $name) (has $name (list "amqp" "management" "metrics" "amqps" "management-tls" "metrics-tls"))) }}
 - broker.service.nodePorts has {{ $name }}, but no port has that name: correct it or add it to broker.extraPorts
 {{- else if and $service.ports (not (has $name $service.ports)) }}
-- broker.service.nodePorts has {{ $name }}, but broker.service.ports does not: add it there, or remove the node port
+- broker.service.nodePorts has {{ $name }}, but broker.service.ports does not. Remove the node port, unless you want to expose {{ $name }} too. In that case, add it to broker.service.ports
 {{- end }}
 {{- end }}
 

@@ -5,38 +5,38 @@ its pattern matches only those values.
 */}}
 {{- define "rabbitmq-workers.checks.extraConfig" -}}
 {{- with .Values.broker.extraConfig }}
-{{- $ports := "ports are fixed; add more with broker.extraPorts and expose them with broker.service" }}
+{{- $ports := "The ports are fixed, so remove the line. broker.extraPorts adds a port, and broker.tls.enabled closes the plaintext ports of AMQP, management and metrics" }}
 {{- $hints := dict
-      "management\\.path_prefix" "set broker.managementPath"
+      "management\\.path_prefix" "Set broker.managementPath instead"
       "(listeners\\.(tcp|ssl)(|\\.default|\\.[^=\\s]+\\s*=\\s*(\\S*:)?567[12])|(management|prometheus)\\.(tcp|ssl)\\.port|management\\.listener\\.[a-z.]+)" $ports
-      "(management|prometheus)\\.(tcp|ssl)\\.ip\\s*=\\s*(127\\.|::1|localhost)\\S*" "probes and Prometheus connect from outside the pod; restrict access with networkPolicy"
-      "prometheus\\.path" "the ServiceMonitor scrapes /metrics"
-      "vm_memory_high_watermark(|\\.relative|\\.absolute)" "set broker.memoryWatermark, which is checked against the memory limit"
-      "disk_free_limit(|\\.relative)" "the chart's absolute limit takes precedence; use disk_free_limit.absolute"
-      "(management\\.)?(load_definitions|definitions\\.[a-z_.]+)" "set broker.definitions"
-      "cluster_formation\\.(peer_discovery_backend|k8s\\.seed_node)" "set broker.replicas to form a cluster"
-      "management\\.disable_basic_auth\\s*=\\s*true" "the reconciler and KEDA use basic auth"
-      "default_user" "set broker.auth.username"
-      "default_pass" "set broker.auth.password"
-      "default_vhost" "set vhosts" }}
+      "(management|prometheus)\\.(tcp|ssl)\\.ip\\s*=\\s*(127\\.|::1|localhost)\\S*" "Probes and Prometheus connect from outside the pod. Remove the line, and restrict access with networkPolicy instead"
+      "prometheus\\.path" "Remove the line, because the ServiceMonitor scrapes /metrics"
+      "vm_memory_high_watermark(|\\.relative|\\.absolute)" "Set broker.memoryWatermark instead, which is checked against the memory limit"
+      "disk_free_limit(|\\.relative)" "The chart's absolute limit takes precedence. Use disk_free_limit.absolute instead"
+      "(management\\.)?(load_definitions|definitions\\.[a-z_.]+)" "Set broker.definitions instead"
+      "cluster_formation\\.(peer_discovery_backend|k8s\\.seed_node)" "Set broker.replicas instead to form a cluster"
+      "management\\.disable_basic_auth\\s*=\\s*true" "Remove the line, because the reconciler and KEDA need basic auth"
+      "default_user" "Set broker.auth.username instead"
+      "default_pass" "Set broker.auth.password or broker.auth.existingSecret instead"
+      "default_vhost" "List the name in vhosts instead, and set workerDefaults.vhost to it" }}
 {{- if $.Values.broker.tls.enabled }}
-{{- $key := "ssl_options\\.(verify\\s*=\\s*verify_none|fail_if_no_peer_cert\\s*=\\s*true)" }}
-{{- $_ := set $hints $key "set broker.tls.verifyClients, which also gives the workers a certificate" }}
+{{- $_ := set $hints "ssl_options\\.verify\\s*=\\s*verify_none" "Remove the line. The broker asks clients for a certificate only if broker.tls.verifyClients is true" }}
+{{- $_ := set $hints "ssl_options\\.fail_if_no_peer_cert\\s*=\\s*true" "Set broker.tls.verifyClients instead, which also gives the workers a certificate" }}
 {{- end }}
 {{- range $.facts.workers }}
 {{- if not .componentValues.existingSecret }}
-{{- $_ := set $hints "proxy_protocol\\s*=\\s*true" "the workers connect directly; give each an existingSecret with the proxy's URL" }}
+{{- $_ := set $hints "proxy_protocol\\s*=\\s*true" "The workers connect directly, so give each worker an existingSecret with the proxy's URL" }}
 {{- end }}
 {{- end }}
 {{- range $key, $hint := $hints }}
 {{- with regexFind (printf "(?m)^\\s*%s\\s*(=|#|$)" $key) $.Values.broker.extraConfig }}
-- broker.extraConfig has {{ trimAll "=# \t\r\n" . }}, which conflicts with the chart: {{ $hint }}
+- broker.extraConfig has {{ trimAll "=# \t\r\n" . }}, which conflicts with the chart. {{ $hint }}
 {{- end }}
 {{- end }}
 
 {{- $backends := regexFindAll "(?m)^\\s*(auth_backends\\.|auth_cache\\.cached_backend).*" . -1 | join " " }}
 {{- if and (contains "auth_backends" $backends) (not (contains "internal" $backends)) }}
-- broker.extraConfig has auth_backends without internal, which the administrator and the workers need: add a line such as `auth_backends.2 = internal`
+- broker.extraConfig has auth_backends without internal, which the administrator and the workers need. Add a line with the next free number, such as `auth_backends.2 = internal`
 {{- end }}
 {{- /*
 Refuse passwords in plain text, because extraConfig goes into a ConfigMap. `$(NAME)` variables and
@@ -82,23 +82,23 @@ Refuse passwords in plain text, because extraConfig goes into a ConfigMap. `$(NA
 - broker.env.RABBITMQ_USE_LONGNAME is false, but the chart uses long node names: remove it, or set broker.env.RABBITMQ_NODENAME too
 {{- end }}
 {{- range $name, $hint := dict
-      "HOME" "the start script writes its files there"
-      "RABBITMQ_ADVANCED_CONFIG_FILE" "set broker.advancedConfig"
-      "RABBITMQ_CONFIG_FILE" "set broker.extraConfig"
-      "RABBITMQ_CONFIG_FILES" "set broker.extraConfig"
-      "RABBITMQ_CONF_ENV_FILE" "set broker.env"
-      "RABBITMQ_DEFAULT_PASS" "set broker.auth.password"
-      "RABBITMQ_DEFAULT_USER" "set broker.auth.username"
-      "RABBITMQ_DEFAULT_VHOST" "set vhosts"
-      "RABBITMQ_DIST_PORT" "ports are fixed"
-      "RABBITMQ_ENABLED_PLUGINS_FILE" "set broker.plugins"
-      "RABBITMQ_ERLANG_COOKIE" "set broker.auth.erlangCookie"
-      "RABBITMQ_LOAD_DEFINITIONS" "set broker.definitions"
-      "RABBITMQ_MNESIA_BASE" "configure storage with broker.persistence"
-      "RABBITMQ_MNESIA_DIR" "configure storage with broker.persistence"
-      "RABBITMQ_NODE_PORT" "ports are fixed" }}
+      "HOME" "Remove it, because the start script writes its files there"
+      "RABBITMQ_ADVANCED_CONFIG_FILE" "Set broker.advancedConfig instead"
+      "RABBITMQ_CONFIG_FILE" "Set broker.extraConfig instead"
+      "RABBITMQ_CONFIG_FILES" "Set broker.extraConfig instead"
+      "RABBITMQ_CONF_ENV_FILE" "Put that file's variables in broker.env instead"
+      "RABBITMQ_DEFAULT_PASS" "Set broker.auth.password or broker.auth.existingSecret instead"
+      "RABBITMQ_DEFAULT_USER" "Set broker.auth.username instead"
+      "RABBITMQ_DEFAULT_VHOST" "List the name in vhosts instead, and set workerDefaults.vhost to it"
+      "RABBITMQ_DIST_PORT" "Remove it, because the ports are fixed"
+      "RABBITMQ_ENABLED_PLUGINS_FILE" "Set broker.plugins instead"
+      "RABBITMQ_ERLANG_COOKIE" "Set broker.auth.erlangCookie or broker.auth.existingSecret instead"
+      "RABBITMQ_LOAD_DEFINITIONS" "Set broker.definitions instead"
+      "RABBITMQ_MNESIA_BASE" "Configure storage with broker.persistence instead"
+      "RABBITMQ_MNESIA_DIR" "Configure storage with broker.persistence instead"
+      "RABBITMQ_NODE_PORT" "Remove it, because the ports are fixed" }}
 {{- if hasKey $env $name }}
-- broker.env.{{ $name }} is set, which conflicts with the chart: {{ $hint }}
+- broker.env.{{ $name }} is set, which conflicts with the chart. {{ $hint }}
 {{- end }}
 {{- end }}
 {{- range $name := list "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" "RABBITMQ_CTL_ERL_ARGS" }}

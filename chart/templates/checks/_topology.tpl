@@ -73,7 +73,7 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
 {{- if eq $key "arguments.x-queue-type" }}
 - {{ $path }} is not allowed: set {{ trimSuffix $key $path }}type instead
 {{- else if and (eq $queue.type "quorum") (eq (toString $value) "reject-publish-dlx") }}
-- {{ $path }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a quorum queue: use reject-publish or drop-head
+- {{ $path }} is reject-publish-dlx, which only classic queues support, and {{ $name }} is a quorum queue. Use reject-publish, which refuses new messages, or drop-head, which removes the oldest ones
 {{- else if and (eq $queue.type "quorum") $isConsumed $isLimit (ge (int $value) 0) (lt (int $value) 5) }}
 - {{ $path }} is {{ $value }}, so a crash could dead-letter good messages of {{ $name }}: use at least 5, and limit a handler's attempts with queues.{{ $name }}.retries
 {{- end }}
@@ -92,7 +92,7 @@ messages would be gone before anybody read a warning.
 {{- range $name, $queue := $.facts.queues }}
 {{- if include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}
 {{- if and $dropsOldest (gt (int $policy.priority) 0) (ne $queue.type "stream") (regexMatch $policy.pattern $name) }}
-- policies.{{ $key }} limits the queue {{ $name }} without `overflow`, so RabbitMQ would drop its oldest messages: set queues.{{ $name }}.maxLength instead, or add overflow to the definition
+- policies.{{ $key }} limits the queue {{ $name }} without `overflow`, so RabbitMQ would drop its oldest messages. Set queues.{{ $name }}.maxLength or maxLengthBytes instead, or add `overflow: reject-publish` to the definition
 {{- end }}
 {{- if and $definition.expires (hasKey $.facts.consumers $name) (regexMatch $policy.pattern (print $name ".delay.6h")) }}
 - policies.{{ $key }} has `expires` and matches {{ $name }}.delay.6h, so RabbitMQ would delete that queue with its waiting messages: narrow the pattern
@@ -185,7 +185,8 @@ declare. Without it, RabbitMQ would drop messages.
 {{- if eq $section "queues" }}{{ $path = include "rabbitmq-workers.queue.path" (list $ $name $map) }}{{ end }}
 {{- $kind := eq $key "queue" | ternary "queue" "exchange" }}
 {{- include "rabbitmq-workers.checks.target" (dict
-      "root" $ "subject" (printf "%s.%s is" $path $key) "kind" $kind "vhost" ($entry.vhost | default "/") "name" (toString .)) }}
+      "root" $ "subject" (printf "%s.%s is" $path $key) "kind" $kind "vhost" ($entry.vhost | default "/") "name" (toString .)
+      "needsQueue" (eq $kind "exchange")) }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -193,7 +194,7 @@ declare. Without it, RabbitMQ would drop messages.
 
 {{/*
 Reports one queue or exchange that the release refers to, but doesn't declare.
-Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange") "vhost" VHOST "name" NAME
+Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange") "vhost" VHOST "name" NAME ["needsQueue" true]
 */}}
 {{- define "rabbitmq-workers.checks.target" -}}
 {{- $entries := eq .kind "queue" | ternary .root.facts.queues .root.Values.exchanges }}
@@ -202,7 +203,8 @@ Usage: dict "root" $ "subject" START_OF_THE_ERROR "kind" ("queue" or "exchange")
 {{- $isForDeadLetters := and (hasSuffix ".dead" .name) (include "rabbitmq-workers.queue.hasDeadLetterQueue" $source) (eq .vhost $source.vhost) }}
 {{- $isBuiltIn := and (eq .kind "exchange") (regexMatch `^amq\.(direct|fanout|headers|match|topic|rabbitmq\.(event|log|trace))$` .name) }}
 {{- if not (or $isDeclared $isForDeadLetters $isBuiltIn) }}
-- {{ .subject }} {{ .name }}, but there is no {{ .kind }} of that name in the virtual host {{ .vhost }}: add it to {{ .kind }}s, or correct the name
+- {{ .subject }} {{ .name }}, but there is no {{ .kind }} of that name in the virtual host {{ .vhost }}. Correct the name, or add it to {{ .kind }}s
+{{- if .needsQueue }} and bind a queue to it, since an exchange keeps no messages{{ end }}
 {{- end }}
 {{- end -}}
 

@@ -41,7 +41,7 @@ before it prints any warning. `helm lint` and `helm template` still succeed.
 {{- if hasKey $keys $name }}
 - schedules.{{ $key }} and schedules.{{ get $keys $name }} would both be the CronJob {{ $name }}: rename one
 {{- else if not (hasKey $.facts.consumers .queue) }}
-- schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues: correct it, or set schedules.{{ $key }} to null
+- schedules.{{ $key }}.queue is {{ .queue }}, which no enabled consumer has in its queues. Correct the name. To turn the schedule off, set schedules.{{ $key }} to null
 {{- if ne (len $.facts.workers) (len $.facts.frameworkWorkers) }}. Consumers with framework none don't count{{ end }}
 {{- end }}
 {{- $_ := set $keys $name $key }}
@@ -103,7 +103,7 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 {{- define "rabbitmq-workers.checks.workerQueues" -}}
 {{- $values := .root.Values }}
 {{- if and $values.tests.enabled (has .root.facts.testQueue .queues) }}
-- {{ $.path }}.{{ eq .role "producer" | ternary "queue is" "queues has" }} {{ .root.facts.testQueue }}, which is tests.queue: `helm test` would take your messages; give it a queue of its own
+- {{ $.path }}.{{ eq .role "producer" | ternary "queue is" "queues has" }} {{ .root.facts.testQueue }}, which is tests.queue, so `helm test` would take your messages. Set tests.queue to a name that no worker uses
 {{- end }}
 
 {{- if not $values.broker.enabled }}
@@ -181,11 +181,11 @@ would shrink to one pod and stay there.
 {{- if and (ne $scaling.type "none") (gt (int $scaling.minReplicas) (int $scaling.maxReplicas)) }}
 - {{ $.path }}.autoscaling.minReplicas is {{ $scaling.minReplicas }}, more than {{ $.path }}.autoscaling.maxReplicas, {{ $scaling.maxReplicas }}: lower it, or raise the maximum
 {{- else if and (eq $scaling.type "hpa") (eq (int $scaling.minReplicas) 0) }}
-- {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod: use at least 1, or set {{ $.path }}.autoscaling.type to keda
+- {{ $.path }}.autoscaling.minReplicas is 0, but with hpa a worker needs a pod. Use at least 1. Only a consumer can scale to 0, with {{ $.path }}.autoscaling.type set to keda
 {{- end }}
 
 {{- if and .isJob (ne $scaling.type "none") }}
-- {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}: a Job cannot autoscale; set {{ $.path }}.replicas instead
+- {{ $.path }}.kind is Job, but {{ $.path }}.autoscaling.type is {{ $scaling.type }}, and a Job cannot autoscale. Set {{ $.path }}.autoscaling.type to none, and choose the number of pods with {{ $.path }}.replicas
 {{- else if and (eq $scaling.type "hpa") (not (or $scaling.hpa.metrics (dig "resources" "requests" "cpu" "" .componentValues))) }}
 - {{ $.path }}.autoscaling.type is hpa and scales on a percentage of {{ $.path }}.resources.requests.cpu, which is not set: set it, or {{ $.path }}.autoscaling.hpa.metrics
 {{- else if and (eq $scaling.type "keda") (eq .role "producer") }}
@@ -200,7 +200,7 @@ would shrink to one pod and stay there.
 {{- else if and $root.facts.isShared $root.Values.externalBroker.tls.serverName }}
 - {{ $.path }}.autoscaling.type is keda, and externalBroker.tls.serverName is set, which KEDA has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
 {{- else if $root.facts.tls.serverName }}
-- {{ $.path }}.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname
+- {{ $.path }}.autoscaling.type is keda, and broker.tls.serverName is {{ $root.facts.tls.serverName }}, which KEDA has no setting for: set {{ $.path }}.autoscaling.keda.managementUrl to a URL with that hostname and the virtual host
 {{- end }}
 {{- range .queues }}
 {{- if contains " " . }}

@@ -62,7 +62,7 @@ def test_certificate_covers_external_service_and_alias(render: Render) -> None:
 @pytest.mark.parametrize(
     ("values", "error"),
     [
-        (ALL_PORTS | {"ports": ["amqps"]}, "use one of amqp, management, metrics"),
+        (ALL_PORTS | {"ports": ["mqtt"]}, "use one of amqp, management, metrics"),
         (ONLY_AMQP | {"nodePorts": {"metrics": 30000}}, "nodePorts has metrics, but"),
         (ONLY_AMQP | {"alias": f"{BROKER}-external"}, "already has a Service of that name"),
     ],

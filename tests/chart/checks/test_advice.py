@@ -9,6 +9,8 @@ from tests.chart.support.rendering import Render
 
 TLS = "broker.tls.enabled=true"
 ISSUER = "broker.tls.source=certManager,broker.tls.certManager.issuerRef.name=ca"
+OWN_CERTIFICATE = "broker.tls.source=existingSecret,broker.tls.existingSecret=mine"
+EXPOSED = "broker.service.type=LoadBalancer"
 BACKUP = "broker.persistence.restoreFrom[0].kind=a,broker.persistence.restoreFrom[0].name=b"
 
 
@@ -27,8 +29,32 @@ BACKUP = "broker.persistence.restoreFrom[0].kind=a,broker.persistence.restoreFro
             ["broker.auth.existingSecret=mine", "broker.auth.erlangCookie=secret"],
             "Put the value into the Secret mine",
         ),
+        (
+            ["broker.persistence.existingClaim=mine", "broker.replicas=3"],
+            "To start without them, remove existingClaim",
+        ),
+        (["broker.auth.username=guest"], "which lets guest log in from anywhere"),
+        (["externalBroker.existingSecret=theirs"], "That removes any brokers of this release"),
+        ([EXPOSED, "broker.service.ports={amqps}"], "set broker.tls.enabled to true"),
+        (
+            [EXPOSED, "broker.service.ports={amqp}", "broker.service.nodePorts.management=30001"],
+            "Remove the node port, unless you want to expose management",
+        ),
+        ([TLS, OWN_CERTIFICATE, "broker.tls.secretKeys.ca="], "between brokers unencrypted"),
+        ([TLS, "broker.extraConfig=ssl_options.verify = verify_none"], "Remove the line"),
+        (["broker.extraConfig=listeners.tcp = none"], "broker.tls.enabled closes"),
+        (["broker.env.RABBITMQ_DEFAULT_PASS=a"], "broker.auth.existingSecret"),
+        (["broker.extraConfig=default_vhost = shop"], "workerDefaults.vhost"),
+        (["networkPolicy.enabled=true"], "opens that port to every address"),
+        (["queues.test.deadLetter.exchange=dlx"], "bind a queue to it"),
+        (["queues.test.overflow=reject-publish-dlx"], "drop-head, which removes the oldest"),
+        (["producer.autoscaling.type=hpa,producer.autoscaling.minReplicas=0"], "Only a consumer"),
+        (
+            ["producer.kind=Job,producer.source=a:b", "producer.autoscaling.type=hpa"],
+            "Set producer.autoscaling.type to none",
+        ),
     ],
-    ids=lambda value: value[-1] if isinstance(value, list) else "",
+    ids=lambda value: value[-1] if isinstance(value, list) else "advice",
 )
 def test_error_says_what_its_advice_keeps_or_costs(
     render_with: Render, sets: list[str], advice: str

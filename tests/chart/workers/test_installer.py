@@ -177,7 +177,7 @@ def test_workers_own_paths_come_first_and_keep_the_code_and_the_command(render: 
 def test_refusal_for_missing_egress_names_the_port_of_the_index(
     render: Render, url: str, port: int
 ) -> None:
-    with pytest.raises(ValuesError, match=rf"such as \[{{ports: \[{{port: {port}}}\]}}\]"):
+    with pytest.raises(ValuesError, match=rf"For example, \[{{ports: \[{{port: {port}}}\]}}\]"):
         render(
             {"networkPolicy": {"enabled": True}, "workerDefaults": {"packageIndex": {"url": url}}}
         )

@@ -17,4 +17,5 @@ for file in sorted(folder.rglob("*.py")):
     except ValueError as error:
         errors.append(f"{path}: {error}")
 if errors:
-    sys.exit("\n".join([*errors, "correct the code, or set workerDefaults.checkCode to false"]))
+    advice = "Correct the code. Setting workerDefaults.checkCode to false would ship it unchecked."
+    sys.exit("\n".join([*errors, advice]))

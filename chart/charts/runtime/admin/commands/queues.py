@@ -233,7 +233,10 @@ def queue_findings(queue: Queue, release: Release) -> Iterator[Finding]:
     drops_failures = queue.type == "quorum" and not queue.has_dead_letter_exchange
     if drops_failures and queue.consumers and not is_known:
         message = "it has no dead-letter exchange, so RabbitMQ deletes a message that keeps failing"
-        step = "List it in `queues` with its vhost and {adopt: true}. {adopt: false} accepts this."
+        step = (
+            "To keep such messages, list the queue in `queues` with its vhost and {adopt: true}. "
+            "To accept losing them, list it with {adopt: false}."
+        )
         yield Finding("warning", "no-dead-letters", subject, message, step)
 
     if queue.delays_for and queue.expires:

@@ -15,7 +15,7 @@ from admin.common.findings import UPGRADE, show
 from admin.common.management import log_in
 from admin.common.settings import Settings
 
-TURN_OFF = "set broker.upgradeGuard.enabled to false"
+TURN_OFF = "set broker.upgradeGuard.enabled to false for this one upgrade"
 REFUSAL = "upgrade guard: upgrade refused; the brokers are unchanged"
 UPGRADE_SOURCES: Mapping[Series, tuple[Series, ...]] = {
     (4, 0): ((3, 13),),
@@ -179,7 +179,7 @@ def _version_refusals(running: Version, target: Version) -> Iterator[str]:
     if target.series < running.series:
         yield (
             f"{target} is older than the running {running}: RabbitMQ can't be downgraded. "
-            f"Set broker.image.tag to {running} or newer"
+            f"Set broker.image.tag to {running}-management or newer"
         )
     elif target.series not in UPGRADE_SOURCES:
         if target.series != (running.series[0], running.series[1] + 1):

@@ -174,7 +174,10 @@ def broker_findings(broker: Broker, release: Release) -> Iterator[Finding]:
         yield error("plugin", message, "Set broker.image to an image that includes them.")
 
     for port in broker.open_ports:
-        step = "Remove the listener from broker.extraConfig, or set broker.tls.plainListeners."
+        step = (
+            "Remove the listener from broker.extraConfig. To accept unencrypted ports, set "
+            "broker.tls.plainListeners, which also opens those of AMQP, management and metrics."
+        )
         yield error("plaintext", f"port {port} is open without TLS", step)
 
     if broker.certificate_days is not None and broker.certificate_days < EXPIRY_WARNING_DAYS:
