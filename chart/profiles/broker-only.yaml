@@ -1,4 +1,4 @@
-# Only RabbitMQ, and a login for programs outside the release: see docs/getting-started/broker-only.md.
+# Only RabbitMQ, and a user for programs outside the release: see docs/getting-started/broker-only.md.
 producer:
   enabled: false
 consumer:

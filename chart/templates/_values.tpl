@@ -46,7 +46,7 @@ Refuse an empty result too: the chart would take the value as unset, and silentl
 or volume.
 */ -}}
 {{- if not (regexMatch $pattern $name) -}}
-{{- fail (printf "invalid values:\n- %s.%s is %q, which gives %q: expected %s. Correct the template; it sees this chart's values and `global`" $path $key $value $name $expected) -}}
+{{- fail (printf "invalid values:\n- %s.%s is %q, which gives %q: expected %s. Correct the template, which can read this chart's values and `global`" $path $key $value $name $expected) -}}
 {{- end -}}
 {{- $_ := set $section $key $name -}}
 {{- end -}}

@@ -86,7 +86,7 @@ def test_wrong_password_stops_only_an_upgrade_to_a_newer_series(
     assert guard(url, "4.3.7")[0] == 0
     code, output = guard(url, "4.4.0")
     assert code == 1
-    assert "refuses the login of chart-reconciler and guest (401)" in output
+    assert "refuses the credentials of chart-reconciler and guest (401)" in output
     assert "s3cret" not in output
     assert guard(url, "4.3.6", "rollback")[0] == 0
 

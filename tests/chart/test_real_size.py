@@ -123,7 +123,7 @@ def test_permission_for_30_queues_matches_no_similar_name(release: Release) -> N
 @pytest.mark.parametrize(
     ("worker", "login", "path"),
     [
-        ({}, "the workers' shared login", "users.NAME"),
+        ({}, "the workers' shared user", "users.NAME"),
         ({"user": "shop"}, "users.shop", "users.shop"),
         ({"user": "shop", **company.OWN_IMAGE}, "users.shop", "users.shop"),
     ],

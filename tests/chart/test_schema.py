@@ -219,7 +219,10 @@ def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str)
         ("externalBroker.existingSecret=a", "externalBroker is set, but"),
         ("externalBroker.management.existingSecret=a", "externalBroker is set, but"),
         ("externalBroker.tls.secretKeys.key=a", "secretKeys.certificate: value must be 'set too"),
-        ("externalBroker.tls.secretKeys.certificate=a", "tls.existingSecret: value must be 'set too"),
+        (
+            "externalBroker.tls.secretKeys.certificate=a",
+            "tls.existingSecret: value must be 'set too",
+        ),
         ("ingress.enabled=true", "ingress.hosts: value must be 'a list of host"),
         ("httpRoute.enabled=true", "parentRefs: value must be 'a list of Gateways"),
         ("consumer.image.tag=1", "consumer.image: value must be 'a whole image"),

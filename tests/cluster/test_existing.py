@@ -40,6 +40,8 @@ def test_install_over_the_volumes_of_more_brokers_is_refused(
         check=False,
     )
     assert refused.returncode != 0
-    assert "and left the claim data-twice-rabbitmq-workers-broker-1" in refused.stderr
+    assert (
+        "and left the PersistentVolumeClaim data-twice-rabbitmq-workers-broker-1" in refused.stderr
+    )
     assert "- workerDefaults.image.registry is empty" in refused.stderr
     assert Watch(target).pods() == []

@@ -71,9 +71,9 @@ version numbers of its own, so a tag counts only if the image is called rabbitmq
 {{- else if not $memory.watermark }}
 - broker.memoryWatermark is {{ $watermark }} of broker.resources.limits.memory, which is {{ $limit }}: set the limit, or the watermark itself, to a quantity such as 2Gi
 {{- else if lt (int64 $memory.watermark) (mul 64 1024 1024) }}
-- broker.memoryWatermark is {{ $watermark }}, which is {{ $memory.watermark }} bytes, but an idle broker uses over 64Mi: the broker would accept no messages; use a value such as 60%, and check the unit of broker.resources.limits.memory, {{ $limit }}
+- broker.memoryWatermark is {{ $watermark }}, which is {{ $memory.watermark }} bytes, but an idle broker uses over 64Mi, so the broker would accept no messages. Use a value such as 60%, and check the unit of broker.resources.limits.memory, {{ $limit }}
 {{- else if and $memory.limit (ge (int64 $memory.watermark) (int64 $memory.limit)) }}
-- broker.memoryWatermark is {{ $watermark }}, not below broker.resources.limits.memory, {{ $limit }}: the broker would run out of memory before it blocks publishers; lower the watermark or raise the limit
+- broker.memoryWatermark is {{ $watermark }}, not below broker.resources.limits.memory, {{ $limit }}: the broker would run out of memory before it blocks publishers. Lower the watermark or raise the limit
 {{- end }}
 {{- end -}}
 
@@ -89,7 +89,7 @@ version numbers of its own, so a tag counts only if the image is called rabbitmq
 {{- else if lt $size $smallest }}
 - broker.persistence.size is {{ $persistence.size }}, but the broker blocks publishers unless {{ .facts.memory.freeDisk }} bytes stay free: use at least {{ divf $smallest 1048576 | ceil }}Mi, or lower broker.memoryWatermark or broker.resources.limits.memory
 {{- else if ge $ownLimit $size }}
-- broker.extraConfig has {{ $setting }}, not below broker.persistence.size, {{ $persistence.size }}: the broker would always block publishers; lower the limit or use a larger volume
+- broker.extraConfig has {{ $setting }}, not below broker.persistence.size, {{ $persistence.size }}: the broker would always block publishers. Lower disk_free_limit.absolute, or use a larger volume
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -36,7 +36,7 @@ the same way.
 {{- define "rabbitmq-workers.checks.packageIndex" -}}
 {{- $index := .Values.workerDefaults.packageIndex }}
 {{- if and $index.url (not (regexMatch "^https?://[^/@\\s]+(/\\S*)?$" $index.url)) }}
-- workerDefaults.packageIndex.url is not an http:// or https:// URL without a login: use one such as https://packages.example.com/simple, and put the login in workerDefaults.packageIndex.existingSecret
+- workerDefaults.packageIndex.url must be an http:// or https:// URL without credentials, such as https://packages.example.com/simple. Put the credentials in a Secret, and name it in workerDefaults.packageIndex.existingSecret
 {{- else if and $index.existingSecret (not $index.url) }}
 - workerDefaults.packageIndex.existingSecret is set, but workerDefaults.packageIndex.url is empty. Set it to the URL of the package index that those credentials are for
 {{- end }}

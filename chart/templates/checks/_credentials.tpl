@@ -141,7 +141,7 @@ create it.
 {{- $users := .root.Values.users }}
 {{- with and .root.facts.hasReconciler .componentValues.user }}
 {{- if and $.root.Values.broker.enabled $.componentValues.existingSecret }}
-- {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the login: remove one of them; {{ $.path }}.envFrom takes a Secret with other variables
+- {{ $.path }}.user and {{ $.path }}.existingSecret are both set, and each provides the worker's credentials. Remove one of them. If the Secret holds other variables, list it in {{ $.path }}.envFrom
 {{- else if not (hasKey $users .) }}
 - {{ $.path }}.user is {{ . }}, which is not a key of users: add users.{{ . }}{{ with keys $users }}, or use one of {{ sortAlpha . | join ", " }}{{ end }}
 {{- end }}
@@ -171,7 +171,7 @@ Usage: SCOPE
 {{- range .componentValues.envFrom }}
 {{- $otherUrl := include "rabbitmq-workers.lookup.variable" (dict "root" $.root "source" . "name" "MQ_URL") }}
 {{- if and $chartUrl $otherUrl (ne (splitList "@" $chartUrl | last | trimSuffix "/") (splitList "@" $otherUrl | last | trimSuffix "/")) }}
-- {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's: to use it, name a Secret with that key in {{ $.path }}.existingSecret; to ignore it, set {{ $.path }}.env.MQ_URL to ""
+- {{ $.path }}.envFrom has {{ (or .secretRef .configMapRef).name }}, whose MQ_URL has another address than the chart's. To use that address, name a Secret with the key MQ_URL in {{ $.path }}.existingSecret. To ignore it, set {{ $.path }}.env.MQ_URL to ""
 {{- end }}
 {{- end }}
 {{- end }}
@@ -184,7 +184,7 @@ Usage: SCOPE
 {{- range $permission, $pattern := $patterns }}
 {{- if gt (len $pattern) 1024 }}
 {{- $isShared := eq $role "worker" }}
-- {{ $isShared | ternary "the workers' shared login" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024. Give each worker its own `user`. If that isn't enough, put a short pattern, such as ^orders\., in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}. The user gets that permission for every name that matches. See docs/guides/chart/resources.md#many-queues
+- {{ $isShared | ternary "the workers' shared user" (print "users." $role) }} needs a {{ $permission }} permission of {{ len $pattern }} bytes to name its queues and exchanges, but RabbitMQ allows 1024. Give each worker its own `user`. If that isn't enough, put a short pattern, such as ^orders\., in users.{{ $isShared | ternary "NAME" $role }}.permissions.{{ $vhost }}.{{ $permission }}. The user gets that permission for every name that matches. See docs/guides/chart/resources.md#many-queues
 {{- end }}
 {{- end }}
 {{- end }}

@@ -29,7 +29,7 @@ print the password.
 {{- end }}
 
 {{- if not (regexMatch "^(https?://[^@/?# ]+(/[^@?# ]*)?)?$" $external.management.url) }}
-- externalBroker.management.url is not of the form https://host:15671: put a login in externalBroker.management.existingSecret instead
+- externalBroker.management.url is not of the form https://host:15671. If it has credentials, move them to the Secret of externalBroker.management.existingSecret
 {{- end }}
 
 {{- $key := empty $external.url | ternary "url" "password" }}
@@ -65,7 +65,7 @@ can declare nothing.
 {{- range .facts.workers }}{{ if .componentValues.user }}{{ $found = append $found (printf "%s.user" .path) }}{{ end }}{{ end }}
 {{- if .Values.externalBroker.management.url }}{{ $found = append $found "externalBroker.management.url" }}{{ end }}
 {{- with $found }}
-- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing: name the Secret of a policymaker's login there; see docs/guides/chart/shared-broker.md
+- {{ join ", " . }} {{ if eq (len .) 1 }}is{{ else }}are{{ end }} set, but broker.enabled is false and externalBroker.management.existingSecret is empty, so the chart declares nothing. Set externalBroker.management.existingSecret to a Secret with the credentials of a user who has the policymaker tag. See docs/guides/chart/shared-broker.md
 {{- end }}
 {{- end -}}
 
@@ -100,7 +100,7 @@ work on a shared broker too.
 */}}
 {{- range $name, $user := .Values.users }}
 {{- if or $user.tags (omit $user "tags" "permissions") }}
-- users.{{ $name }} has more than permissions, but only the broker's owner can create users: ask for it there, and put a worker's login in its existingSecret
+- users.{{ $name }} has more than permissions, but only the broker's owner can create users. Remove the entry, and ask the owner for that user. For a worker to connect as that user, name a Secret with its MQ_URL in the worker's existingSecret
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -23,12 +23,12 @@ connectTimeoutSeconds: 10
 {{- if .hasFramework }}
 {{- range $key, $words := pick .componentValues "command" "args" "ports" }}
 {{- if $words }}
-- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image: to run your own program, set {{ $.path }}.framework to none; see docs/getting-started/own-images.md
+- {{ $.path }}.{{ $key }} is set, but the chart starts `workers` in this image. To run your own program, set {{ $.path }}.framework to none. See docs/getting-started/own-images.md
 {{- end }}
 {{- end }}
 {{- else }}
 {{- if or (not .hasImage) (and (eq (base .componentValues.image.repository) "rabbitmq-workers") (not (or .componentValues.command .componentValues.args))) }}
-- {{ $.path }}.framework is none, but it has no image of yours: set {{ $.path }}.image.repository and {{ $.path }}.image.tag, or set {{ $.path }}.enabled to false
+- {{ $.path }}.framework is none, but the worker has no custom image. Set {{ $.path }}.image.repository and {{ $.path }}.image.tag. To turn the worker off, set {{ $.path }}.enabled to false
 {{- end }}
 {{- range $name, $probe := pick .own "startupProbe" "readinessProbe" "livenessProbe" }}
 {{- if and $probe (not (pick (get $.componentValues $name) "httpGet" "exec" "tcpSocket" "grpc")) }}
@@ -61,7 +61,7 @@ Usage: SCOPE
 {{- end }}
 {{- range $paths }}
 - {{ . }} is set, but a worker with framework none doesn't read it: remove it, and
-{{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's deliveryLimit; see docs/guides/chart/clients.md
+{{- if regexMatch `\.(retries|backoffSeconds)$` . }} limit the retries with the queue's deliveryLimit. See docs/guides/chart/clients.md
 {{- else }} configure your program with env or args
 {{- end }}
 {{- end }}
@@ -75,7 +75,7 @@ Usage: SCOPE
 {{- define "rabbitmq-workers.checks.wholeUrl" -}}
 {{- $values := .root.Values }}
 {{- if and $values.broker.enabled (not .componentValues.user) }}
-- {{ $.path }}.framework is none, so it needs a login of its own: add `users: {app: {}}` and set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
+- {{ $.path }}.framework is none, so the worker needs its own user. Add `users: {app: {}}` and set {{ $.path }}.user to app, or name a Secret with MQ_URL in {{ $.path }}.existingSecret
 {{- else if and $values.externalBroker.url $values.externalBroker.existingSecret }}
 - {{ $.path }}.framework is none, so it needs the whole URL, but externalBroker.url has no password: name a Secret with MQ_URL in {{ $.path }}.existingSecret, or add that key to externalBroker.existingSecret and remove externalBroker.url
 {{- end }}

@@ -2,7 +2,7 @@
 {{- $monitoring := .Values.monitoring -}}
 {{- range $kind, $monitor := pick $monitoring "serviceMonitor" "podMonitor" }}
 {{- if and .enabled (gt (include "rabbitmq-workers.seconds" .scrapeTimeout | int) (include "rabbitmq-workers.seconds" .interval | int)) }}
-- monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would ignore the monitor; lower the timeout
+- monitoring.{{ $kind }}.scrapeTimeout is {{ .scrapeTimeout }}, more than monitoring.{{ $kind }}.interval, {{ .interval }}: the operator would ignore the monitor. Lower the timeout
 {{- end }}
 {{- end }}
 

@@ -126,7 +126,7 @@ and a user who obeyed would expose the broker.
 {{- if (get $values.monitoring $kind).enabled }}{{ $scrapers = append $scrapers (printf "monitoring.%s.enabled" $kind) }}{{ end }}
 {{- end }}
 {{- if and $scrapers (not .from.metrics) }}
-- networkPolicy.enabled and {{ join ", " $scrapers }} are true, but networkPolicy.from.metrics is empty: Prometheus would be blocked; add it there
+- networkPolicy.enabled and {{ join ", " $scrapers }} are true, but networkPolicy.from.metrics is empty, so Prometheus would be blocked. Add Prometheus to that list
 {{- end }}
 
 {{- if $broker.enabled }}
@@ -140,25 +140,25 @@ and a user who obeyed would expose the broker.
 {{- end }}
 {{- end }}
 {{- if and $clients (not .from.management) }}
-- networkPolicy.enabled is true, {{ join ", " $clients }}, but networkPolicy.from.management is empty: clients of the management API would be blocked; add them there
+- networkPolicy.enabled is true, {{ join ", " $clients }}, but networkPolicy.from.management is empty, so clients of the management API would be blocked. Add them to that list
 {{- end }}
 {{- if and $broker.extraPorts (not .from.extraPorts) }}
-- networkPolicy.enabled is true, broker.extraPorts has {{ (first $broker.extraPorts).name }}, but networkPolicy.from.extraPorts is empty: clients of that port would be blocked; add them there
+- networkPolicy.enabled is true, broker.extraPorts has {{ (first $broker.extraPorts).name }}, but networkPolicy.from.extraPorts is empty, so clients of that port would be blocked. Add them to that list
 {{- end }}
 {{- if not (or (eq $broker.service.type "ClusterIP") .from.amqp .from.management .from.metrics .from.extraPorts) }}
-- networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from: external clients would be blocked; add them there
+- networkPolicy.enabled is true, broker.service.type is {{ $broker.service.type }}, but networkPolicy.from.amqp is empty, as is the rest of networkPolicy.from, so external clients would be blocked. Add their addresses to the list for the port that they use
 {{- end }}
 {{- else }}
 {{- with regexFind "^[^@]*$" $values.externalBroker.management.url }}
 {{- $port := regexFind "^[a-z]+://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default (hasPrefix "https:" . | ternary "443" "80") }}
 {{- if not (has $port (toStrings $values.networkPolicy.externalBroker.managementPorts)) }}
-- networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of externalBroker.management.url: the reconciler would be blocked; add the port
+- networkPolicy.externalBroker.managementPorts lacks {{ $port }}, the port of externalBroker.management.url: the reconciler would be blocked. Add the port
 {{- end }}
 {{- end }}
 {{- $ports := toStrings .externalBroker.ports }}
 {{- range $.facts.externalPorts }}
 {{- if not (has . $ports) }}
-- networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }}, {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the workers would be blocked; add the port
+- networkPolicy.externalBroker.ports is {{ join ", " $ports }}, without {{ . }}, {{ if contains (printf ":%s" .) $values.externalBroker.url }}a port of externalBroker.url{{ else }}the default port of externalBroker.url{{ end }}: the workers would be blocked. Add the port
 {{- end }}
 {{- end }}
 {{- end }}

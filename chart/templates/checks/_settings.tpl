@@ -77,7 +77,7 @@ Refuse passwords in plain text, because extraConfig goes into a ConfigMap. `$(NA
 {{- $env := .Values.broker.env }}
 {{- $node := get $env "RABBITMQ_NODENAME" | toString }}
 {{- if and $node (gt $.facts.replicas 1) (not (contains "$(POD_NAME)" $node)) }}
-- broker.env.RABBITMQ_NODENAME is set, but broker.replicas is {{ $.facts.replicas }}: each broker needs a unique name; remove it
+- broker.env.RABBITMQ_NODENAME is set, but broker.replicas is {{ $.facts.replicas }}: each broker needs a unique name. Remove the variable
 {{- else if and (not $node) (eq (get $env "RABBITMQ_USE_LONGNAME" | toString) "false") }}
 - broker.env.RABBITMQ_USE_LONGNAME is false, but the chart uses long node names: remove it, or set broker.env.RABBITMQ_NODENAME too
 {{- end }}
@@ -103,7 +103,7 @@ Refuse passwords in plain text, because extraConfig goes into a ConfigMap. `$(NA
 {{- end }}
 {{- range $name := list "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS" "RABBITMQ_CTL_ERL_ARGS" }}
 {{- if contains "-proto_dist" (get $env $name | toString) }}
-- broker.env.{{ $name }} has -proto_dist: remove it; the chart derives it from the pod's IP family and broker.tls.interNode
+- broker.env.{{ $name }} has -proto_dist. Remove that flag, because the chart derives it from the pod's IP family and broker.tls.interNode
 {{- end }}
 {{- end }}
 {{- end -}}

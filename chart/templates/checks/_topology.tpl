@@ -61,7 +61,7 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
 {{- range $key, $types := $supportedTypes }}
 {{- if and (hasKey (dig $name dict $.Values.queues) $key) (not (has $queue.type $types)) }}
 - queues.{{ $name }}.{{ $key }} is set, but {{ $queue.type }} queues do not support it: it is for {{ join " and " $types }} queues
-{{- if and (eq $key "deliveryLimit") $isConsumed }}; limit a handler's attempts with queues.{{ $name }}.retries{{ end }}
+{{- if and (eq $key "deliveryLimit") $isConsumed }}. Limit a handler's attempts with queues.{{ $name }}.retries{{ end }}
 {{- end }}
 {{- end }}
 

@@ -8,7 +8,7 @@ only after the hooks have run. The checks in this file need access to the cluste
 {{- $wantsClaims := and $persistence.enabled (not $persistence.existingClaim) }}
 {{- $liveTemplate := dig "spec" "volumeClaimTemplates" list .facts.liveStatefulSet | first }}
 {{- if and .facts.liveStatefulSet (eq $wantsClaims (empty $liveTemplate)) }}
-- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volume claim template, which is immutable. On another claim, a broker starts without its messages: undo this change, or see docs/operations/runbooks.md#change-the-volumes
+- broker.persistence would {{ $wantsClaims | ternary "add" "remove" }} the StatefulSet's volumeClaimTemplates, which are immutable. On another PersistentVolumeClaim, a broker starts without its messages. Undo this change, or see docs/operations/runbooks.md#change-the-volumes
 {{- else if $wantsClaims }}
 {{- $scope := dict "root" . "live" $liveTemplate "wanted" (include "rabbitmq-workers.broker.volumeClaim" . | fromYaml) }}
 {{- /*
@@ -35,7 +35,7 @@ Usage: dict "root" $ "live" CLAIM_TEMPLATE "wanted" CLAIM_TEMPLATE
 {{- $isGlobal := and (eq $key "storageClass") $wanted (not $.root.Values.broker.persistence.storageClass) }}
 - broker.persistence.{{ $key }} is {{ toJson $wanted }}{{ if $isGlobal }} (from global.storageClass or global.defaultStorageClass){{ end }}, but the volumes were created with {{ get $live $key | toJson }}, which cannot be changed. To use it for new volumes, see docs/operations/runbooks.md#change-the-volumes
 {{- else if lt $wanted $live.size }}
-- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: a volume cannot shrink; set it to {{ $liveSize }}
+- broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: a volume cannot shrink. Set broker.persistence.size to {{ $liveSize }}
 {{- else }}
 - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ $liveSize }}: see docs/operations/runbooks.md#grow-the-volumes
 {{- end }}
@@ -62,7 +62,7 @@ Kubernetes may have filled in the default.
 {{- /* A claim without the chart's label was created by hand, and may differ on purpose. */}}
 {{- $isFromChart := eq (get $found.labels "app.kubernetes.io/component") "broker" }}
 {{- if and $differs $isFromChart (include "rabbitmq-workers.isUnbound" .) }}
-- broker.persistence differs from the claim {{ .metadata.name }}, which never got a volume and would stay Pending: see docs/operations/runbooks.md#pending-claim
+- broker.persistence differs from the PersistentVolumeClaim {{ .metadata.name }}, which never got a volume and would stay Pending: see docs/operations/runbooks.md#pending-claim
 {{- else if lt $found.size $wanted.size }}
 - broker.persistence.size is {{ $.root.Values.broker.persistence.size }}, but the volumes were created with {{ .spec.resources.requests.storage }}: see docs/operations/runbooks.md#grow-the-volumes
 {{- end }}
@@ -103,7 +103,7 @@ reuses the old volumes, so its brokers would wait forever for their former peers
 {{- end -}}
 {{- end -}}
 {{- with $left }}
-- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the {{ if gt (len .) 1 }}claims{{ else }}claim{{ end }} {{ join ", " . }}: without them, the others may never have a majority again. Set broker.replicas to {{ $needed }}, and lower it once the brokers run. To start empty, use another release name
+- broker.replicas is {{ $replicas }}, but an earlier release of this name had more brokers and left the PersistentVolumeClaim{{ if gt (len .) 1 }}s{{ end }} {{ join ", " . }}. Without those brokers, the others may never have a majority again. Set broker.replicas to {{ $needed }}, and lower it once the brokers run. To start empty, use another release name
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -122,9 +122,9 @@ the restore had worked.
 {{- $name := printf "data-%s-%d" $.facts.broker $ordinal }}
 {{- $claim := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name }}
 {{- if and (eq $source.kind "PersistentVolumeClaim") (eq $source.name $name) }}
-- broker.persistence.restoreFrom[{{ $ordinal }}] is the broker's own claim, which it uses without a restore: remove restoreFrom
+- broker.persistence.restoreFrom[{{ $ordinal }}] is the broker's own PersistentVolumeClaim, which the broker uses without a restore. Remove restoreFrom
 {{- else if and $claim (or $.Release.IsInstall (ne (dig "spec" "dataSource" "name" "" $claim) $source.name)) }}
-- broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the claim {{ $name }} exists. To keep that, remove restoreFrom. To lose its messages and restore the backup, uninstall the release and delete the claim first
+- broker.persistence.restoreFrom[{{ $ordinal }}] would not be restored, because the PersistentVolumeClaim {{ $name }} exists. To keep its messages, remove restoreFrom. To lose its messages and restore the backup, uninstall the release and delete that PersistentVolumeClaim first
 {{- end }}
 {{- end }}
 {{- end }}

@@ -19,7 +19,7 @@ WARNING: broker.persistence.enabled is false: a broker loses its messages whenev
 WARNING: broker.persistence.retentionPolicy.whenDeleted is Delete: uninstalling deletes all messages.
 {{- end }}
 {{- if .persistence.restoreFrom }}
-WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted claim from that old backup. Remove it once the brokers run.
+WARNING: broker.persistence.restoreFrom is set: an upgrade would restore a deleted PersistentVolumeClaim from that old backup. Remove it once the brokers run.
 {{- end }}
 {{- if eq $.facts.replicas 1 }}
 WARNING: broker.replicas is 1: no messages flow while that broker is down. Use 3 to tolerate one failure.

@@ -133,7 +133,7 @@ real messages, publish Hello World, or use a queue that no other worker uses.
 {{- else if not (or (toString $budget.minAvailable) $budget.maxUnavailable) }}
 - {{ $.path }}.podDisruptionBudget.minAvailable and {{ $.path }}.podDisruptionBudget.maxUnavailable are both empty: set one of them
 {{- else if and $replicas (ge (int $budget.minAvailable) $replicas) }}
-- {{ $.path }}.podDisruptionBudget.minAvailable is {{ $budget.minAvailable }}, with {{ $.path }}.replicas {{ $replicas }}: this blocks node drains; lower it or add replicas
+- {{ $.path }}.podDisruptionBudget.minAvailable is {{ $budget.minAvailable }}, with {{ $.path }}.replicas {{ $replicas }}: this blocks node drains. Lower minAvailable, or add replicas
 {{- end }}
 {{- end }}
 {{- end -}}

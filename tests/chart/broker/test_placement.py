@@ -130,7 +130,7 @@ def upgrade_of(release: Release) -> RenderOptions:
         ({"labels": {"a": "b"}}, "labels is"),
         ({"annotations": {"a": "b"}}, 'annotations is {"a":"b"}, but the volumes were created'),
         ({"accessModes": ["ReadWriteOncePod"]}, 'accessModes is ["ReadWriteOncePod"]'),
-        ({"enabled": False}, "persistence would remove the StatefulSet's volume claim template"),
+        ({"enabled": False}, "persistence would remove the StatefulSet's volumeClaimTemplates"),
     ],
     ids=str,
 )
@@ -187,7 +187,7 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     options = upgrade_of(render(broker(persistence={"size": "2560Mi"})))
     assert render(half, options=options).manifests
     (refusal,) = refusals(render, broker(persistence={"size": "2Gi"}), options=options)
-    assert "a volume cannot shrink; set it to 2560Mi" in refusal
+    assert "a volume cannot shrink. Set broker.persistence.size to 2560Mi" in refusal
 
 
 @pytest.mark.parametrize(

@@ -432,7 +432,7 @@ def test_notes_lead_to_the_encrypted_page(render: Render) -> None:
         ),
         (
             {"broker": {"env": {"RABBITMQ_CTL_ERL_ARGS": "-proto_dist inet6_tcp"}}},
-            "broker.env.RABBITMQ_CTL_ERL_ARGS has -proto_dist: remove it",
+            "broker.env.RABBITMQ_CTL_ERL_ARGS has -proto_dist. Remove that flag",
         ),
         (
             {

@@ -38,7 +38,7 @@ def test_fewer_brokers_than_old_claims_are_refused_without_advice_to_delete_one(
     render: Render, ordinals: tuple[int, ...], needed: int
 ) -> None:
     (refusal,) = refusals(render, {"broker": {"replicas": 1}}, left(*ordinals))
-    assert f"{CLAIM}-{ordinals[-1]}:" in refusal
+    assert f"{CLAIM}-{ordinals[-1]}. Without" in refusal
     assert f"Set broker.replicas to {needed}," in refusal
     assert "delete" not in refusal
 
@@ -91,7 +91,7 @@ def test_upgrade_from_a_wrong_class_to_the_default_links_to_the_runbook(render: 
 def test_claim_that_has_or_had_a_volume_is_never_offered_for_deletion(render: Render) -> None:
     cluster = installed(render, stored(storageClass="slow"), "Bound", "Pending", "Lost")
     (refusal,) = refusals(render, stored(storageClass="fast"), cluster)
-    assert f"the claim {CLAIM}-1, which never got a volume" in refusal
+    assert f"the PersistentVolumeClaim {CLAIM}-1, which never got a volume" in refusal
 
 
 @pytest.mark.parametrize("values", [stored(), stored(storageClass="fast")], ids=str)
@@ -145,10 +145,12 @@ def test_restore_with_too_few_sources_is_refused(render: Render) -> None:
 
 @pytest.mark.parametrize("is_upgrade", [False, True])
 def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: bool) -> None:
-    with pytest.raises(ValuesError, match=f"not be restored, because the claim {CLAIM}-0 exists"):
+    with pytest.raises(
+        ValuesError, match=f"not be restored, because the PersistentVolumeClaim {CLAIM}-0 exists"
+    ):
         render(restoring("a", replicas=1), left(0, is_upgrade=is_upgrade))
 
 
 def test_restore_from_the_brokers_own_claim_is_not_told_to_delete_it(render: Render) -> None:
     (refusal,) = refusals(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
-    assert refusal.endswith("remove restoreFrom")
+    assert refusal.endswith("Remove restoreFrom")

@@ -211,7 +211,7 @@ def test_bad_requirement_fails_with_one_line(
     ("variable", "value", "expected"),
     [
         ("PIP_INDEX_URL", "http://127.0.0.1:1/simple", "cannot reach the package index http://127"),
-        ("INDEX_USERNAME", "you", "refused the login (HTTP 401)"),
+        ("INDEX_USERNAME", "you", "refused the credentials (HTTP 401)"),
         ("PIP_INDEX_URL", "{}/wrong", "correct workerDefaults.packageIndex.url"),
     ],
 )
@@ -244,7 +244,7 @@ def test_without_an_address_the_index_of_pip_is_used_and_named(
     (tmp_path / "pip.conf").write_text(f"[global]\nindex-url = {index.url}\n")
     variables = {"PIP_CONFIG_FILE": str(tmp_path / "pip.conf"), "PIP_INDEX_URL": ""}
     result = install(index, tmp_path, "", None, INDEX_USERNAME="", INDEX_PASSWORD="", **variables)
-    assert f"the package index {index.url} refused the login" in failure(result)
+    assert f"the package index {index.url} refused the credentials" in failure(result)
 
 
 @pytest.mark.parametrize("file", ["requirements.txt", "more.txt"])

@@ -147,7 +147,10 @@ def test_only_the_install_container_gets_the_index_and_its_login(render: Render)
     ("values", "expected"),
     [
         (with_files({"a": "", "a/b/c.py": ""}), '"a" as a file and as a folder of "a/b/c.py"'),
-        ({"workerDefaults": {"packageIndex": {"url": "https://me:hunter2@a/"}}}, "without a login"),
+        (
+            {"workerDefaults": {"packageIndex": {"url": "https://me:hunter2@a/"}}},
+            "without credentials",
+        ),
         ({"networkPolicy": {"enabled": True}}, "networkPolicy.egress.workers"),
         (
             with_files({"requirements.txt": "a"}, **IMAGE) | {"networkPolicy": {"enabled": True}},

@@ -309,7 +309,7 @@ def test_notes_of_own_images_on_an_external_broker_offer_no_helm_test(own: Rende
     [
         (["consumer.user="], "set consumer.user to app"),
         ([EXTERNAL, "externalBroker.url=amqp://h,externalBroker.existingSecret=a"], "whole URL"),
-        (["workers.a.role=consumer"], "set workers.a.image.repository"),
+        (["workers.a.role=consumer"], "Set workers.a.image.repository"),
         (["consumer.concurrency=4"], "consumer.concurrency is set, but"),
         (["producer.rate=1"], "producer.rate is set, but"),
         (["workerDefaults.retries=0"], "workerDefaults.retries is set, but"),

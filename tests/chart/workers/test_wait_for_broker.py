@@ -51,7 +51,7 @@ def test_login_on_python_3_13_trusts_an_authority_without_key_usage(
 def test_wait_ends_once_the_user_exists(broker: Broker) -> None:
     with waiting(broker.amqp_port, MQ_URL=broker.url("late", "a/b@c ü", "/")) as process:
         assert process.stdout
-        assert "refuses the login" in process.stdout.readline()
+        assert "refuses the credentials" in process.stdout.readline()
 
         broker.add_user("late", "a/b@c ü")
         assert "starting anyway" not in process.stdout.read()

@@ -104,8 +104,8 @@ class Index:
                 return False
             if error.code in (401, 403):
                 raise InstallError(
-                    f"the package index {self.url} refused the login (HTTP {error.code}): set "
-                    "workerDefaults.packageIndex.existingSecret to a Secret with a valid "
+                    f"the package index {self.url} refused the credentials (HTTP {error.code}). "
+                    "Set workerDefaults.packageIndex.existingSecret to a Secret with a valid "
                     "username and password"
                 ) from None
             raise self._unreachable(f"HTTP {error.code}") from None

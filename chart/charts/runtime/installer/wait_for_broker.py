@@ -109,7 +109,7 @@ def call(connection: socket.socket, request: bytes) -> tuple[tuple[int, int], by
         raise ConnectionError("the connection was closed")
     method = int.from_bytes(payload[:2]), int.from_bytes(payload[2:4])
     if method == CLOSE:
-        raise PermissionError("the broker refuses the login or the virtual host in MQ_URL")
+        raise PermissionError("the broker refuses the credentials or the virtual host in MQ_URL")
     return method, payload[4:-1]
 
 

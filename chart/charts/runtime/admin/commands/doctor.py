@@ -27,8 +27,8 @@ POLL_INTERVAL = 2.0
 STATISTICS_SECONDS = 15.0
 """How long a new broker or queue may take to have statistics."""
 MIN_COOKIE_LENGTH = 16
-NO_STATISTICS = "no statistics; is the metrics collector off in rabbitmq.conf?"
-NEVER_CHECKED = "the workers' pods and handlers; see `kubectl get pods`"
+NO_STATISTICS = "no statistics. Is the metrics collector off in rabbitmq.conf?"
+NEVER_CHECKED = "the workers' pods and handlers. To see the pods, run `kubectl get pods`"
 BROKER_COLUMNS = ("BROKER", "VERSION", "MEMBERS", "ALARMS", "CERTIFICATE")
 QUEUE_COLUMNS = "VHOST QUEUE TYPE READY UNACKED DELAYED DEAD CONSUMERS IN/S OUT/S REPLICAS"
 
@@ -76,7 +76,7 @@ def examine(settings: Settings) -> Report:
     findings += [*status.findings, *_cookie_warnings(settings)]
 
     unchecked = []
-    if any(finding.subject in ("reconciler", "brokers", "login") for finding in status.drift):
+    if any(finding.subject in ("reconciler", "brokers", "credentials") for finding in status.drift):
         unchecked.append("whether the broker matches the values")
 
     brokers = read_brokers(settings, release)
@@ -115,7 +115,7 @@ def _cookie_warnings(settings: Settings) -> Iterator[Finding]:
     """Warn of a weak cookie. The reconciler must not, because its /status needs no login."""
     cookie = settings.read("erlang-cookie")
     if cookie and len(cookie) < MIN_COOKIE_LENGTH:
-        message = "it is short enough to guess, and it gives an administrator's login"
+        message = "it is short enough to guess, and it gives administrator access"
         step = f"Use at least {MIN_COOKIE_LENGTH} random characters."
         yield Finding("warning", "cookie", "the Erlang cookie", message, step)
 
@@ -170,7 +170,7 @@ def _verdict(report: Report) -> str:
 
 def _broker_row(broker: Broker) -> Sequence[object]:
     if broker.error:
-        return broker.pod, "no login" if broker.refuses_login else "no answer", "-", "-", "-"
+        return broker.pod, "access refused" if broker.refuses_login else "no answer", "-", "-", "-"
 
     members = len(broker.members)
     running = f"{members - len(broker.members_down)}/{members}" if members else "-"

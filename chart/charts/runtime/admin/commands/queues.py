@@ -281,7 +281,7 @@ def _dead_letter_finding(queue: Queue, subject: str, has_workers_pod: bool) -> F
         step = f"List them by cause, in its consumer's pod: {commands}"
         return Finding("warning", "dead-letters", subject, message, step)
 
-    step = f"List them by cause, on your machine with the administrator's login: {commands}"
+    step = f"List them by cause, on your machine with the admin credentials: {commands}"
     return Finding("warning", "dead-letters", subject, message, step, DEAD_LETTERS)
 
 

@@ -36,13 +36,14 @@ def login_finding(error: LoginError, is_external: bool) -> Finding:
         step = "Correct the Secret of externalBroker.management, or ask the broker's owner."
     else:
         step = (
-            "That login comes from the Erlang cookie. If the cookie changed by mistake, roll "
-            "back: a broker that restarts with it can't rejoin. If not, restart a broker."
+            "The reconciler's password comes from the Erlang cookie. If the cookie changed by "
+            "mistake, roll back, because a broker that restarts with the new cookie can't rejoin. "
+            "Otherwise, restart a broker."
         )
-    return Finding("error", WAITING, "login", str(error), step)
+    return Finding("error", WAITING, "credentials", str(error), step)
 
 
 def _require_vhost_access(api: Management, vhost: str) -> None:
     if vhost not in (each["name"] for each in api.get("vhosts?columns=name")):
         message = f"{api.login.username} has no permissions in the virtual host {vhost}"
-        raise LoginError(f"{message}, or that doesn't exist; it is the one in the workers' URL")
+        raise LoginError(f"{message}, or that doesn't exist. The workers' URL names it")

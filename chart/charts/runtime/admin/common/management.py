@@ -170,7 +170,8 @@ def log_in(settings: Settings, logins: Sequence[Login], host: str = "") -> Manag
         api.close()
 
     names = " and ".join(dict.fromkeys(login.username for login in logins))
-    raise LoginError(f"{api} refuses the login of {names or 'a user without a password'} (401)")
+    names = names or "a user without a password"
+    raise LoginError(f"{api} refuses the credentials of {names} (401)")
 
 
 def wait_for_network(*urls: str) -> None:

@@ -139,8 +139,8 @@ class Settings:
         text = self.read(f"management/{key}").decode(errors="replace")
         if not text:
             where = "the Secret of externalBroker.management.existingSecret"
-            step = f"create it, or check externalBroker.management.secretKeys.{key}"
-            raise InputError(f"{where} is missing, or has no {key}; {step}")
+            step = f"Create it, or check externalBroker.management.secretKeys.{key}"
+            raise InputError(f"{where} is missing, or has no {key}. {step}")
         return text
 
     def _vhost_of_workers(self) -> str:
@@ -148,8 +148,8 @@ class Settings:
         match = re.fullmatch(r"amqps?://[^/]+(?:/([^/?#]*))?(?:\?.*)?", url)
         if match is None:
             where = "the Secret of externalBroker.existingSecret"
-            step = "create it, or check externalBroker.secretKeys.url"
-            raise InputError(f"{where} is missing, or has no AMQP URL; {step}")
+            step = "Create it, or check externalBroker.secretKeys.url"
+            raise InputError(f"{where} is missing, or has no AMQP URL. {step}")
         return unquote(match[1] or "/")
 
     def recorded(self, key: str) -> str:

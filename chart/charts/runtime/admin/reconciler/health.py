@@ -206,13 +206,16 @@ def find_removed_members(members_down: Iterable[str], release: Release) -> Findi
 
     before = last + 1 + last % 2  # Round up: broker.replicas must be odd.
     message = f"broker.replicas is {size}, but the cluster still counts on {release.broker}-{last}"
-    step = f"Set broker.replicas back to {before}, and keep the claims. Lower it only with hooks."
+    step = (
+        f"Set broker.replicas back to {before}, and keep the PersistentVolumeClaims. "
+        "To remove brokers, use an upgrade that runs Helm's hooks."
+    )
     return Finding("error", WAITING, "brokers", message, step)
 
 
 def _explain_error(broker: Broker, release: Release) -> Finding:
     if broker.refuses_login:
-        step = "Check that the Secret of broker.auth exists, with the login and the Erlang cookie."
+        step = "Check that the Secret of broker.auth exists, with the credentials and the cookie."
         return Finding("error", "login", broker.pod, broker.error, step)
 
     if "certificate has expired" in broker.error:

@@ -107,7 +107,7 @@ def _read_login(user: Body, settings: Settings) -> Login | Finding:
         username = settings.read(f"users/{user['role']}/username").decode()
         password = settings.read(f"users/{user['role']}/password").decode()
     except UnicodeDecodeError:
-        message = f"the login in {secret} is not UTF-8 text"
+        message = f"the username or password in {secret} is not UTF-8 text"
         return Finding("error", REFUSED, user["path"], message, "Store it as text.")
 
     if not password:
