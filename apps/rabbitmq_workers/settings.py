@@ -496,5 +496,5 @@ def _did_you_mean(name: str, known: Iterable[str]) -> str:
     """Return a question that names the closest known variable, or "" if none is close."""
     # Compare without the prefix, which makes any two short names look alike.
     names = [each.removeprefix(PREFIX) for each in known]
-    nearest = difflib.get_close_matches(name.upper().removeprefix(PREFIX), names, n=1, cutoff=0.7)
+    nearest = difflib.get_close_matches(name.upper().removeprefix(PREFIX), names, n=1, cutoff=0.65)
     return f"Did you mean {PREFIX}{nearest[0]}?" if nearest else ""

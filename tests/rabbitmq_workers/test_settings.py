@@ -108,6 +108,7 @@ INVALID_NAMES = [
         "",
         f"{NO_URL} If you have no broker yet, `workers dev` starts one and prints its URL.",
     ),
+    ("MQ_RETRY", "5", "MQ_RETRY is not a known variable. Did you mean MQ_RETRIES?"),
     ("MQ_PREFECH", "5", "MQ_PREFECH is not a known variable. Did you mean MQ_PREFETCH?"),
 ]
 LINES = [

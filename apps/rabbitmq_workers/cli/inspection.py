@@ -22,9 +22,9 @@ def inspect_app(name: str) -> App:
         app = loader.find("", name)
         if not isinstance(app, App):
             why = (
-                f"It is of type {type(app).__name__}, but this command needs an App. Create one"
-                ' with app = App(), add each handler with @app.consumer("QUEUE"), and name the app'
-                f" as {name.partition(':')[0]}:app."
+                f"It is of type {type(app).__name__}, but this command needs an App. Name your"
+                f" App, as in {name.partition(':')[0]}:app. If you have none, create one with"
+                ' app = App(), and decorate each handler with @app.consumer("QUEUE").'
             )
             raise loader.config_error("", name, why)
         check_app(app)

@@ -19,10 +19,7 @@ from rabbitmq_workers.runtime.shutdown import Exit
 from rabbitmq_workers.settings import SECRETS_DIR, load_connection
 from rabbitmq_workers.telemetry import logs
 
-NO_URL = (
-    "MQ_URL is not set, so this command needs `workers dev` to be running. To use another broker,"
-    " set MQ_URL."
-)
+NO_URL = "MQ_URL is not set, so this command uses the broker that `workers dev` starts."
 
 
 def publish(arguments: argparse.Namespace) -> Exit:

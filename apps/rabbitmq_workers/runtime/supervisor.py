@@ -16,8 +16,9 @@ from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import Metrics
 
 NO_QUEUE_HINT = (
-    " Workers don't create queues. Add the queue to the chart's values. Without the chart, import"
-    " the output of `workers definitions` into RabbitMQ, or use `workers dev` on your own machine."
+    " Check the queue's name. Workers don't create queues, so add a new queue to the chart's"
+    " values. Without the chart, import the output of `workers definitions` into RabbitMQ, or use"
+    " `workers dev` on your own machine."
 )
 
 

@@ -60,7 +60,7 @@ def test_missing_queue_is_unready_while_others_flow_and_recovers_twice(shop: App
         shop.first.broker.delete(shop.second.queue)
         worker.until(lambda: worker.ask("/readyz") == (503, reason), "the missing queue")
         line = worker.wait_for("disconnected", reason="no_queue", queue=shop.second.queue)
-        assert "Add the queue to the chart's values" in line["detail"]
+        assert "add a new queue to the chart's values" in line["detail"]
         shop.first.publish(b"%d" % round_number)
         worker.wait_for("first", body=str(round_number))
         assert (worker.ask("/livez")[0], worker.metric("ready")) == (200, 0)

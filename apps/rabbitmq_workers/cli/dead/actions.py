@@ -246,7 +246,8 @@ def purge(start_reading: Callable[[], LetterReader]) -> Exit:
     if not reader.arguments.yes:
         confirmed = _ask(reader, letters)
         if confirmed is None:
-            print("Nothing was purged. To purge without this question, add --yes.", file=sys.stderr)
+            hint = "" if os.isatty(0) else " To purge without a terminal to answer in, add --yes."
+            print(f"Nothing was purged.{hint}", file=sys.stderr)
             return Exit.FAILED
         if confirmed:  # The first pass requeued the letters before asking, so read them again.
             skipped = reader.skipped
