@@ -44,7 +44,8 @@ UNPACK_PIP = \
   $(PYTHON) -m venv --clear --without-pip .venv && mkdir -p .venv/apt/partial && cd .venv/apt && \
   { $(OWN_APT) update; $(OWN_APT) download python3-pip-whl; } && dpkg-deb --extract *.deb . && \
   wheel=$$(echo usr/share/python-wheels/pip-*.whl) && \
-  ../bin/python $$wheel/pip install --quiet --no-index $$wheel && cd .. && rm -r apt
+  ../bin/python $$wheel/pip install --quiet --no-warn-script-location --no-index $$wheel && \
+  cd .. && rm -r apt
 
 .venv/runtime: pyproject.toml apps/pyproject.toml $(PINS)
 	@$(PYTHON) $(NEW_ENOUGH) 2>/dev/null || { \
