@@ -262,8 +262,8 @@ def _check_sibling(one: Handler, other: Handler) -> None:
     if not (one.types or one.keys):
         raise ConfigError(
             f"The handlers {one} and {other} would get the same messages. Give one of them its own"
-            f" queue. To share the queue, give {one.spec.name!r} a message type with type=, or bind"
-            " it with exchange= and routing_key=."
+            " queue. To share a queue, each handler needs a type= that its messages are published"
+            f" with, or an exchange= and a routing_key=, and {one.spec.name!r} has neither."
         )
 
 

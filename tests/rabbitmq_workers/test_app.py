@@ -50,8 +50,9 @@ def test_invalid_option_is_named_as_written(options: dict[str, Any], error: str)
         (
             "@app.consumer('a')\ndef one(x: str): ...\n@app.consumer('a')\ndef two(x: str): ...",
             "The handlers 'one' (shop.py:3) and 'two' (shop.py:5) would get the same messages. Give"
-            " one of them its own queue. To share the queue, give 'one' a message type with type=,"
-            " or bind it with exchange= and routing_key=.",
+            " one of them its own queue. To share a queue, each handler needs a type= that its"
+            " messages are published with, or an exchange= and a routing_key=, and 'one' has"
+            " neither.",
         ),
         (
             "@app.consumer('a', batch=5)\ndef one(body: str): ...",

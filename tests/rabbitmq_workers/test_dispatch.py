@@ -377,7 +377,9 @@ def test_handlers_of_one_name_and_type_are_told_apart_by_their_keys() -> None:
 @pytest.mark.parametrize("annotation", [dict, str, bytes, Message])
 def test_sibling_without_type_and_key_is_refused(annotation: Any) -> None:
     refusal = Mail(ship=annotation, cancel=DeleteAccount).refusal()
-    assert re.search(r"and 'cancel' .* would get the same messages\. .* give 'ship' a", refusal)
+    assert re.search(
+        r"and 'cancel' .* would get the same messages\. .* 'ship' has neither", refusal
+    )
 
 
 @pytest.mark.parametrize("annotation", [dict, Welcome])
@@ -498,7 +500,7 @@ def test_handlers_that_disagree_on_an_option_of_the_queue_are_refused(
         ({"a": Welcome | OtherWelcome}, "both have the message type 'Welcome'. Rename one"),
         ({"a": list[Welcome], "b": Remind}, "can't share a queue with the handler 'b' ("),
         ({"a": Remind, "b": list[Welcome]}, "can't share a queue with the handler 'a' ("),
-        ({"a": Welcome, "b": Message}, "To share the queue, give 'b' a message type"),
+        ({"a": Welcome, "b": Message}, "and 'b' has neither"),
     ],
 )
 def test_handlers_that_cannot_share_a_queue_are_refused_with_their_place(

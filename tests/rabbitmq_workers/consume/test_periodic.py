@@ -149,7 +149,7 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
             "Pass another name to @app.periodic",
         ),
         ('app.periodic("@daily", queue="a")(lambda: None)', "can't be named '<lambda>'"),
-        ('@app.periodic("@daily", queue="a")\ndef other(): ...', "'digest'; expected other"),
+        ('@app.periodic("@daily", queue="a")\ndef other(): ...', "'digest'. Choose from other"),
     ],
     ids=["schedule", "time zone", "parameter", "same name", "no name", "unknown name"],
 )

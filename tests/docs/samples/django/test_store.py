@@ -9,12 +9,12 @@ from asgiref.sync import async_to_sync
 from django.db import transaction
 from django.tasks import signals, task
 from django.tasks.exceptions import InvalidTask
-
-from rabbitmq_workers.testing import MemoryBroker
 from store.emails import apologize
 from store.models import Booking
 from store.native import add, describe
 from worker import app
+
+from rabbitmq_workers.testing import MemoryBroker
 
 
 @pytest.mark.django_db
@@ -125,7 +125,7 @@ async def generate_async():
 
 @pytest.mark.parametrize("function", [generate, generate_async])
 def test_generator_is_refused(function):
-    with pytest.raises(InvalidTask, match=r"generator.*test_store\.py:"):
+    with pytest.raises(InvalidTask, match=r"test_store\.py:.* is a generator"):
         task(function)
 
 
