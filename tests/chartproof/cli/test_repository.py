@@ -144,6 +144,16 @@ def test_baseline_of_invalid_yaml_does_not_cover_another_value(run: Run) -> None
     assert (code, "'annotations=" in out, "'labels=" in out) == (1, True, False)
 
 
+def test_baseline_of_the_case_called_default_does_not_cover_no_values(run: Run) -> None:
+    append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
+    append("other/alone/ci/default-values.yaml", "a: true")
+    append("other/alone/ci/off-values.yaml", "a: false")
+    run("lint", "other/alone", "--update-baseline")
+    assert run("lint", "other/alone").code == 0
+    append("other/alone/values.yaml", "\na: true")
+    assert run("lint", "other/alone").code == 1
+
+
 def test_baseline_of_a_generated_case_does_not_cover_the_defaults(run: Run) -> None:
     append("other/alone/templates/a.yaml", "{{ if .Values.a }}{{ .Values.b.c }}{{ end }}")
     append("other/alone/values.yaml", "a: false")
