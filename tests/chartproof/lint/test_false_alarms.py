@@ -325,6 +325,10 @@ def test_missing_pull_secret_is_a_warning_if_its_name_is_empty(name: str, expect
     user = pod(f"{{containers: [], imagePullSecrets: [name: {name}]}}")
     assert severities("reference-names-an-object", user) == [expected]
 
+    account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: a}\n"
+    account += f"imagePullSecrets: [name: {name}]"
+    assert severities("reference-names-an-object", account) == [expected]
+
 
 @pytest.mark.parametrize(
     ("annotations", "expected"),

@@ -56,7 +56,7 @@ def references(release: Release) -> Iterator[Reference]:
     for pod in pods(release):
         for field in IN_PODS:
             for found in _references_in(pod.owner, field, pod.spec):
-                yield replace(found, is_essential=False) if _is_unused(pod, found) else found
+                yield replace(found, is_essential=False) if _is_unmounted(pod, found) else found
     for manifest in release.of_kind(*IN_OBJECTS):
         for field in IN_OBJECTS[manifest.kind]:
             yield from _references_in(manifest, field)
@@ -87,16 +87,17 @@ def backend_port(reference: Reference) -> tuple[FieldPath, Any]:
     return (*backend, "port"), port
 
 
-def _is_unused(pod: Pod, reference: Reference) -> bool:
-    """Return whether the kubelet ignores a reference, so that the pod starts without the target.
+def _is_unmounted(pod: Pod, reference: Reference) -> bool:
+    """Return whether a reference names the ConfigMap or Secret of a volume that nothing mounts.
 
-    The kubelet skips a volume that no container mounts. The scheduler still waits for its claim.
+    The kubelet skips such a volume. A claim is different, because the scheduler waits for it.
     """
     field, *inside = reference.path[len(pod.spec) :]
-    if field == "volumes" and reference.kind in (CONFIG_MAP, SECRET):
-        volume = dig(pod.owner.body, *pod.spec, field, inside[0], "name")
-        return all(mount.get("name") != volume for _, mount in mounts(pod))
-    return field == "imagePullSecrets" and not reference.name
+    if field != "volumes" or reference.kind not in (CONFIG_MAP, SECRET):
+        return False
+
+    volume = dig(pod.owner.body, *pod.spec, field, inside[0], "name")
+    return all(mount.get("name") != volume for _, mount in mounts(pod))
 
 
 def _references_in(

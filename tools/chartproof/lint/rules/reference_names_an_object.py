@@ -97,7 +97,8 @@ def _report_missing(release: Release, reference: Reference, value: str | None) -
 def _severity(release: Release, reference: Reference, known: list[str]) -> Severity:
     if reference.path == ("spec", "serviceName"):
         return Severity.WARNING if needs_pod_dns(release, reference.manifest) else Severity.NOTE
-    if not reference.is_essential:
+    is_ignored = "imagePullSecrets" in reference.path and not reference.name
+    if is_ignored or not reference.is_essential:
         return Severity.WARNING
 
     # Charts that are installed side by side share objects through fixed names.
