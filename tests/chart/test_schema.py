@@ -240,7 +240,7 @@ def test_a_wrong_value_fails_with_its_path(render_with: Render, expression: str)
             "queues.a.deadLetter.queue=b,queues.a.deadLetter.routingKey=c",
             "routingKey: value must be 'removed, unless",
         ),
-        (r"exchanges.amq\.topic.type=direct", "type: unknown key"),
+        (r"exchanges.amq\.topic.type=direct", "type: value must be 'removed, because RabbitMQ"),
         (r"broker.podLabels.app\.kubernetes\.io/name=a", "removed, because the selectors"),
         ("broker.env.a-b=c", "'a-b' does not match"),
         ("workers.Mails.role=consumer", "'Mails' does not match"),
