@@ -41,7 +41,7 @@ def conf(release: Release) -> dict[str, str]:
 def broker(release: Release) -> dict[str, Any]:
     """Return the broker's container."""
     return container(
-        release.get("StatefulSet", "broker").body["spec"]["template"]["spec"], "broker"
+        release.get("StatefulSet", "broker").body["spec"]["template"]["spec"], "rabbitmq"
     )
 
 
