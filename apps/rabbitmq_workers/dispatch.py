@@ -283,7 +283,7 @@ def _check_distinct(first: Handler, second: Handler) -> None:
     if not is_one_for_the_rest:
         raise ConfigError(
             f"The handlers {first} and {second} would get the same messages, because both take the"
-            f" type {shared[0]!r}. Give each handler a different type=, or its own queue."
+            f" type {shared[0]!r}. Give one of them its own queue, or another type=."
         )
 
 
