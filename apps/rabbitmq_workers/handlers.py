@@ -200,6 +200,10 @@ def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:
     return parameter.name in ("message", "messages")
 
 
+def _is_named_like_message(parameter: Parameter) -> bool:
+    return parameter.name.lstrip("_") in ("", "message")
+
+
 def _needs_no_argument(function: Callable[..., Any]) -> bool:
     """Return True if all parameters are optional, and the first doesn't ask for the Message."""
     parameters = loader.parameters(function) or []
@@ -227,7 +231,11 @@ def _check_periodic_parameters(handler: Callable[..., Any]) -> None:
         return
 
     parameters = loader.parameters(handler) or []
-    if resolve_annotation(handler, parameters[0]) in (Message, Message | None):
+    first = parameters[0]
+    if first.annotation is first.empty:
+        if _is_named_like_message(first):
+            return
+    elif resolve_annotation(handler, first) in (Message, Message | None):
         return
 
     names = ", ".join(parameter.name for parameter in parameters)
@@ -245,7 +253,7 @@ def _check_annotated(handler: Callable[..., Any]) -> None:
         return
 
     first = parameters[0]
-    if first.name.lstrip("_") in ("", "message"):
+    if _is_named_like_message(first):
         return
 
     is_annotated = first.kind in POSITIONAL and first.annotation is not first.empty

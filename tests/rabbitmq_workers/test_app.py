@@ -200,3 +200,10 @@ def test_sync_handler_with_async_message_context_is_refused() -> None:
         ConfigError, match=r"'book' .* is a regular function, but its message context"
     ):
         MemoryBroker(app)
+
+
+def test_periodic_handler_with_an_unannotated_parameter_is_not_told_to_annotate_it() -> None:
+    app = App()
+    app.periodic("@daily", queue="periodic", name="digest")(lambda day: day)
+    with pytest.raises(ConfigError, match=r"takes \(day\), but a scheduled run has no arguments"):
+        MemoryBroker(app)
