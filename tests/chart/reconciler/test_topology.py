@@ -469,7 +469,7 @@ def test_binding_to_dead_letters_that_go_elsewhere_is_refused_until_the_queue_ha
     render: Render, default: dict[str, Any]
 ) -> None:
     """The recipe for long jobs marks a job as failed by a copy of its dead letter."""
-    values = {
+    values: dict[str, Any] = {
         "queueDefaults": {"deadLetter": default},
         "exchanges": {"dlx": {"type": "fanout"}},
         "consumer": {"queues": ["reports", "reports.failures"]},
