@@ -559,6 +559,19 @@ def test_invalid_import_is_refused_and_blocks_no_user(
     assert deployment.broker.accepts("app", "one")
 
 
+def test_refused_handover_of_a_user_to_the_definitions_hides_the_password(
+    deployment: Deployment, capsys: pytest.CaptureFixture[str]
+) -> None:
+    deployment.upgrade(app())
+    export = json.dumps({"users": [{"name": "app", "password_hash": "s3cret!", "tags": []}]})
+    values = {"broker": {"definitions": {"existingSecret": "export"}}}
+
+    findings = deployment.attempt(values, {"export": {"definitions.json": export}})
+
+    assert "user app" in subjects(findings, REFUSED)
+    assert "s3cret" not in repr(findings) + capsys.readouterr().out
+
+
 @pytest.mark.slow
 def test_refused_shovel_or_upstream_is_named_without_any_part_of_its_password(
     deployment: Deployment, capsys: pytest.CaptureFixture[str]

@@ -61,6 +61,12 @@ def test_coverage_below_fail_under_exits_with_1(run: Run) -> None:
     assert run("shop", "--case", "on", "--fail-under", "50").code == 0
 
 
+def test_one_of_two_charts_below_fail_under_exits_with_1(run: Run, tmp_path: Path) -> None:
+    write_chart(tmp_path / "untested", {"templates/a.yaml": TEMPLATE})
+    ended = run("shop", "untested", "--fail-under", "100")
+    assert (ended.code, ended.err) == (1, "coverage is below --fail-under 100 in untested\n")
+
+
 @pytest.mark.parametrize(
     ("words", "fault"),
     [

@@ -170,8 +170,15 @@ def test_failed_batch_rolls_back_and_commits_its_good_messages_once(is_async: bo
     assert database.rows == ["one", "two"]
 
 
-def test_message_context_cannot_suppress_a_failure() -> None:
+@pytest.mark.parametrize("is_async", [False, True])
+def test_message_context_cannot_suppress_a_failure(is_async: bool) -> None:
     seen = []
+
+    def fail(body: str) -> None:
+        raise KeyError(body)
+
+    async def fail_async(body: str) -> None:
+        fail(body)
 
     def swallow(message: Message) -> Iterator[None]:
         seen.append(message.attempt)
@@ -179,7 +186,7 @@ def test_message_context_cannot_suppress_a_failure() -> None:
             yield
 
     app = App(message_context=swallow)
-    app.consumer("rows", retries=1)(lambda _: 1 / 0)
+    app.consumer("rows", retries=1)(fail_async if is_async else fail)
     with MemoryBroker(app, raise_errors=False) as broker:
         assert broker.deliver("rows", ["one"]).dead
     assert seen == [1, 2]

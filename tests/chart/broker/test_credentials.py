@@ -155,6 +155,13 @@ def test_chart_accepts_exactly_the_urls_that_workers_can_parse(
             parse_address(url)
 
 
+def test_own_vhost_overrides_the_vhost_of_an_external_url(render: Render) -> None:
+    external = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://u:p@h/a"}}
+    release = render({**external, "consumer": {"vhost": "b"}})
+    urls = [secret(release, each)["MQ_URL"] for each in ("producer", "consumer")]
+    assert urls == ["amqps://u:p@h/a", "amqps://u:p@h/b"]
+
+
 def test_external_brokers_login_can_come_from_a_secret(render: Render) -> None:
     external = {"url": "amqps://broker.example.com/v", "existingSecret": "theirs"}
     release = render({"broker": {"enabled": False}, "externalBroker": external})

@@ -104,16 +104,6 @@ def test_volume_ownership_changes_only_on_root_mismatch(render: Render) -> None:
     assert context["fsGroup"] == context["runAsGroup"]
 
 
-def test_claims_outlive_the_release_unless_told_otherwise(render: Render) -> None:
-    assert spec(render())["persistentVolumeClaimRetentionPolicy"] == {
-        "whenDeleted": "Retain",
-        "whenScaled": "Retain",
-    }
-    policy = {"whenDeleted": "Delete", "whenScaled": "Retain"}
-    release = render(broker(persistence={"retentionPolicy": policy}))
-    assert spec(release)["persistentVolumeClaimRetentionPolicy"] == policy
-
-
 def upgrade_of(release: Release) -> RenderOptions:
     """Return options for an upgrade in a cluster that has this release's StatefulSet."""
     body = release.get("StatefulSet", "broker").body
@@ -188,21 +178,6 @@ def test_sizes_are_compared_as_amounts_and_never_shrink(render: Render) -> None:
     assert render(half, options=options).manifests
     (refusal,) = refusals(render, broker(persistence={"size": "2Gi"}), options=options)
     assert "a volume cannot shrink. Set broker.persistence.size to 2560Mi" in refusal
-
-
-@pytest.mark.parametrize(
-    ("values", "advice"),
-    [
-        ({"fullnameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
-        ({"nameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
-    ],
-    ids=str,
-)
-def test_an_upgrade_that_would_leave_the_messages_behind_is_refused(
-    render: Render, values: Values, advice: str
-) -> None:
-    (refusal,) = refusals(render, values, options=upgrade_of(render()))
-    assert advice in refusal
 
 
 def test_upgrade_with_unchanged_claim_labels_is_accepted(render: Render) -> None:

@@ -1,4 +1,4 @@
-"""A release whose volumes were left by an earlier one of the same name."""
+"""Volumes outlive their release, and no install or upgrade strands the messages on them."""
 
 from __future__ import annotations
 
@@ -154,3 +154,30 @@ def test_restore_over_an_existing_claim_is_refused(render: Render, is_upgrade: b
 def test_restore_from_the_brokers_own_claim_is_not_told_to_delete_it(render: Render) -> None:
     (refusal,) = refusals(render, restoring(f"{CLAIM}-0", replicas=1), left(0))
     assert refusal.endswith("Remove restoreFrom")
+
+
+@pytest.mark.parametrize("changed", [{}, {"whenDeleted": "Delete"}, {"whenScaled": "Delete"}])
+def test_claims_outlive_the_release_unless_told_otherwise(
+    render: Render, changed: dict[str, str]
+) -> None:
+    release = render({"broker": {"persistence": {"retentionPolicy": changed}}})
+    spec = release.get("StatefulSet", "broker").body["spec"]
+    kept = {"whenDeleted": "Retain", "whenScaled": "Retain"}
+    assert spec["persistentVolumeClaimRetentionPolicy"] == kept | changed
+
+
+@pytest.mark.parametrize(
+    ("values", "reason"),
+    [
+        ({"fullnameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
+        ({"nameOverride": "shop"}, "Set fullnameOverride to release-name-rabbitmq-workers"),
+        ({"clusterDomain": "example.com"}, "would rename the node"),
+    ],
+)
+def test_upgrade_that_renames_the_brokers_is_refused(
+    render: Render, values: dict[str, Any], reason: str
+) -> None:
+    live = {**render().get("StatefulSet", "broker").body, "status": {"readyReplicas": 1}}
+    upgrade = RenderOptions(is_upgrade=True, objects=(json.dumps(live),))
+    (refusal,) = refusals(render, values, upgrade)
+    assert reason in refusal

@@ -261,13 +261,6 @@ def test_helm_test_queue_follows_the_workers_vhost(render: Render) -> None:
     assert {each["vhost"] for each in json.loads(text)["queues"]} == {"shop"}
 
 
-def test_own_vhost_overrides_the_vhost_of_an_external_url(render: Render) -> None:
-    external = {"broker": {"enabled": False}, "externalBroker": {"url": "amqps://u:p@h/a"}}
-    release = render({**external, "consumer": {"vhost": "b"}})
-    urls = [release.get("Secret", each).body["stringData"]["MQ_URL"] for each in ROLES]
-    assert urls == ["amqps://u:p@h/a", "amqps://u:p@h/b"]
-
-
 @pytest.mark.parametrize(
     ("values", "refusal"),
     [

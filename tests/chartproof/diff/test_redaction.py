@@ -72,6 +72,7 @@ def test_ordinary_value_is_shown(path: Path, old: Any, new: Any) -> None:
     [
         ("password", "Xy(1111"),
         ("password", 11112222),
+        ("apiKey", ["1111abc", "1111def"]),
         ("secretKey", "1111abc"),
         ("privateKey", "first\n1111\n"),
         ("tls.key", "-----BEGIN EC PRIVATE KEY-----\n1111\n-----END EC PRIVATE KEY-----"),
