@@ -30,6 +30,8 @@ SOURCES = {".py", ".sh", ".tpl", ".txt", ".yaml", ".yml", ".json", ".gotmpl"}
 # For example: workers dead redrive orders --cause ValueError
 CALL = re.compile(rf"(?:^|(?<!from) )({'|'.join(PROGRAMS)}) (dead [a-z]+|[a-z]+)\b([^|&]*)")
 GNU_ONLY = re.compile(r"\b(sed -i |base64 -w|date -d|grep -P|stat -c)")
+INSTALLER = "chart/charts/runtime/installer"
+LIBRARY = "apps/rabbitmq_workers"
 
 
 def page_name(path: Path) -> str:
@@ -106,6 +108,7 @@ def guide_examples() -> list[str]:
     names = ("resources", "secrets", "queues", "code", "broker")
     text = "".join(read_page(f"guides/chart/{name}.md") for name in names)
     text += read_page("operations/monitoring.md") + read_page("../README.md")
+    text += read_page("operations/troubleshooting.md")
     text += section(read_page("guides/workers/databases.md"), "In the chart")
     return re.findall(r"^```yaml\n(.*?)^```$", text, re.M | re.S)
 
@@ -113,3 +116,22 @@ def guide_examples() -> list[str]:
 @pytest.mark.parametrize("values", guide_examples(), ids=lambda text: "".join(text.split()[:2]))
 def test_example_values_render(chart: Chart, values: str) -> None:
     assert render(chart, yaml.safe_load(values)).manifests
+
+
+@pytest.mark.parametrize(
+    ("module", "quote"),
+    [
+        (f"{INSTALLER}/install.py", "cannot reach the package index"),
+        (f"{INSTALLER}/install.py", "installed in"),
+        (f"{INSTALLER}/wait_for_broker.py", "waiting for"),
+        (f"{LIBRARY}/amqp/failures.py", "Can't reach the broker"),
+        (f"{LIBRARY}/amqp/failures.py", "refused the credentials (ACCESS_REFUSED)"),
+        (f"{LIBRARY}/runtime/loader.py", "Its import raised"),
+        (f"{LIBRARY}/amqp/publisher.py", "No queue is bound to the exchange"),
+        ("chart/charts/runtime/broker/preflight.sh", "upgrade refused; the brokers are unchanged"),
+        ("chart/templates/checks/_volumes.tpl", "but the volumes were created with"),
+    ],
+)
+def test_troubleshooting_quotes_a_message_that_the_code_still_has(module: str, quote: str) -> None:
+    assert quote in read_page("operations/troubleshooting.md")
+    assert quote in (REPOSITORY / module).read_text("utf-8")
