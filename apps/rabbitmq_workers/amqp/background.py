@@ -178,7 +178,7 @@ class BackgroundPublisher(PublishingListener):
     def _on_tick(self, session: Session) -> None:
         # Name the broker now: a caller may time out before any disconnect sets a reason.
         if self.stall_reason == NOT_CONNECTED:
-            self.stall_reason = f"{name_broker(session.broker)} {SILENT}"
+            self.stall_reason = f"{name_broker(session.broker)} {SILENT} {failures.CHECK_BROKER}"
         self.tick()
 
     def _on_disconnect(self, disconnect: Disconnect) -> float:

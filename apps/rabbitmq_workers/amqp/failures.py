@@ -51,11 +51,12 @@ REASONS: tuple[tuple[type[BaseException], str, Reconnect], ...] = (
     (exceptions.ProbableAuthenticationError, "connection_lost", Reconnect.ALWAYS),
     (exceptions.ProbableAccessDeniedError, "connection_lost", Reconnect.ALWAYS),
 )
+CHECK_BROKER = (
+    "Check that the broker is running, and that its URL has the right host and AMQP port (usually"
+    " 5672, or 5671 with TLS)."
+)
 EXPLANATIONS = {
-    "unreachable": (
-        "Can't reach the broker at {broker}: {cause}. Check that the broker is running, and that"
-        " its URL is correct."
-    ),
+    "unreachable": "Can't reach the broker at {broker}: {cause}. " + CHECK_BROKER,
     "untrusted": (
         "Can't verify the certificate of the broker at {broker}: {cause}. Check that"
         " MQ_TLS_CA has the broker's CA, and that the certificate is valid for this host."

@@ -93,6 +93,8 @@ def test_silent_broker_is_named_in_the_exception(
         send(60)
 
     cause = rf"127\.0\.0\.1:{proxy.port} is not responding"
+    if not was_connected:
+        cause += r"\. Check .* the right host and AMQP port"
     with proxy.black_hole(proxy.from_broker), pytest.raises(PublishError, match=cause):
         send(0.5)
 
