@@ -192,6 +192,8 @@ def redrive(start_reading: Callable[[], LetterReader]) -> Exit:
     summary = f"moved {moved.total()} from {reader.scan.queue}"
     if moved:
         summary += ": " + ", ".join(f"{count} to {queue}" for queue, count in sorted(moved.items()))
+    elif reader.scan.seen and not reader.problems():
+        summary += ". No dead letter matches. To see them all, run `workers dead list QUEUE`."
     return reader.finish({"moved": moved}, [summary])
 
 

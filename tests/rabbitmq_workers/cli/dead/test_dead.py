@@ -104,6 +104,7 @@ def test_letters_of_one_cause_are_listed_and_redriven_by_handler(harness: Worker
     ]
     assert "Digest" in dead(harness, "show", "--id", "new").stdout
 
+    assert "No dead letter matches" in dead(harness, "redrive", "--handler", "remnid").stdout
     assert dead(harness, "redrive", "--handler", "remind").returncode == Exit.DRAINED
     assert ids(harness, harness.queue) == ["r1"]
 
