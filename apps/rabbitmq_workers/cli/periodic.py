@@ -210,7 +210,10 @@ def trigger(arguments: argparse.Namespace) -> Exit:
     periodic = app.schedules.get(arguments.name)
     if periodic is None:
         advice = f"Choose from {', '.join(app.schedules)}." if app.schedules else ADD_PERIODIC
-        raise ConfigError(f"{arguments.app} has no periodic handler {arguments.name!r}. {advice}")
+        raise ConfigError(
+            f"{arguments.app} has no periodic handler {arguments.name!r}. {advice} To run a task,"
+            " call its send() in Python."
+        )
 
     message = create_manual_run(arguments.name)
     return publish_one(message, periodic.queue, timeout=TRIGGER_SECONDS)

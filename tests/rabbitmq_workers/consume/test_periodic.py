@@ -150,8 +150,9 @@ def test_hung_run_without_a_timeout_is_interrupted_so_that_the_next_one_runs(
         ),
         ('app.periodic("@daily", queue="a")(lambda: None)', "can't be named '<lambda>'"),
         ('@app.periodic("@daily", queue="a")\ndef other(): ...', "'digest'. Choose from other"),
+        ('@app.task("a")\ndef digest(): ...', "To run a task, call its send()"),
     ],
-    ids=["schedule", "time zone", "parameter", "same name", "no name", "unknown name"],
+    ids=["schedule", "time zone", "parameter", "same name", "no name", "unknown name", "task"],
 )
 def test_mistake_fails_in_one_line_before_anything_is_published(
     tmp_path: Path, source: str, error: str
