@@ -133,6 +133,17 @@ def test_library_error_on_import_names_the_users_line(
     assert str(caught.value).endswith("calls_library.py:2).")
 
 
+def test_error_that_names_its_line_is_not_given_the_line_again(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    source = "from rabbitmq_workers import App\n@App().task('mail')\ndef f(user): ...\n"
+    (tmp_path / "untyped_task.py").write_text(source)
+    monkeypatch.syspath_prepend(tmp_path)
+    with pytest.raises(ConfigError) as caught:
+        load("untyped_task:f")
+    assert str(caught.value).count("untyped_task.py:2") == 1
+
+
 def test_system_exit_on_import_becomes_config_error(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

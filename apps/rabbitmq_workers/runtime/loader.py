@@ -199,7 +199,8 @@ def _is_library(frame: FrameType) -> bool:
 def _explain_import_error(module_name: str, error: BaseException) -> str:
     """Explain why a module cannot be imported."""
     if isinstance(error, ConfigError):
-        return f"{error}{raised_at(error)}"
+        place = raised_at(error)
+        return str(error) if place in str(error) else f"{error}{place}"
 
     if not isinstance(error, ModuleNotFoundError):
         text = error.msg if isinstance(error, SyntaxError) else error
