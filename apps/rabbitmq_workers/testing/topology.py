@@ -82,8 +82,9 @@ class Topology:
 
     def _add_hint(self, error: PublishError) -> PublishError:
         error.add_note(
-            f"MemoryBroker has the queues {', '.join(self._named)}. If another service has the"
-            ' queue or the binding, pass queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}.'
+            f"MemoryBroker has the queues {', '.join(self._named)}. publish() takes the body first,"
+            " and then the queue. If another service has the queue or the binding, pass"
+            ' queues=["NAME"] or queues={"NAME": {"EXCHANGE": ["KEY"]}}.'
         )
         error.add_note(IMPORT_FIRST)
         return error

@@ -226,6 +226,8 @@ def test_misspelled_queue_raises(app: App) -> None:
     with MemoryBroker(app) as broker:
         with pytest.raises(UnroutableError, match=r"'ordres' .*\n.* has the queues orders, mails"):
             broker.publish(Order(1), "ordres")
+        with pytest.raises(UnroutableError, match="the body first, and then the queue"):
+            broker.publish("orders", "teapot")
         with pytest.raises(KeyError, match="ordres"):
             broker.consumed("ordres")
 
