@@ -233,6 +233,8 @@ def test_full_disk_gets_room_and_is_grown_under_traffic(on_call: OnCall) -> None
         for command in on_call.run_section("runbooks.md", "Full disk"):
             if command.startswith("doctor"):  # Grow the disk, as a storage provider would.
                 run([*in_node, "mount", "--options=remount,size=2g", disk])
+        on_call.run_runbook("Grow the volumes")
+        on_call.upgrade("broker.persistence.size=40Gi", *WAIT_OPTIONS)
     run([*in_node, "umount", "--lazy", disk])
 
 
