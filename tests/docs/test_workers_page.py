@@ -181,7 +181,7 @@ def test_rpc_recipe_answers_both_kinds_of_client_and_retries_for_none_that_has_l
     check_page(section(read_page("guides/workers/publishing.md"), "Answer an RPC client"), tmp_path)
     shop_broker.declare("prices")
     settings = {"url": shop_broker.url(), "health_port": 0, "count": 4}
-    replies: dict[str | None, bytes] = {}
+    replies: dict[object, bytes] = {}
 
     def on_reply(_channel: object, _method: object, reply: BasicProperties, body: bytes) -> None:
         replies[reply.correlation_id] = body
@@ -191,7 +191,7 @@ def test_rpc_recipe_answers_both_kinds_of_client_and_retries_for_none_that_has_l
         return len(replies) == 2
 
     with shop_broker.channel() as channel, ExitStack() as stack:
-        own = channel.queue_declare("", exclusive=True).method.queue or ""
+        own = str(channel.queue_declare("", exclusive=True).method.queue)
         direct = "amq.rabbitmq.reply-to"
         for queue in (own, direct):
             channel.basic_consume(queue, on_reply, auto_ack=True)
