@@ -99,7 +99,7 @@ class Reporter:
         """Log that a call has handled these messages."""
         if messages:
             fields = self._call_fields(messages)
-            logs.event("succeeded", self._success_level, **fields, seconds=round(seconds, 3))
+            logs.event("succeeded", self._success_level, **fields, seconds=round(seconds, 4))
 
     def report(self, messages: list[Message], error: BaseException) -> Failures:
         """Log a call's exception, and return it as the failure of each of the call's messages."""
