@@ -47,15 +47,17 @@ pod template: it deletes a broker, and then can't create the replacement.
 {{- end -}}
 
 {{/*
-Refuses RabbitMQ 3 and 4.0, which can't boot with the chart's configuration. A custom image may have
-version numbers of its own, so a tag counts only if the image is called rabbitmq.
+Refuses Bitnami's image, and RabbitMQ 3 and 4.0, which can't boot with the chart's configuration. A
+custom image may have version numbers of its own, so a tag counts only if the image is called rabbitmq.
 */}}
 {{- define "rabbitmq-workers.checks.version" -}}
 {{- $image := .Values.broker.image }}
 {{- $stated := .Values.broker.upgradeGuard.version }}
 {{- $tooOld := `^v?(3|4\.0)([.-]|$)` }}
 {{- $migrate := "To bring over the queues and messages of an older broker, see docs/guides/chart/from-bitnami.md" }}
-{{- if regexMatch $tooOld $stated }}
+{{- if regexMatch `bitnami\w*/rabbitmq$` $image.repository }}
+- broker.image.repository is {{ $image.repository }}, but the chart needs the folders of the official image. Remove broker.image. {{ $migrate }}
+{{- else if regexMatch $tooOld $stated }}
 - broker.upgradeGuard.version is {{ $stated }}, but the chart needs RabbitMQ 4.1 or newer. Use an image with a newer RabbitMQ, and set this value to that version. {{ $migrate }}
 {{- else if and (not $stated) (eq (base $image.repository) "rabbitmq") (regexMatch $tooOld $image.tag) }}
 - broker.image.tag is {{ $image.tag }}, but the chart needs RabbitMQ 4.1 or newer. Use a newer tag, such as {{ .Chart.AppVersion }}-management. If the tag isn't RabbitMQ's version, put that version in broker.upgradeGuard.version. {{ $migrate }}

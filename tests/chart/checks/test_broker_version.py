@@ -1,4 +1,4 @@
-"""A RabbitMQ that is too old for the chart's configuration is refused before the install."""
+"""An image that can't boot with the chart's configuration is refused before the install."""
 
 from __future__ import annotations
 
@@ -33,6 +33,7 @@ def test_tag_before_4_1_is_refused_and_the_advised_tag_is_accepted(
         ("shop/rabbitmq", "3f2a9c1", ""),
         ("shop/rabbitmq", "3.0.0", "4.3.8"),
         ("shop/broker", "3.0.0", ""),
+        ("bitnami-exit/rabbitmq", "4.3.8", ""),
     ],
 )
 def test_image_that_may_hold_4_1_or_newer_is_accepted(
@@ -61,3 +62,15 @@ def test_old_tag_is_ignored_with_an_external_broker(render: Render) -> None:
     release = render({"broker": broker, "externalBroker": {"url": "amqp://user:secret@host/"}})
 
     assert not release.of_kind("StatefulSet")
+
+
+@pytest.mark.parametrize("repository", ["bitnami/rabbitmq", "hub/bitnamilegacy/rabbitmq"])
+@pytest.mark.parametrize("tag", ["latest", "3.13.7-debian-12-r2", "4.1.3-debian-12-r1"])
+def test_bitnamis_image_is_refused_without_advising_a_tag_that_it_lacks(
+    render: Render, repository: str, tag: str
+) -> None:
+    (refusal,) = refusals(render, {"broker": {"image": {"repository": repository, "tag": tag}}})
+
+    assert refusal.startswith(f"broker.image.repository is {repository}, ")
+    assert "Remove broker.image" in refusal
+    assert "docs/guides/chart/from-bitnami.md" in refusal
