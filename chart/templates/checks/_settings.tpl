@@ -16,6 +16,7 @@ its pattern matches only those values.
       "(management\\.)?(load_definitions|definitions\\.[a-z_.]+)" "Set broker.definitions instead"
       "cluster_formation\\.(peer_discovery_backend|k8s\\.seed_node)" "Set broker.replicas instead to form a cluster"
       "management\\.disable_basic_auth\\s*=\\s*true" "Remove the line, because the reconciler and KEDA need basic auth"
+      "[\\w.]+file\\s*=\\s*/opt/bitnami\\S*" "Use the files of broker.tls instead: tls.crt, tls.key and ca.crt in /run/secrets/rabbitmq-tls"
       "default_user" "Set broker.auth.username instead"
       "default_pass" "Set broker.auth.password or broker.auth.existingSecret instead"
       "default_vhost" "List the name in vhosts instead, and set workerDefaults.vhost to it" }}
@@ -29,7 +30,7 @@ its pattern matches only those values.
 {{- end }}
 {{- end }}
 {{- range $key, $hint := $hints }}
-{{- with regexFind (printf "(?m)^\\s*%s\\s*(=|#|$)" $key) $.Values.broker.extraConfig }}
+{{- range regexFindAll (printf "(?m)^\\s*%s\\s*(=|#|$)" $key) $.Values.broker.extraConfig -1 }}
 - broker.extraConfig has {{ trimAll "=# \t\r\n" . }}, which conflicts with the chart. {{ $hint }}
 {{- end }}
 {{- end }}

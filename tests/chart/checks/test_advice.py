@@ -78,3 +78,25 @@ def test_host_network_is_refused_until_its_pods_can_resolve_the_brokers(
 def test_host_network_needs_no_dns_policy_with_an_external_broker(render_with: Render) -> None:
     external = ("broker.enabled=false", "externalBroker.url=amqp://u:p@mq.example.com/")
     assert render_with(*external, "consumer.extraPodSpec.hostNetwork=true").manifests
+
+
+def test_every_fixed_port_in_extra_config_is_reported_at_once(render: Render) -> None:
+    keys = ["listeners.tcp.default", "management.tcp.port", "management.ssl.port"]
+    lines = "\n".join(f"{key} = 1234" for key in keys)
+
+    errors = refusals(render, {"broker": {"extraConfig": lines}})
+
+    assert [error.partition(",")[0] for error in errors] == [
+        f"broker.extraConfig has {key}" for key in keys
+    ]
+
+
+def test_certificate_in_bitnamis_folder_is_refused_and_the_advised_file_is_accepted(
+    render_with: Render,
+) -> None:
+    setting = "broker.extraConfig=web_mqtt.ssl.certfile = "
+
+    (refusal,) = refusals(render_with, TLS, setting + "/opt/bitnami/rabbitmq/certs/server.pem")
+
+    assert "tls.crt, tls.key and ca.crt in /run/secrets/rabbitmq-tls" in refusal
+    assert render_with(TLS, setting + "/run/secrets/rabbitmq-tls/tls.crt").manifests
