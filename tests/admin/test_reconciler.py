@@ -291,7 +291,7 @@ def test_refused_definition_has_the_brokers_reason_and_blocks_nothing_else(
             {"policies": {"a": {"pattern": "*", "definition": {"max-length": 5}}}},
             "regular expression",
         ),
-        ({"policies": {"a": {"pattern": "a", "definition": {"ha-mode": "all"}}}}, "ha-mode"),
+        ({"policies": {"a": {"pattern": "a", "definition": {"max-size": 5}}}}, "max-size"),
         ({"policies": {"a": {"pattern": "a", "definition": {"max-age": 5}}}}, "HTTP status 500"),
         ({"exchanges": {"a": {"type": "x-consistent-hash"}}}, "exchange type 'x-consistent-hash'"),
         ({"queues": {"a": {"arguments": {"x-queue-mode": "lazy"}}}}, "invalid arg 'x-queue-mode'"),

@@ -83,11 +83,14 @@ Reports queue settings that RabbitMQ would accept, but that would have no effect
 
 {{/*
 Reports policies that would delete messages from the chart's queues. These are errors, because the
-messages would be gone before anybody read a warning.
+messages would be gone before anybody read a warning. Also reports mirroring.
 */}}
 {{- define "rabbitmq-workers.checks.policies" -}}
 {{- range $key, $policy := .Values.policies }}
 {{- $definition := $policy.definition | default dict }}
+{{- if get $definition "ha-mode" }}
+- policies.{{ $key }} has ha-mode, but RabbitMQ 4 has no mirroring. Remove the ha- keys, or the policy. To replicate queues, list them in queues
+{{- end }}
 {{- $dropsOldest := and (pick $definition "max-length" "max-length-bytes") (not $definition.overflow) }}
 {{- range $name, $queue := $.facts.queues }}
 {{- if include "rabbitmq-workers.policy.isFor" (dict "policy" $policy "queue" $queue) }}

@@ -100,3 +100,12 @@ def test_certificate_in_bitnamis_folder_is_refused_and_the_advised_file_is_accep
 
     assert "tls.crt, tls.key and ca.crt in /run/secrets/rabbitmq-tls" in refusal
     assert render_with(TLS, setting + "/run/secrets/rabbitmq-tls/tls.crt").manifests
+
+
+def test_mirroring_policy_is_refused_with_how_to_keep_queues_replicated(render: Render) -> None:
+    policy = {"pattern": ".*", "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}
+
+    (refusal,) = refusals(render, {"policies": {"ha-all": policy}})
+
+    assert refusal.startswith("policies.ha-all has ha-mode, ")
+    assert "list them in queues" in refusal
