@@ -48,6 +48,18 @@ def test_required_values_that_lint_can_supply_are_a_warning_that_names_them(
     assert f"set {names} in ci/default-values.yaml" in finding.message
 
 
+def test_mistake_behind_a_required_value_is_an_error_only_with_a_case_and_lint_says_so(
+    tmp_path: Path,
+) -> None:
+    template = REQUIRED + CONFIG_MAP + "data: {port: 80}"
+
+    required, mistake = alarms(tmp_path / "without", "cluster: ''", template)
+    with_case = alarms(tmp_path / "with", "cluster: ''", template, case="cluster: a")
+
+    assert (mistake.severity, severities(with_case)) == (Severity.WARNING, [Severity.ERROR])
+    assert "most errors only as warnings" in required.message
+
+
 @pytest.mark.parametrize(
     ("values", "template"),
     [
