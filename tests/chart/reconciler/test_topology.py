@@ -274,6 +274,7 @@ def list_by_api(broker: ChartBroker, path: str) -> Any:
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
+@pytest.mark.slow
 def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
     found = {
         queue["name"]: (queue["type"].removeprefix("rabbit_").removesuffix("_queue"), queue)
@@ -306,6 +307,7 @@ def test_broker_has_every_queue_with_its_limits(broker: ChartBroker) -> None:
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
+@pytest.mark.slow
 def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
     columns = ("source", "destination", "destination_type", "routing_key")
     bindings = {
@@ -322,6 +324,7 @@ def test_broker_has_every_binding_and_policy(broker: ChartBroker) -> None:
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
+@pytest.mark.slow
 def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> None:
     with broker.connection("shop", "shop-password") as connection:
         channel = connection.channel()
@@ -339,6 +342,7 @@ def test_application_user_is_limited_to_its_permissions(broker: ChartBroker) -> 
 
 
 @pytest.mark.needs("broker", "rabbitmq-4.3")
+@pytest.mark.slow
 def test_running_broker_declares_what_an_upgrade_adds(chart: Chart, broker: ChartBroker) -> None:
     values = load_values([CASE])
     values["vhosts"].append("added")
