@@ -50,9 +50,11 @@ def comparable(entries: list[dict[str, Any]]) -> list[str]:
 
 @pytest.mark.parametrize("version", [(3, 13), (4, 2), (4, 3)])
 def test_definitions_equal_what_the_chart_declares(chart: Chart, version: tuple[int, int]) -> None:
+    # The chart refuses a tag of RabbitMQ 3 on an image that is called rabbitmq.
+    image = {"repository": "shop/broker", "tag": f"{version[0]}.{version[1]}.0-management"}
     values = chart_values(shop(), "shop:app") | {
         "tests": {"enabled": False},
-        "broker": {"image": {"tag": f"{version[0]}.{version[1]}.0-management"}},
+        "broker": {"image": image},
     }
 
     declared = desired(render(chart, values))
@@ -118,7 +120,7 @@ def test_function_or_unknown_version_prints_no_definitions(words: list[str], err
 
 @pytest.mark.parametrize(
     ("queues", "error"),
-    [(["q" * 250], "would exceed 255 bytes"), (["o", "o.delay.5s"], "is a delay queue of 'o'")],
+    [(["q" * 250], "would exceed 255 bytes"), (["o", "o.delay.5s"], "'o' needs that name")],
     ids=["too long", "taken"],
 )
 def test_queue_that_cannot_have_its_delay_queues_is_refused(queues: list[str], error: str) -> None:
