@@ -221,7 +221,11 @@ def _table(rows: list[Row], columns: tuple[str, ...]) -> list[str]:
 
     cells = [[name.upper() for name in columns]]
     for row in rows:
-        shortened = row | {"message": (row["message"] or "")[:MAX_MESSAGE_CHARACTERS]}
+        message = row["message"] or ""
+        if len(message) > MAX_MESSAGE_CHARACTERS:
+            message = message[: MAX_MESSAGE_CHARACTERS - 3] + "..."
+
+        shortened = row | {"message": message}
         cells.append([_text(shortened[name]) for name in columns])
     return list(terminal.table(cells))
 

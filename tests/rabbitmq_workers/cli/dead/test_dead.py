@@ -91,6 +91,12 @@ def test_listed_cause_can_be_shown_redriven_and_dead_lettered_again(harness: Wor
     assert found == [("Reject", 0, 1), ("Reject", 1, 1), ("Reject", 1, 1)]
 
 
+def test_long_error_is_listed_with_a_mark_where_it_is_cut(harness: WorkerHarness) -> None:
+    plant(harness, ["long"], x_exception_message="e" * 61)
+
+    assert f" {'e' * 57}...\n" in dead(harness, "list").stdout
+
+
 def test_letters_of_one_cause_are_listed_and_redriven_by_handler(harness: WorkerHarness) -> None:
     plant(harness, ["w1", "w2"], x_failed_handler="welcome")
     plant(harness, ["r1"], x_failed_handler="remind")
