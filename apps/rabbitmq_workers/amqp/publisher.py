@@ -300,6 +300,8 @@ def explain_refusal(reply: str) -> str:
     text = f"The broker refused the message: {reply}."
     if "access to exchange 'amq.default'" in reply:
         return f"{text} To publish to a queue, the user needs write permission on amq.default."
+    if "access to exchange" in reply:
+        return f"{text} If the name is right, give the user write permission on that exchange."
     if "no exchange" in reply:
         return f"{text} {DECLARE.format('exchange')}"
     return text

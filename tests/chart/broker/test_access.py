@@ -187,6 +187,15 @@ def test_user_that_may_only_write_to_a_queue_is_told_why_it_is_refused(broker: C
         publisher.publish("now", "mails")
 
 
+@pytest.mark.needs("broker")
+def test_user_that_may_not_write_to_an_exchange_is_told_what_it_needs(broker: ChartBroker) -> None:
+    with (
+        Publisher(broker.url("narrow", "narrow")) as publisher,
+        pytest.raises(RefusedError, match="give the user write permission on that exchange"),
+    ):
+        publisher.publish("routed", "pay", "events")
+
+
 def test_dead_letter_exchange_with_other_bindings_still_gets_the_copies(render: Render) -> None:
     release = render({"queues": {"alerts": {"bindings": {"test.dead": [""]}}}})
     assert queue_settings(release, "consumer")["MQ_DEAD_LETTER_EXCHANGE"] == "test.dead"
