@@ -50,7 +50,7 @@ def test_good_messages_overtake_the_retries_of_bad_ones(harness: WorkerHarness) 
     consumer = start(harness, retries=3, backoff="60,600")
     consumer.until(lambda: len(handled(consumer)) == 30, "all good messages")
     consumer.until(lambda: len(consumer.find("failed")) == 15, "one failure each")
-    assert consumer.find("failed")[0]["retry"] == "1 of 3 in 60 s, the last in 21 min"
+    assert consumer.find("failed")[0]["retry"] == "1 of 3 in 60 s, the last retry in 21 min"
     wait_until(lambda: harness.delayed("1m") == 15)
     assert harness.dead_letters == 0
 

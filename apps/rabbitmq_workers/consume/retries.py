@@ -54,7 +54,7 @@ class RetryPolicy:
         text = f"{attempt} of {self._retries} {when}"
         later = self._total_after(attempt)
         if later and requested is None:
-            text += f", the last in {_format_duration(delay + later)}"
+            text += f", the last retry in {_format_duration(delay + later)}"
         return text
 
     def _total_after(self, attempt: int) -> float:

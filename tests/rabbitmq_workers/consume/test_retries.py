@@ -19,11 +19,11 @@ ROWS = [str(number) for number in range(50)]
 @pytest.mark.parametrize(
     ("given", "text"),
     [
-        ({"retries": 20}, "1 of 20 in 5 s, the last in 3 h"),
-        ({"retries": 4, "backoff": "10,20"}, "1 of 4 in 10 s, the last in 70 s"),
+        ({"retries": 20}, "1 of 20 in 5 s, the last retry in 3 h"),
+        ({"retries": 4, "backoff": "10,20"}, "1 of 4 in 10 s, the last retry in 70 s"),
         ({"retries": 0}, "none left"),
         ({"retries": -1}, "in 5 s, without a limit"),
-        ({}, "1 of 10 in 5 s, the last in 53 min"),
+        ({}, "1 of 10 in 5 s, the last retry in 53 min"),
     ],
 )
 def test_first_failure_says_how_long_retries_last(given: QueueOptions, text: str) -> None:
