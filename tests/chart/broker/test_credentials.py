@@ -151,7 +151,7 @@ def test_chart_accepts_exactly_the_urls_that_workers_can_parse(
     else:
         (refusal,) = refusals(render, values)
         assert "externalBroker.url is not of the form" in refusal
-        with pytest.raises(ValueError, match="expected amqp://"):
+        with pytest.raises(ValueError, match=r"amqp://user:password@|slash as %2F"):
             parse_address(url)
 
 

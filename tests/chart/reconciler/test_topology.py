@@ -432,7 +432,7 @@ def test_invalid_topology_is_refused_with_its_path(
 def test_built_in_exchanges_exist_in_every_virtual_host(render: Render) -> None:
     apart = {"vhost": "apart", "deadLetter": {"exchange": "amq.fanout"}}
     queues = {
-        "a": {**apart, "bindings": {"amq.fanout": [""]}},
+        "a": {**apart, "bindings": {"amq.direct": ["a"]}},
         "test": {"bindings": {"amq.rabbitmq.event": ["#"]}},
     }
     assert render({"vhosts": ["apart"], "queues": queues}).manifests
