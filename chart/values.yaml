@@ -61,13 +61,13 @@ broker:
       memory: 1Gi
 
   # The default is RabbitMQ's official image with the management plugin. The probes need that plugin.
+  # The chart needs RabbitMQ 4.1 or newer.
   image:
     # -- The registry that hosts the image.
     registry: docker.io
     # -- The image's repository, without the registry.
     repository: library/rabbitmq
-    # -- The image's tag. The chart needs RabbitMQ 4.1 or newer. If empty, the chart uses the
-    # default tag of this chart version.
+    # -- The image's tag. If empty, the chart uses the default tag of this chart version.
     tag: ""
     # -- A digest (sha256:...) that pins the image.
     digest: ""
