@@ -38,6 +38,7 @@ def test_source_can_set_message_id_headers_and_content_type(harness: WorkerHarne
     assert properties.app_id == "workers"
 
 
+@pytest.mark.slow
 def test_a_source_slower_than_two_heartbeats_keeps_the_connection_and_is_closed(
     harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -106,6 +107,7 @@ def test_body_over_broker_limit_is_logged_with_sequence_number(
 
 
 @pytest.mark.parametrize("rate", [0, 199.5])
+@pytest.mark.slow
 def test_sample_publishes_each_greeting_once_and_in_order(
     harness: WorkerHarness, rate: float
 ) -> None:
@@ -114,6 +116,7 @@ def test_sample_publishes_each_greeting_once_and_in_order(
 
 
 @pytest.mark.parametrize("source", ["blocks", "polls"])
+@pytest.mark.slow
 def test_idle_source_has_its_message_published_and_ends_on_sigterm(
     harness: WorkerHarness, source: str
 ) -> None:
@@ -123,6 +126,7 @@ def test_idle_source_has_its_message_published_and_ends_on_sigterm(
     assert bodies(harness) == [b"one"]
 
 
+@pytest.mark.slow
 def test_expected_count_grows_while_the_source_is_idle(harness: WorkerHarness) -> None:
     producer = harness.start("produce", source="sources:blocks", rate=100)
     producer.wait_for("confirmed")
@@ -196,6 +200,7 @@ def test_refused_messages_arrive_once_with_their_ids_when_the_queue_has_room(
     assert {properties.message_id for properties, _ in fetched} == producer.confirmed
 
 
+@pytest.mark.slow
 def test_producer_sends_at_most_max_unconfirmed_to_a_silent_broker(harness: WorkerHarness) -> None:
     with closing(FaultProxy(harness.broker.amqp_port)) as proxy:
         url = f"amqp://guest:guest@127.0.0.1:{proxy.port}"

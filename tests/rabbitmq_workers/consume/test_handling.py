@@ -45,6 +45,7 @@ def test_batch_handler_in_a_process_can_fail_and_reject_individual_messages(
     assert dead == [b"Hello World %d!" % n for n in (13, 17, 3, 7)]
 
 
+@pytest.mark.slow
 def test_batch_that_fails_in_a_process_is_retried_until_dead_lettered(
     harness: WorkerHarness,
 ) -> None:
@@ -58,6 +59,7 @@ def test_batch_that_fails_in_a_process_is_retried_until_dead_lettered(
 @pytest.mark.parametrize(
     ("pool", "handler"), [("threads", "trial:wait_for_long"), ("processes", "trial:stuck_in_c")]
 )
+@pytest.mark.slow
 def test_timed_out_handler_is_stopped_without_blocking_others(
     harness: WorkerHarness, pool: str, handler: str
 ) -> None:
@@ -81,6 +83,7 @@ def test_handler_process_crash_fails_only_its_message(harness: WorkerHarness) ->
     assert details == {"ProcessCrashError: The handler's process ended with SIGKILL."}
 
 
+@pytest.mark.slow
 def test_process_pool_runs_one_process_per_concurrency_slot(harness: WorkerHarness) -> None:
     harness.produce(100)
     # The handler sleeps briefly. Otherwise one process could take all the messages.
@@ -129,6 +132,7 @@ def end_by_kill(consumer: WorkerProcess) -> None:
     ("pool", "end"),
     [("processes", end_by_term), ("processes", end_by_kill), ("threads", end_by_term)],
 )
+@pytest.mark.slow
 def test_no_process_of_a_handler_outlives_its_worker(
     harness: WorkerHarness, pool: str, end: Callable[[WorkerProcess], None]
 ) -> None:
@@ -225,6 +229,7 @@ def test_a_connection_lost_on_the_way_to_the_delay_queue_loses_no_message(
     )
 
 
+@pytest.mark.slow
 def test_mixed_size_messages_arrive_intact_and_in_order(harness: WorkerHarness) -> None:
     sizes = [0, 1, 200_000, 10, 131_072, 500_000, 3] * 5
     with harness.broker.channel() as channel:

@@ -126,6 +126,7 @@ def test_redriven_letter_gets_all_its_retries_again(harness: WorkerHarness) -> N
     assert [line["attempt"] for line in consumer.find("started")] == [1, 2, 3, 1, 2, 3]
 
 
+@pytest.mark.slow
 def test_reading_and_redriving_some_letters_keep_the_order_of_the_rest(
     harness: WorkerHarness,
 ) -> None:
