@@ -299,15 +299,16 @@ def load_connection(
     if url is None:
         return _validate_connection(given | _read_secrets(environ.get(SECRETS_DIR)))
 
+    url_name = "The broker's URL"
     try:
-        login = parse_address(url, "The broker's URL")
+        login = parse_address(url, url_name)
     except ValueError as error:
         raise ConfigError(str(error)) from None
 
     given |= {"url": url, "secrets_dir": None}
     if login.username:
         given |= {"username": login.username, "password": login.password}
-    return _validate_connection(given)
+    return _validate_connection(given, url_name)
 
 
 def publisher_app_id() -> str:
@@ -417,20 +418,20 @@ def _describe_missing(name: str) -> str:
     return f"{error} If you have no broker yet, `workers dev` starts one and prints its URL."
 
 
-def _validate_connection(given: Mapping[str, Any]) -> ConnectionSettings:
+def _validate_connection(given: Mapping[str, Any], url_name: str = "MQ_URL") -> ConnectionSettings:
     settings = _validate(ConnectionSettings, given)
-    if conflicts := list(_find_conflicts(settings)):
+    if conflicts := list(_find_conflicts(settings, url_name)):
         raise ConfigError("\n".join(conflicts))
     return settings
 
 
-def _find_conflicts(settings: ConnectionSettings) -> Iterator[str]:
+def _find_conflicts(settings: ConnectionSettings, url_name: str) -> Iterator[str]:
     """Yield errors that involve several fields."""
     broker = settings.broker
     if not broker.username:
-        yield f"The broker's URL has no username. Write it as {SHAPE}, or set MQ_USERNAME."
+        yield f"{url_name} has no username. Write it as {SHAPE}, or set MQ_USERNAME."
     if not broker.password:
-        yield f"The broker's URL has no password. Write it as {SHAPE}, or set MQ_PASSWORD."
+        yield f"{url_name} has no password. Write it as {SHAPE}, or set MQ_PASSWORD."
 
     given = [name for name in settings.model_fields_set if name.startswith("tls_")]
     if broker.tls:

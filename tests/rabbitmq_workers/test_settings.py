@@ -93,11 +93,11 @@ INVALID_URLS = [
     ),
     (
         f"amqp://:{PASSWORD}@broker",
-        f"The broker's URL has no username. Write it as {SHAPE}, or set MQ_USERNAME.",
+        f"MQ_URL has no username. Write it as {SHAPE}, or set MQ_USERNAME.",
     ),
     (
         "amqp://anna@broker",
-        f"The broker's URL has no password. Write it as {SHAPE}, or set MQ_PASSWORD.",
+        f"MQ_URL has no password. Write it as {SHAPE}, or set MQ_PASSWORD.",
     ),
 ]
 INVALID_NAMES = [
