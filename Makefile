@@ -109,24 +109,24 @@ WARN_IF_SLOW = @minutes=$$((($$(date +%s) - $(START_TIME)) / 60)); [ $$minutes -
   echo "make $@ took $$minutes minutes; once all is built it should take less than $(MINUTES): see tests/README.md"
 
 ifdef ONLY
-test: .venv/ready ## snapshots and the main tests (2 to 4 minutes); select any tests with ONLY="tests/chart -k ingress"
+test: .venv/ready ## snapshots and the main tests (3 to 5 minutes); select any tests with ONLY="tests/chart -k ingress"
 	$(PYTEST) $(ONLY)
 else
 # tests/main.txt lists the main tests. If a path in it doesn't exist, pytest fails.
-test: MINUTES := 5
+test: MINUTES := 7
 test: .venv/ready
 	$(PYTEST) --numprocesses=3 $(IN_GROUPS) -m "not slow" @tests/main.txt
 	@echo "These were the main tests. Lint, and the detailed and slow tests, were left out:"
-	@echo "  make test-slow  adds them (15 to 30 minutes)"
-	@echo "  make test-all   also adds the tests on Kubernetes (40 to 70 minutes)"
+	@echo "  make test-slow  adds them (20 to 40 minutes)"
+	@echo "  make test-all   also adds the tests on Kubernetes (50 to 90 minutes)"
 	$(WARN_IF_SLOW)
 endif
 
 # Run the cluster tests after the others: their many Helm releases would starve the heartbeat tests
 # of CPU. Run them even if the others failed, so that one run shows every failure.
 # mypy uses only one core, so compile the tests at the same time.
-test-all: MINUTES := 70
-test-all: .venv/ready ## lint and every test, also on Kubernetes (40 to 70 minutes)
+test-all: MINUTES := 90
+test-all: .venv/ready ## lint and every test, also on Kubernetes (50 to 90 minutes)
 	@$(MAKE) --no-print-directory --jobs=2 lint .venv/compiled
 	$(MAKE) --no-print-directory --jobs=2 test-code programs; failed=$$?; \
 	  $(MAKE) --no-print-directory test-cluster && exit $$failed
@@ -167,7 +167,7 @@ vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade
 
 ##@ Now and then:
 
-test-slow: lint test-code ## lint and every test that needs no cluster (15 to 30 minutes); skips those that lack a privilege
+test-slow: lint test-code ## lint and every test that needs no cluster (20 to 40 minutes); skips those that lack a privilege
 
 test-python: .venv/ready ## run make test on Python 3.15, in a fresh copy; select another with ARGS=3.12
 	$(BIN)/python -m tests.support.pythons $(ARGS)
