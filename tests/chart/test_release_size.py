@@ -22,8 +22,8 @@ from tests.chart.support.sizes import spare_bytes
 
 # Leave 4%, by which a real Secret may exceed the size estimate: tests/cluster/test_api_server.py.
 SECRET_BYTES = 1024 * KIB * 0.96
-CODE_BYTES = 435 * KIB
-"""What the largest accepted code adds to the Secret, plus 10 KiB for other values."""
+CODE_BYTES = 330 * KIB
+"""Room for users' code and other values. Real code of the largest size adds 190 to 280 KiB."""
 FILE_CHARACTERS = 8000
 
 
@@ -48,7 +48,7 @@ CONTENTS: dict[str, Callable[[], str]] = {
 
 Python modules take the most room, because the syntax check has another copy of them.
 """
-INCOMPRESSIBLE = ("base64.py", "base85.py", "chinese.py")
+INCOMPRESSIBLE = ("base64.py", "base85.py", "chinese.py", "words.txt")
 """These fill Helm's Secret before their ConfigMap, as docs/guides/chart/code.md says."""
 
 
