@@ -19,6 +19,8 @@ from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import mounted
 
 AWKWARD = "quote \" ' backslash \\ hash # at @ slash / colon : percent % plus + space ü"
+MAILS = {"workers": {"mails": {"role": "consumer"}}}
+WORKERS = ("producer", "consumer", "mails")
 
 
 def login(release: Release, deployment: str) -> dict[str, tuple[str, str]]:
@@ -74,6 +76,16 @@ def test_any_username_and_password_reach_the_workers(render: Render, worker: str
     assert unquote(parts.username) == AWKWARD
     assert parts.port == 5672
     assert secret(release, "broker")["worker-password"] == AWKWARD
+
+
+def test_any_password_survives_in_the_urls_for_other_programs(render: Render) -> None:
+    consumer = {"framework": "none", "image": {"repository": "shop/app", "tag": "1"}}
+    users = {"shop": {"username": "shop@eu", "password": AWKWARD}}
+    release = render({"users": users, "consumer": {**consumer, "user": "shop"}})
+
+    for name, key in (("consumer", "MQ_URL"), ("broker-user-shop", "connection_string")):
+        url = urlsplit(secret(release, name)[key])
+        assert (url.username, unquote(url.password or "")) == ("shop%40eu", AWKWARD)
 
 
 def test_with_an_existing_secret_nothing_secret_is_rendered(render: Render) -> None:
@@ -169,6 +181,38 @@ def test_external_brokers_login_can_come_from_a_secret(render: Render) -> None:
     files = login(release, "consumer")
     assert files["MQ_USERNAME"] == ("theirs", "username")
     assert files["MQ_PASSWORD"] == ("theirs", "password")
+
+
+def test_external_brokers_secret_can_have_other_keys(render: Render) -> None:
+    keys = {"username": "name", "password": "word"}
+    external = {"url": "amqps://h/v", "existingSecret": "theirs", "secretKeys": keys}
+    release = render({"broker": {"enabled": False}, "externalBroker": external, **MAILS})
+
+    for worker in WORKERS:
+        assert login(release, worker)["MQ_USERNAME"] == ("theirs", "name")
+        assert login(release, worker)["MQ_PASSWORD"] == ("theirs", "word")
+
+
+def test_keys_of_the_brokers_and_a_users_existing_secret_can_be_renamed(
+    render: Render,
+) -> None:
+    keys = {"password": "admin-word", "workerPassword": "app-word", "erlangCookie": "cookie"}
+    shop = {"existingSecret": "shop", "secretKeys": {"username": "name", "password": "word"}}
+    release = render(
+        {
+            "broker": {"auth": {"existingSecret": "mine", "secretKeys": keys}},
+            "users": {"shop": shop},
+            "workers": {"mails": {"role": "consumer", "user": "shop"}},
+        }
+    )
+
+    secrets = {"mine": {key: key for key in keys.values()}, "shop": {"word": "word"}}
+    assert mounted(release, secrets, "broker") == {"erlang-cookie": "cookie"}
+    assert mounted(release, secrets)["users/administrator/password"] == "admin-word"
+    for worker in ("producer", "consumer"):
+        assert login(release, worker)["MQ_PASSWORD"] == ("mine", "app-word")
+    assert login(release, "mails")["MQ_USERNAME"] == ("shop", "name")
+    assert login(release, "mails")["MQ_PASSWORD"] == ("shop", "word")
 
 
 def test_secret_with_only_a_password_keeps_the_username_in_the_url(render: Render) -> None:
@@ -294,11 +338,44 @@ def as_stored(manifest: Manifest) -> str:
     return json.dumps({**manifest.body, "data": data})
 
 
+def upgrade_with_secrets_of(release: Release) -> RenderOptions:
+    return RenderOptions(is_upgrade=True, objects=tuple(map(as_stored, release.of_kind("Secret"))))
+
+
+EVERY_USER = {"users": {"shop": {}}, "consumer": {"autoscaling": {"type": "keda"}}}
+
+
 def test_upgrade_keeps_the_generated_passwords(render: Render) -> None:
-    first = render()
-    kept = as_stored(first.get("Secret", "broker"))
-    again = render(options=RenderOptions(is_upgrade=True, objects=(kept,)))
-    assert secret(again, "broker") == secret(first, "broker")
+    first = render(EVERY_USER)
+    again = render(EVERY_USER, upgrade_with_secrets_of(first))
+    for name in ("broker", "broker-user-shop"):
+        assert secret(again, name) == secret(first, name)
+
+
+def test_upgrade_replaces_the_live_credentials_with_those_in_the_values(render: Render) -> None:
+    auth = {
+        "username": "boss",
+        "password": AWKWARD,
+        "workerUsername": "app",
+        "workerPassword": "007",
+        "scalerUsername": "keda",
+        "scalerPassword": "true",
+        "erlangCookie": "cookie",
+    }
+    values = {**EVERY_USER, "broker": {"auth": auth}, "users": {"shop": {"password": "1e3"}}}
+
+    release = render(values, upgrade_with_secrets_of(render(EVERY_USER)))
+
+    assert secret(release, "broker-user-shop")["password"] == "1e3"
+    assert secret(release, "broker") == {
+        "username": "boss",
+        "password": AWKWARD,
+        "worker-username": "app",
+        "worker-password": "007",
+        "scaler-username": "keda",
+        "scaler-password": "true",
+        "erlang-cookie": "cookie",
+    }
 
 
 def test_a_cookie_cannot_change_while_several_brokers_run(render: Render) -> None:
