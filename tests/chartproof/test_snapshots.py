@@ -164,6 +164,15 @@ def test_different_checksums_are_one_change_only_in_annotations(
     assert test("chart").out.count("+   hash: ") == times
 
 
+@pytest.mark.parametrize(("action", "code"), [("fail `no way`", 0), ("fail `other`", 1), ("``", 1)])
+def test_case_that_expects_a_failure_passes_only_with_that_failure(
+    test: Run, action: str, code: int
+) -> None:
+    Path("chart/chartproof.yaml").write_text("cases: {bad: {set: a=1, expectFailure: no way}}")
+    Path("chart/templates/check.yaml").write_text("{{ if .Values.a }}{{" + action + "}}{{ end }}")
+    assert test("chart").code == code
+
+
 def test_error_of_several_cases_is_shown_once(test: Run) -> None:
     Path("chart/ci/default-values.yaml").unlink()
     Path("chart/templates/map.yaml").write_text("{{ nonsense }}")
@@ -173,6 +182,56 @@ def test_error_of_several_cases_is_shown_once(test: Run) -> None:
 def test_snapshot_with_other_line_endings_fails_and_says_so(test: Run) -> None:
     edit(f"{SNAPSHOTS}/ha/web-deployment.yaml", "\n", "\r\n")
     assert "changed line endings: web-deployment.yaml" in test("chart").out
+
+
+SERVICE = "kind: Service\nmetadata: {name: api}\nspec: {ports: [80, 443], note: a b}\n"
+HOOK = "kind: Job\nmetadata: {name: api, annotations: {helm.sh/hook: test}}\n"
+LOGIN = "kind: Secret\nmetadata: {name: api}\nstringData: {password: old}\n"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "verdict"),
+    [
+        pytest.param("", SERVICE, "no snapshot yet", id="added"),
+        pytest.param("", HOOK, "no snapshot yet", id="added hook"),
+        pytest.param(SERVICE, "", "no longer rendered", id="removed"),
+        pytest.param(SERVICE, f"{SERVICE}---\n{SERVICE}", "changed", id="duplicated"),
+        pytest.param(SERVICE, SERVICE.replace("80", "81"), "changed", id="value"),
+        pytest.param(SERVICE, SERVICE.replace("80", "'80'"), "changed", id="type"),
+        pytest.param(SERVICE, SERVICE.replace("80, 443", "443, 80"), "changed", id="order"),
+        pytest.param(SERVICE, SERVICE.replace("a b", "a  b"), "changed", id="spaces"),
+        pytest.param(SERVICE, SERVICE.replace("a b", "A b"), "changed", id="capitals"),
+        pytest.param(SERVICE, f"{SERVICE}zone: {{}}", "changed", id="added last field"),
+        pytest.param(f"{SERVICE}zone: 0", SERVICE, "changed", id="removed last field"),
+        pytest.param(LOGIN, LOGIN.replace("old", "new"), "changed", id="secret"),
+    ],
+)
+def test_object_that_is_added_removed_or_changed_fails_until_an_update(
+    test: Run, old: str, new: str, verdict: str
+) -> None:
+    template = Path("chart/templates/api.yaml")
+    template.write_text(old)
+    assert test("chart", "--update").code == 0
+
+    template.write_text(new)
+    code, out, _ = test("chart")
+
+    assert code == 1
+    assert f"2 cases: default, ha\n{verdict}: api-" in out
+    assert test("chart").code == 1, "a failed run must approve nothing"
+    assert (test("chart", "--update").code, test("chart").code) == (0, 0)
+
+
+def test_object_of_the_default_case_that_appears_in_another_case_fails_that_case(test: Run) -> None:
+    template = Path("chart/templates/api.yaml")
+    template.write_text("{{ if eq .Values.replicas 1.0 }}" + SERVICE + "{{ end }}")
+    test("chart", "--update")
+
+    template.write_text(SERVICE)
+    code, out, _ = test("chart")
+
+    assert code == 1
+    assert "1 case: ha\nno snapshot yet: api-service.yaml" in out
 
 
 def test_shared_object_that_vanishes_from_one_case_fails_that_case(test: Run) -> None:

@@ -26,6 +26,7 @@ values = st.recursive(
 objects = st.dictionaries(texts, values, min_size=1, max_size=3)
 
 
+@pytest.mark.slow
 @given(objects)
 def test_any_value_survives_a_round_trip_through_pyyaml_and_helm(body: dict[str, Any]) -> None:
     written = to_yaml(body)
