@@ -1,0 +1,49 @@
+"""The sample producer and consumer, which the chart runs by default."""
+
+from __future__ import annotations
+
+import logging
+from itertools import chain, islice
+
+import pytest
+
+from rabbitmq_workers import Message
+from sample_workers.consumer import handle
+from sample_workers.producer import greetings
+
+
+@pytest.mark.parametrize(
+    ("rate", "size"),
+    [(None, 1), ("", 1), ("0.5", 1), ("1", 1), ("2.1", 3), ("1000000", 5000), ("0", 5000)],
+)
+def test_producer_yields_a_second_of_numbered_greetings_at_a_time(
+    monkeypatch: pytest.MonkeyPatch, rate: str | None, size: int
+) -> None:
+    if rate is not None:
+        monkeypatch.setenv("MQ_RATE", rate)
+
+    batches = list(islice(greetings(), 3))
+
+    assert [len(batch) for batch in batches] == [size] * 3
+    for number, greeting in enumerate(chain(*batches), start=1):
+        assert greeting == f"Hello World {number}!"
+
+
+@pytest.mark.parametrize(
+    ("body", "text"),
+    [
+        pytest.param("Grüße 1!\n".encode(), "Grüße 1!\n", id="text"),
+        pytest.param(b"", "", id="empty"),
+        pytest.param(b"a\xff", "a\N{REPLACEMENT CHARACTER}", id="binary"),
+        pytest.param(b"a" * 1000 + b"b", "a" * 1000, id="long"),
+    ],
+)
+def test_consumer_logs_the_start_and_the_size_of_any_body(
+    caplog: pytest.LogCaptureFixture, body: bytes, text: str
+) -> None:
+    with caplog.at_level(logging.INFO):
+        handle(Message(body))
+
+    (record,) = caplog.records
+    assert (record.levelname, record.message) == ("INFO", "received")
+    assert (vars(record)["body"], vars(record)["size"]) == (text, len(body))
