@@ -9,9 +9,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from chartproof.kubernetes.cron import schedule_problem
-from rabbitmq_workers import ConfigError
+from rabbitmq_workers import ConfigError, Message
 from rabbitmq_workers.cli.periodic import read_scheduled_time
-from rabbitmq_workers.periodic import Schedule
+from rabbitmq_workers.periodic import Schedule, is_stale
 from tests.support.cron import ACCEPTED, REFUSED, USELESS
 
 NOW = datetime(2026, 12, 29, 3, 0, 20, tzinfo=UTC)
@@ -80,3 +80,9 @@ def test_job_of_a_cron_job_was_due_at_the_minute_in_its_name() -> None:
 @pytest.mark.parametrize("job", ["catch-up", "digest-20261229", "a-1798513200", "a-99999999"])
 def test_job_that_was_created_by_hand_has_no_scheduled_time(job: str) -> None:
     assert read_scheduled_time(job, NOW) is None
+
+
+def test_overdue_run_is_stale_unless_it_was_redriven() -> None:
+    overdue = {"x-stale-at": 1000}
+    assert is_stale(Message(b"", headers=overdue))
+    assert not is_stale(Message(b"", headers={**overdue, "x-redrives": 1}))

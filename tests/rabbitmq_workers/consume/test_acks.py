@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import signal
 from collections import Counter
+from contextlib import closing
 from itertools import pairwise, permutations, product
 
 import pytest
@@ -12,7 +14,10 @@ from hypothesis import strategies as st
 
 from rabbitmq_workers.consume.acks import OpenTags, audit_handled, compress_ids
 from rabbitmq_workers.message import Message
+from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.support.fault_proxy import FaultProxy
 from tests.support.harness import WorkerHarness
+from tests.support.waiting import wait_until
 
 TAGS = (1, 2, 4, 5)
 """The delivery tags. 3 is missing, as when pika itself rejects a message that it can't decode."""
@@ -129,3 +134,38 @@ def test_each_confirm_ack_and_dead_letter_is_audited_once_on_request(
     ]
     audited = confirmed.count(4), consumer.handled.total(), dead
     assert audited == ((1, 3, [[[3, 3]]]) if audit else (0, 0, []))
+
+
+@pytest.mark.needs("broker")
+def test_handler_that_outlives_its_connection_acks_nothing_on_the_next_one(
+    shop: AppHarness,
+) -> None:
+    source = """
+    import threading
+
+    app = App()
+    redelivered = threading.Event()
+
+    @app.consumer(FIRST, concurrency=2)
+    def export(message: Message) -> None:
+        say("started", body=message.body.decode())
+        if message.redelivered:
+            redelivered.set()
+            time.sleep(3600)
+        redelivered.wait()
+    """
+    shop.first.publish(b"order")
+    with closing(FaultProxy(shop.first.broker.amqp_port)) as proxy:
+        worker = shop.run(source, url=proxy.url, prefetch=2)
+        worker.wait_for("started")
+
+        # Both deliveries have the tag 1, so the first call's ack would settle the second delivery.
+        proxy.cut()
+        worker.until(lambda: worker.metric("consumed_total", result="handled"), "the first call")
+        shop.first.publish(b"later")
+        worker.wait_for("started", body="later")
+
+        assert worker.metric("stale_acks_total") == 1
+        worker.signal(signal.SIGKILL)
+
+    wait_until(lambda: b"order" in [body for _, body in shop.first.fetch(shop.first.queue)])

@@ -13,7 +13,7 @@ from tests.rabbitmq_workers.consume.conftest import AppHarness
 from tests.support.waiting import wait_until
 from tests.support.worker_process import WorkerProcess
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
+pytestmark = pytest.mark.needs("broker")
 
 LIMIT = 5
 ROLLOUTS = LIMIT + 1
@@ -55,6 +55,7 @@ def started(worker: WorkerProcess) -> list[str]:
     return [line["body"] for line in worker.find("started")]
 
 
+@pytest.mark.slow
 def test_long_job_finishes_after_six_rollouts_within_the_same_attempt(shop: AppHarness) -> None:
     shop.first.redeclare(delivery_limit=LIMIT)
     shop.first.publish(b"long", properties=BasicProperties(headers={"x-retries": 1}))
@@ -68,6 +69,7 @@ def test_long_job_finishes_after_six_rollouts_within_the_same_attempt(shop: AppH
 
 @pytest.mark.needs("rabbitmq-4.3")
 @pytest.mark.parametrize("body", ["long", "polling"])
+@pytest.mark.slow
 def test_single_active_queue_keeps_its_order_until_rollouts_would_make_a_dead_letter(
     shop: AppHarness, body: str
 ) -> None:
@@ -84,6 +86,7 @@ def test_single_active_queue_keeps_its_order_until_rollouts_would_make_a_dead_le
 
 
 @pytest.mark.parametrize("pool", ["threads", "processes"])
+@pytest.mark.slow
 def test_handlers_that_end_after_their_messages_were_copied_do_not_settle_them_again(
     shop: AppHarness, pool: str
 ) -> None:

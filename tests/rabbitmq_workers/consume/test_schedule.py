@@ -94,7 +94,9 @@ def test_only_the_latest_run_is_published_after_the_broker_was_away(shop: AppHar
     assert published_ids(shop) == [run_id(5)]
 
 
-def test_run_waits_for_its_missing_queue_and_holds_up_no_other(shop: AppHarness) -> None:
+def test_run_waits_for_its_missing_queue_arrives_once_and_holds_up_no_other(
+    shop: AppHarness,
+) -> None:
     shop.first.broker.delete(shop.first.queue)
     scheduler = start(shop)
 
@@ -104,7 +106,11 @@ def test_run_waits_for_its_missing_queue_and_holds_up_no_other(shop: AppHarness)
 
     shop.first.declare()
     scheduler.wait_for("published", id=run_id(0))
-    assert published_ids(shop) == [run_id(0)]
+
+    # The next run shows that the scheduler has had the chance to repeat the refused run.
+    set_clock(shop, day=1)
+    scheduler.wait_for("published", id=run_id(1))
+    assert published_ids(shop) == [run_id(0), run_id(1)]
 
 
 def test_app_without_a_schedule_is_refused(shop: AppHarness) -> None:
