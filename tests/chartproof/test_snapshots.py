@@ -105,6 +105,13 @@ def test_new_app_version_changes_only_the_objects_that_use_it(test: Run) -> None
     assert {Path(file).name for file in changed_snapshots()} == {"web-deployment.yaml"}
 
 
+def test_version_label_that_differs_from_the_app_version_fails(test: Run) -> None:
+    edit("chart/templates/map.yaml", ".Chart.AppVersion", "`latest`")
+    code, out, _ = test("chart")
+    assert code == 1
+    assert "+     app.kubernetes.io/version: latest" in out
+
+
 def test_pinned_random_functions_need_no_mask_and_hide_no_change_beside_them(test: Run) -> None:
     random = 'config: "port=80 key={{ randAlphaNum 8 }} id={{ uuidv4 }} {{ now | date `2006` }}"'
     edit("chart/templates/pod.yaml", "spec:", f"{random}\nspec:")
