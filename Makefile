@@ -156,10 +156,11 @@ format: .venv/ready ## fix and format the code with ruff
 	$(BIN)/ruff check --fix .
 	$(BIN)/ruff format .
 
-docs: .venv/ready ## regenerate the values tables, the references of rules and commands, and a picture
+docs: .venv/ready ## regenerate the values tables, the references of rules, commands and the API, and a picture
 	$(BIN)/python -m scripts.values_docs
 	$(BIN)/python -m scripts.rules_page
 	$(BIN)/python -m scripts.command_pages
+	$(BIN)/python -m scripts.api_page
 	$(BIN)/python -m scripts.snapshot_picture
 
 vendor: .venv/ready ## copy apps/rabbitmq_workers into the chart; ARGS=--upgrade also renews all pinned packages

@@ -14,22 +14,6 @@ theme:
 extra_css: [site.css]
 plugins:
   - search
-  - mkdocstrings:
-      handlers:
-        python:
-          options:
-            docstring_section_style: list # tables are too wide for a phone
-            extensions: [scripts.api_options]
-            filters: ["!^_"]
-            heading_level: 3
-            merge_init_into_class: true
-            members_order: source
-            separate_signature: true
-            show_labels: false
-            show_root_full_path: false
-            show_root_heading: true
-            show_signature_annotations: true
-            show_source: false
 markdown_extensions:
   - toc:
       permalink: true

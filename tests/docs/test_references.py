@@ -9,8 +9,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+import rabbitmq_workers.testing
 from chartproof import Chart, render
-from scripts import command_pages
+from scripts import api_page, command_pages
 from scripts.command_pages import PROGRAMS
 from tests.docs.conftest import REPOSITORY
 from tests.support.commands import inline_code, shell_lines
@@ -49,6 +50,18 @@ def test_command_page_matches_make_docs_apart_from_line_breaks(program: str) -> 
     # Each version of argparse wraps and aligns the same words in its own way.
     committed = read_page(f"reference/{program}.md")
     assert committed.split() == command_pages.page(program).split(), "run: make docs"
+
+
+def test_api_page_matches_make_docs() -> None:
+    assert read_page("reference/api.md") == api_page.page(), "run: make docs"
+
+
+def test_api_page_has_a_heading_for_each_public_name_and_each_of_its_links() -> None:
+    page = read_page("reference/api.md")
+    names = {*rabbitmq_workers.__all__, *rabbitmq_workers.testing.__all__}
+
+    assert names <= set(re.findall(r"^### `(\w+)`$", page, re.M))
+    assert set(re.findall(r"\]\(#(.*?)\)", page)) <= headings_by_anchor(page).keys()
 
 
 @pytest.mark.parametrize("command", ["chartproof publish", "workers tick", "workers dead purge"])

@@ -32,7 +32,6 @@ def test_the_site_builds_with_every_page_and_without_dead_links(tmp_path: Path) 
     assert len(list(tmp_path.glob("docs/**/*.html"))) == len(list(DOCS.rglob("*.md")))
     assert "docs/reference/values.html#" in (tmp_path / "search.json").read_text("utf-8")
     api_page = (tmp_path / "docs/reference/api.html").read_text("utf-8")
-    assert "doc-signature" in api_page
     api_text = re.sub("<[^>]*>", "", api_page)
     assert "retries: int = 10" in api_text
     assert "Annotated[" not in api_text

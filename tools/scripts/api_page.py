@@ -1,0 +1,87 @@
+"""Generates docs/reference/api.md from the workers' docstrings with griffe2md, for `make docs`."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+from pathlib import Path
+from typing import Any, get_type_hints
+
+import griffe
+import griffe2md
+from jinja2 import ChoiceLoader, Environment, FileSystemLoader, PackageLoader
+
+from rabbitmq_workers import options
+from rabbitmq_workers.payloads import type_name
+
+ROOT = Path(__file__).parents[2]
+PAGE = ROOT / "docs/reference/api.md"
+TEMPLATES = Path(__file__).with_name("api_templates")
+"""The page's outline, and our replacements for some of griffe2md's templates."""
+
+CONFIG: Any = {
+    "heading_level": 3,
+    "inherited_members": False,
+    "members_order": "source",
+    "show_bases": False,
+    "show_if_no_docstring": False,
+    "show_object_full_path": False,
+    "show_root_full_path": False,
+    "show_root_members_full_path": False,
+    "show_signature_annotations": True,
+    "summary": False,
+}
+
+
+def main() -> None:
+    """Write the page."""
+    PAGE.write_text(page(), "utf-8")
+
+
+def page() -> str:
+    """Make the text of the page."""
+    package = griffe.load(
+        "rabbitmq_workers",
+        search_paths=[ROOT / "apps"],
+        docstring_parser="google",
+        extensions=griffe.load_extensions(PlainAttributes()),
+    )
+    loader = ChoiceLoader([FileSystemLoader(TEMPLATES), PackageLoader("griffe2md")])
+    environment = griffe2md.prepare_env(Environment(loader=loader))  # noqa: S701 (not HTML)
+
+    outline = environment.get_template("api.md.jinja")
+    text = outline.render(document=partial(_document, environment, package))
+    return re.sub(r"\n{3,}", "\n\n", text).strip() + "\n"
+
+
+def _document(
+    environment: Environment, package: griffe.Object | griffe.Alias, name: str, **config: Any
+) -> str:
+    """Return the Markdown for one of the package's objects. `config` has griffe2md's options."""
+    member = package[name]
+    template = environment.get_template(f"{member.kind.value}.md.jinja")
+    return template.render(griffe2md.prepare_context(member, CONFIG | config))
+
+
+class PlainAttributes(griffe.Extension):
+    """Shows each attribute as a user sees it, such as `retries: int = 10`."""
+
+    def on_class_members(self, *, cls: griffe.Class, **_others: Any) -> None:
+        """Unwrap an option's type and default from `Annotated[int, Field(default=10, ge=-1)]`."""
+        if cls.module.path != options.__name__:
+            return
+
+        types = get_type_hints(options.QueueOptions)
+        defaults: dict[str, object] = dict(options.resolve({}, {}, {}))
+        for name, attribute in cls.attributes.items():
+            attribute.annotation = type_name(types[name])
+            attribute.value = repr(defaults[name]) if name in defaults else None
+
+    def on_attribute_instance(self, *, attr: griffe.Attribute, **_others: Any) -> None:
+        """Hide the expression that `__init__` assigns, which would look like a default."""
+        if attr.labels == {"instance-attribute"}:
+            attr.value = None
+
+
+if __name__ == "__main__":
+    main()
