@@ -32,7 +32,7 @@ from devcluster.progress import Progress
 from rabbitmq_workers.cli.dev.broker import IMAGE as BROKER_IMAGE
 from tests.support.commands import shell_lines
 from tests.support.default_images import default_image
-from tests.support.dev_terminal import dev
+from tests.support.dev_terminal import declare_like_old_services, dev
 from tests.support.guide import read_files, section
 from tests.support.processes import descendants, is_running
 from tests.support.servers import registry
@@ -131,6 +131,7 @@ def check_workers_dev(folder: Path) -> None:
         terminal.expect("Starting RabbitMQ with docker")
         url = terminal.expect(r"export MQ_URL=(\S+)")[1]
         terminal.expect("connected")
+        declare_like_old_services(url)
         order = json.dumps({"id": 1, "item": "teapot", "quantity": 2})
         run([WORKERS, "publish", "orders", order], env={"MQ_URL": url})
         terminal.expect("mailed a receipt for 3998 cents")

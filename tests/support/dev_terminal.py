@@ -11,6 +11,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import pika
 import pytest
 
 from tests.support import program
@@ -69,3 +70,14 @@ def dev(folder: Path, *options: str, **variables: str) -> Iterator[Terminal]:
         with suppress(ProcessLookupError):
             os.killpg(terminal.process.pid, signal.SIGKILL)
         terminal.process.wait()
+
+
+def declare_like_old_services(url: str) -> None:
+    """Make the declarations that need the chart's settings. `orders` must be a quorum queue."""
+    with pika.BlockingConnection(pika.URLParameters(url)) as connection:
+        channel = connection.channel()
+        channel.queue_declare("orders")
+        channel.queue_declare("orders", durable=True)
+        channel.queue_declare("transient")
+        locator = {"x-queue-master-locator": "client-local"}
+        channel.queue_declare("", exclusive=True, arguments=locator)

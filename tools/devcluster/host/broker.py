@@ -30,6 +30,13 @@ NEWEST_ON_CONDA_FORGE = "4.2.5"
 DEBIAN_HOME = "usr/lib/rabbitmq/lib/rabbitmq_server-*"
 # `Node.start` runs epmd itself. One that Erlang started would daemonize and outlive the broker.
 ERLANG_FLAGS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}"
+# With these, `workers dev` accepts the same declarations as the chart. The tests' brokers don't get
+# them, because the workers must also run on a broker with RabbitMQ's defaults.
+CLIENT_SETTINGS = (
+    "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true",
+    "deprecated_features.permit.transient_nonexcl_queues = true",
+    "deprecated_features.permit.queue_master_locator = true",
+)
 POLL_SECONDS = 0.2
 START_TIMEOUT_SECONDS = 120
 
@@ -176,6 +183,8 @@ def run_broker(amqp_port: int, management_port: int) -> int:
     """
     with TemporaryDirectory(prefix="broker-") as folder, closing(ProcessGroup()) as group:
         node = Node(install_newest(), Path(folder), amqp_port, management_port)
+        (node.settings / "clients.conf").write_text("\n".join([*CLIENT_SETTINGS, ""]))
+
         process = node.start(group, sys.stdout.buffer)
         while process.poll() is None:
             is_readable = select.select([sys.stdin], [], [], POLL_SECONDS)[0]

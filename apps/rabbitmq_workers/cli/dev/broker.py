@@ -26,6 +26,17 @@ from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import load_connection
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
+CLIENT_SETTINGS = (
+    "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true",
+    "deprecated_features.permit.transient_nonexcl_queues = true",
+    "deprecated_features.permit.queue_master_locator = true",
+)
+"""The chart's settings that decide which declarations the broker accepts from other programs."""
+START_SCRIPT = (
+    'printf "%s\\n" "$@" > /etc/rabbitmq/conf.d/20-clients.conf'
+    " && exec docker-entrypoint.sh rabbitmq-server"
+)
+"""Starts the image with its arguments as settings. An engine in a VM may not see a file of ours."""
 AMQP_PORT = 5672
 MANAGEMENT_PORT = 15672
 URL = "amqp://guest:guest@127.0.0.1:{port}/"
@@ -90,7 +101,8 @@ def _container_launch(amqp: int, management: int) -> Launch | None:
         f"--publish=127.0.0.1:{amqp}:{AMQP_PORT}",
         f"--publish=127.0.0.1:{management}:{MANAGEMENT_PORT}",
     ]
-    command = [engine, "run", "--rm", f"--name={name}", *ports, IMAGE]
+    start = ["sh", "-c", START_SCRIPT, "sh", *CLIENT_SETTINGS]
+    command = [engine, "run", "--rm", f"--name={name}", *ports, IMAGE, *start]
     return Launch(f"with {engine}", command, [engine, "rm", "--force", "--volumes", name])
 
 
