@@ -12,7 +12,7 @@ from rabbitmq_workers.amqp.publisher import Sender
 from rabbitmq_workers.amqp.session import Session, SessionListener
 from rabbitmq_workers.consume.acks import Acks
 from rabbitmq_workers.consume.backlog import Backlog, StopCondition
-from rabbitmq_workers.consume.delivery import Delivery, Outcome, to_outcomes
+from rabbitmq_workers.consume.delivery import Delivery, Outcome, identity, to_outcomes
 from rabbitmq_workers.consume.failure_path import FailurePath
 from rabbitmq_workers.consume.retries import Split, is_final
 from rabbitmq_workers.consume.retry_scheduler import RetryScheduler, ScheduledAttempt
@@ -72,15 +72,19 @@ class Consumer(SessionListener, ABC):
         self._metrics = metrics
         self._stop_condition = stop_condition
 
+        self._runs_may_overlap = runner.spec.handlers[0].is_periodic and options["concurrency"] > 1
+        is_blocked = self._is_run_blocked if self._runs_may_overlap else None
+
         self._acks = Acks(options["prefetch"], settings.audit)
-        self.scheduler = RetryScheduler(self.queue, self._acks, sender, self.keeps_order)
+        self.scheduler = RetryScheduler(
+            self.queue, self._acks, sender, self.keeps_order, is_blocked
+        )
         self._failures = FailurePath(runner, self.scheduler, self._acks, sender, metrics)
         self._backlog = Backlog(options["batch"], options["batch_wait"])
         self._subscription = Subscription(self._on_delivery, on_started=self._dispatch)
         self._splits: dict[int, Split] = {}
         """Failed batches that rerun one message at a time, by the running message's tag."""
 
-        self._runs_may_overlap = runner.spec.handlers[0].is_periodic and options["concurrency"] > 1
         self._handled = 0
         self._draining = False
         self._has_handed_over = False
@@ -130,6 +134,9 @@ class Consumer(SessionListener, ABC):
     def _postpone(self, delivery: Delivery, attempt: ScheduledAttempt) -> None:
         self.scheduler.postpone(delivery, attempt)
 
+    def _wait_for_handler(self, run: Delivery) -> None:
+        self.scheduler.requeue_when_unblocked(run)
+
     def _hold_back_run(self, delivery: Delivery) -> bool:
         """Skip a stale periodic run, or postpone one whose handler is busy. Returns True if so.
 
@@ -147,16 +154,34 @@ class Consumer(SessionListener, ABC):
             self._acks.flush()
             return True
 
-        accepted = [*self._runner.deliveries, *self._backlog]
-        if not any(other.as_received().type == message.type for other in accepted):
+        accepted = self._find_accepted_runs(message.type)
+        if not accepted:
             return False
 
         level = logging.DEBUG if DEATH in message.headers else logging.INFO  # It has waited before.
         fields = logs.handler_fields(self.queue, handler) | logs.message_fields(message)
         detail = "This run waits, because the handler's previous run hasn't ended yet."
         logs.event("postponed", level, **fields, detail=detail)
-        self._postpone(delivery, ScheduledAttempt(delivery.attempt, time() + OVERLAP_WAIT_SECONDS))
+
+        if message.redelivered and identity(message) in map(identity, accepted):
+            # Its own call may have cost the connection. A copy would lose the delivery count, so
+            # the run could repeat forever. Other runs can't wait here: they would use up the
+            # prefetch that the other handlers need.
+            self._wait_for_handler(delivery)
+        else:
+            due_at = time() + OVERLAP_WAIT_SECONDS
+            self._postpone(delivery, ScheduledAttempt(delivery.attempt, due_at))
         return True
+
+    def _find_accepted_runs(self, kind: str | None) -> list[Message]:
+        """Return the periodic runs of this message type that are running, or about to start."""
+        accepted = (each.as_received() for each in [*self._runner.deliveries, *self._backlog])
+        return [run for run in accepted if run.type == kind]
+
+    def _is_run_blocked(self, delivery: Delivery) -> bool:
+        """Return True if a periodic run can neither start nor be skipped yet."""
+        run = delivery.as_received()
+        return bool(self._find_accepted_runs(run.type)) and not is_stale(run)
 
     def _accept(self, delivery: Delivery) -> None:
         # Run a last attempt outside any batch. Otherwise one message that hangs the handler would

@@ -25,6 +25,8 @@ MAX_EXPORTED = 100
 """How many remembered attempts survive a restart. They must fit into an environment variable."""
 COPY_AGAIN_SECONDS = 30.0
 """How often to try again to move a message that waits in the worker to a delay queue."""
+HOLD_POLL_SECONDS = 0.2
+"""How often to check whether a periodic run that the worker holds can start."""
 MAX_STALLED = 10_000
 MAX_STALLED_BYTES = 32 * 1024 * 1024
 """Limits on the messages that a worker holds beyond its prefetch while their copies are stalled."""
@@ -53,9 +55,20 @@ class RetryScheduler:
     The copy's headers hold the attempt's number and due time. The copy comes back at the tail of
     the queue, so it holds up no other message. With `keeps_order`, a retry waits in the worker
     instead, and so keeps its place.
+
+    `is_run_blocked` is only for queues whose periodic runs may overlap. It returns True for a run
+    that has to wait for its handler.
     """
 
-    def __init__(self, queue: str, acks: Acks, sender: Sender, keeps_order: bool) -> None:
+    def __init__(
+        self,
+        queue: str,
+        acks: Acks,
+        sender: Sender,
+        keeps_order: bool,
+        is_run_blocked: Callable[[Delivery], bool] | None = None,
+    ) -> None:
+        self._is_run_blocked = is_run_blocked
         self._keeps_order = keeps_order
         self._queue = queue
         self._acks = acks
@@ -74,7 +87,7 @@ class RetryScheduler:
 
     @property
     def held(self) -> int:
-        """How many messages wait in the worker: for their due time, or for a stalled copy."""
+        """How many messages wait in the worker: for their due time, handler or stalled copy."""
         return len(self._waiting) + len(self._copies.stalled)
 
     def find_attempt(self, message: Message) -> ScheduledAttempt:
@@ -115,6 +128,23 @@ class RetryScheduler:
             self._wait(delivery, attempt, may_copy=False)
         else:
             self._copy_to_delay_queue(delivery, attempt)
+
+    def requeue_when_unblocked(self, delivery: Delivery) -> None:
+        """Requeue a message. If it is a blocked periodic run, first hold it until it can start.
+
+        Unlike a copy, the run keeps its delivery count. It doesn't start straight from here,
+        because the wait has used up part of the broker's consumer timeout.
+        """
+        if not (self._is_run_blocked and self._is_run_blocked(delivery)):
+            self._acks.requeue([delivery])
+            return
+
+        def on_timer() -> None:
+            if self._waiting.pop(delivery.tag, None):
+                self.requeue_when_unblocked(delivery)
+
+        self._waiting[delivery.tag] = delivery
+        self._acks.last_session.call_later(HOLD_POLL_SECONDS, on_timer)
 
     def send_to_tail(self, delivery: Delivery) -> None:
         """Move an unfinished message to the tail of the queue, by publishing a copy.
@@ -160,7 +190,7 @@ class RetryScheduler:
         return 0 < len(sizes) < MAX_STALLED and sum(sizes) < MAX_STALLED_BYTES
 
     def release(self) -> list[Delivery]:
-        """Remove and return the messages that wait for their due time or for a stalled copy."""
+        """Remove and return the messages that wait in the worker."""
         stalled = [copy.delivery for copy in self._copies.cancel_stalled()]
         waiting = list(self._waiting.values())
         self._waiting.clear()
@@ -205,13 +235,17 @@ class RetryScheduler:
         """
         seconds = attempt.due_at - time()
         if seconds <= 0:
-            self._acks.requeue([delivery])
+            self.requeue_when_unblocked(delivery)
             return
 
         def on_timer() -> None:
             if self._waiting.pop(delivery.tag, None) is None:
                 return
-            if may_copy and time() < attempt.due_at:
+
+            # A periodic run can wait many times, and before RabbitMQ 4.3 each requeue counts as a
+            # failed delivery. So copy a run even when it is due, which sends it to the tail.
+            may_wait_again = self._is_run_blocked is not None
+            if may_copy and (may_wait_again or time() < attempt.due_at):
                 self._copy_to_delay_queue(delivery, attempt)
             else:
                 self._wait(delivery, attempt, may_copy)
