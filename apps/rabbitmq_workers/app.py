@@ -117,15 +117,16 @@ class ConsumerSpec:
                 " handler's first parameter as a list, such as list[dict]."
             )
 
+        options = resolve(worker, self.options, entry)
         resolved = []
         for handler in self.handlers:
             own = resolve(worker, handler.options, entry)
+            own["single_active_consumer"] = options["single_active_consumer"]
             if handler.is_periodic:
                 own["timeout"] = own["timeout"] or PERIODIC_TIMEOUT
             resolved.append(handler.with_options(own))
         spec = replace(self, handlers=tuple(resolved))
 
-        options = resolve(worker, self.options, entry)
         if not self.takes_batches:
             options["batch"] = 1  # MQ_BATCH applies only to queues with a batch handler.
         options.setdefault("batch", default_batch(options))

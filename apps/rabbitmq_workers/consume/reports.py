@@ -20,14 +20,17 @@ from rabbitmq_workers.consume.retries import RetryPolicy
 from rabbitmq_workers.dispatch import NO_HANDLER
 from rabbitmq_workers.errors import HandlerTimeout, LifespanError, Reject, Retry
 from rabbitmq_workers.message import Message, Result
-from rabbitmq_workers.options import HandlerOptions
+from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.runtime import loader
 from rabbitmq_workers.runtime.shutdown import is_shutting_down
 from rabbitmq_workers.settings import ConsumerSettings
 from rabbitmq_workers.telemetry import logs
 
+ERRORS = (Result.FAILED, Result.TIMEOUT)
 MAX_CAUSES = 100
 TRACEBACKS_PER_MINUTE = 10
+REMINDER_SECONDS = 3600
+"""How long after a cause's last error a retry is an error again. The default retries end sooner."""
 
 Cause = tuple[str, str]
 """The type and location of an error."""
@@ -38,31 +41,32 @@ class TracebackLimit:
 
     def __init__(self) -> None:
         self._lock = Lock()
-        self._logged_at: dict[Cause, deque[float]] = {}
-        self._reported: set[Cause] = set()
-        """The causes that have been logged as an error, and so have reached Sentry."""
+        self._errors: dict[Cause, deque[float]] = {}
+        """When each cause was last logged as an error, and so reached Sentry."""
+        self._warnings: dict[Cause, deque[float]] = {}
+        """Counted separately, or the warnings of an outage would leave no room for its errors."""
 
     def allow(self, cause: Cause, attempt: int | None) -> bool:
         """Return True if a traceback may be logged now, and count it.
 
-        A retry gets one only if its cause is new. `attempt` is None for a warning that precedes
-        the errors, such as that of a whole batch.
+        A retry gets one only if its cause has had no error for REMINDER_SECONDS. `attempt` is None
+        for a warning that precedes the errors, such as that of a whole batch.
         """
+        logged_at = self._warnings if attempt is None else self._errors
+        is_retry = attempt not in (None, 1)
+
         with self._lock:
-            if attempt not in (None, 1) and cause in self._reported:
+            if cause not in logged_at and len(logged_at) >= MAX_CAUSES:
+                logged_at.clear()
+
+            now = monotonic()
+            times = logged_at.setdefault(cause, deque(maxlen=TRACEBACKS_PER_MINUTE))
+            if is_retry and times and now - times[-1] < REMINDER_SECONDS:
+                return False
+            if len(times) == TRACEBACKS_PER_MINUTE and now - times[0] < 60:
                 return False
 
-            if cause not in self._logged_at and len(self._logged_at) >= MAX_CAUSES:
-                self._logged_at.clear()
-                self._reported.clear()
-
-            times = self._logged_at.setdefault(cause, deque(maxlen=TRACEBACKS_PER_MINUTE))
-            if len(times) == TRACEBACKS_PER_MINUTE and monotonic() - times[0] < 60:
-                return False
-
-            times.append(monotonic())
-            if attempt is not None:
-                self._reported.add(cause)
+            times.append(now)
             return True
 
 
@@ -77,7 +81,7 @@ class Reporter:
         self,
         settings: ConsumerSettings,
         queue: str,
-        options: HandlerOptions,
+        options: QueueOptions,
         handler: str = NO_HANDLER,
         is_periodic: bool = False,
     ) -> None:
@@ -87,6 +91,7 @@ class Reporter:
         """True once the worker has given up on its handlers and cancels them."""
         self.policy = RetryPolicy(options)
         self._handler = handler
+        self._keeps_order = options["single_active_consumer"]
         self._origin = logs.handler_fields(queue, handler)
         self._package = re.split(r"[.:]", settings.handler)[0]
         self._is_dev = settings.is_dev
@@ -156,11 +161,19 @@ class Reporter:
         return failure.result is not Result.INTERRUPTED
 
     def _log_batch(self, batch: list[Message], failure: Failure) -> None:
-        """Log a failed batch as a warning. The error is logged when a message fails alone."""
+        """Log a failed batch as a warning. The error is logged when a message fails alone.
+
+        A batch that keeps its order is retried whole, so its own failure has to be the error.
+        """
         if self.is_muted:
             return
 
         fields: dict[str, Any] = {**self._origin, "size": len(batch), "detail": failure.detail}
+        is_error = self._keeps_order and failure.result in ERRORS
+        if is_error and self.allow_traceback(failure.cause, batch[0].attempt):
+            logs.event("batch_failed", logging.ERROR, failure.error, failure.traceback, **fields)
+            return
+
         if self._is_dev and all(message.attempt != 1 for message in batch):
             logs.event("batch_failed", logging.DEBUG, **fields)
             return
@@ -182,7 +195,7 @@ class Reporter:
 
         name = failure.result.value
         attempt = fields.get("attempt", 1)
-        is_error = failure.result in (Result.FAILED, Result.TIMEOUT)
+        is_error = failure.result in ERRORS
         if is_error and self.allow_traceback(failure.cause, attempt):
             logs.event(name, logging.ERROR, failure.error, failure.traceback, **fields)
         elif self._is_dev and attempt != 1 and failure.result.failed:

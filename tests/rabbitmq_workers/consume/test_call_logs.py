@@ -9,13 +9,14 @@ from typing import Any
 import pytest
 from pika import BasicProperties
 
-from rabbitmq_workers import Message, Reject, Retry
+from rabbitmq_workers import HandlerTimeout, Message, Reject, Retry
 from rabbitmq_workers.consume import reports
 from rabbitmq_workers.consume.reports import TRACEBACKS_PER_MINUTE, Reporter, TracebackLimit
 from rabbitmq_workers.options import resolve
 from rabbitmq_workers.settings import ConsumerSettings, DevSettings
 from rabbitmq_workers.telemetry import logs
 from tests.rabbitmq_workers.consume.conftest import AppHarness
+from tests.rabbitmq_workers.fake_queue import consume
 
 APP = """
 app = App()
@@ -83,7 +84,9 @@ def test_outage_logs_ten_tracebacks_and_each_dead_letter_has_its_own_without_the
     worker = shop.run(APP.format(kind=kind, annotation=annotation), retries=1, **variables)
 
     worker.until(lambda: len(worker.find("dead_lettered")) == 30, "all dead letters")
-    assert sum("traceback" in line for line in worker.lines) == TRACEBACKS_PER_MINUTE
+    levels = [line["level"] for line in worker.find("failed") if "traceback" in line]
+    assert levels == ["error"] * TRACEBACKS_PER_MINUTE
+    assert sum("traceback" in line for line in worker.find("batch_failed")) <= TRACEBACKS_PER_MINUTE
     assert len(worker.find("failed", attempt=2)) == 30
     assert "hunter2" not in json.dumps(worker.lines)
 
@@ -166,3 +169,42 @@ def test_calls_that_hang_in_one_place_log_ten_tracebacks(caplog: pytest.LogCaptu
         orders.report_overdue([message(1)], TimeoutError())
 
     assert [bool(record.exc_info) for record in caplog.records] == [True] * 10 + [False] * 2
+
+
+def test_timeouts_are_errors_even_after_overdue_warnings_have_had_ten_tracebacks(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    orders = reporter(ConsumerSettings())
+    for _ in range(16):
+        orders.report_overdue([message(1)], HandlerTimeout())
+    caplog.clear()
+
+    for _ in range(16):
+        orders.report([message(1)], HandlerTimeout())
+
+    assert [record.levelname for record in caplog.records] == ["ERROR"] * 10 + ["WARNING"] * 6
+
+
+def test_message_that_is_retried_without_end_is_an_error_once_an_hour(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    limit = TracebackLimit()
+
+    def is_error_at(minute: int) -> bool:
+        monkeypatch.setattr(reports, "monotonic", lambda: minute * 60)
+        return limit.allow(CAUSE, attempt=minute + 1)
+
+    assert list(filter(is_error_at, range(150))) == [0, 60, 120]
+
+
+def test_batch_that_is_retried_whole_to_keep_its_order_is_an_error(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    def store(clicks: list[Message]) -> None:
+        if clicks[0].attempt < 3:
+            raise ConnectionError
+
+    consume(store, ["a", "b"], batch=2, single_active_consumer=True)
+
+    failures = [record for record in caplog.records if "ConnectionError" in record.getMessage()]
+    assert [record.levelname for record in failures] == ["ERROR", "WARNING"]
