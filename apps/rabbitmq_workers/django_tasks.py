@@ -23,6 +23,7 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from rabbitmq_workers import App, Message, Reject, publish
+from rabbitmq_workers.handlers import raise_if_retry_or_reject
 from rabbitmq_workers.runtime.loader import defined_at
 
 CANCEL_SECONDS = 5
@@ -147,7 +148,8 @@ class RabbitMQBackend(BaseTaskBackend):
             raise TypeError(f"The task {task.name!r} {IS_GENERATOR}")
         if inspect.isawaitable(returned):
             # The worker's own timeout interrupts this thread, but can't cancel a coroutine.
-            async_to_sync(asyncio.wait_for)(returned, self.options.get("timeout"))
+            returned = async_to_sync(asyncio.wait_for)(returned, self.options.get("timeout"))
+        raise_if_retry_or_reject(returned)
 
     def _finish(self, result: TaskResult) -> None:
         # Robust, because a receiver's error must not run a finished task again.

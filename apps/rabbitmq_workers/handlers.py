@@ -19,7 +19,7 @@ from typing import Any, TypeAlias, TypeVar, get_args, get_origin
 from pydantic import PydanticUndefinedAnnotation, PydanticUserError
 
 from rabbitmq_workers import payloads
-from rabbitmq_workers.errors import ConfigError
+from rabbitmq_workers.errors import ConfigError, Reject, Retry
 from rabbitmq_workers.message import Message
 from rabbitmq_workers.options import QueueOptions
 from rabbitmq_workers.payloads import Decoder, type_name
@@ -189,6 +189,16 @@ def describe_unnamed(handler: Callable[..., Any], parameter: Parameter) -> str:
 def is_async(handler: Callable[..., Any]) -> bool:
     """Return True for an `async def`, also in a partial or as an object's `__call__`."""
     return inspect.iscoroutinefunction(loader.unwrap_callable(handler))
+
+
+def raise_if_retry_or_reject(returned: Any) -> None:
+    """Raise a Retry or a Reject that a handler has returned, or its message would be acknowledged.
+
+    Like `raise`, this accepts the class as well as an instance.
+    """
+    kind = returned if isinstance(returned, type) else type(returned)
+    if issubclass(kind, (Retry, Reject)):
+        raise returned
 
 
 def _is_message(function: Callable[..., Any], parameter: Parameter) -> bool:

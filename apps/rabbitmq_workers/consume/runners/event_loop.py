@@ -17,6 +17,7 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from rabbitmq_workers.consume.runners.timeouts import Watch, current_watch, timeout_error
+from rabbitmq_workers.handlers import raise_if_retry_or_reject
 from rabbitmq_workers.telemetry import logs
 
 UNFINISHED = (
@@ -45,7 +46,8 @@ async def finish(returned: object) -> None:
 
 
 def _check_finished(result: object) -> None:
-    """Raise TypeError if a handler returned unfinished work, so that its message isn't acked."""
+    """Raise a returned Retry or Reject, or TypeError for unfinished work, to prevent the ack."""
+    raise_if_retry_or_reject(result)
     if isinstance(result, UNFINISHED):
         kind = type(result).__name__
         raise TypeError(

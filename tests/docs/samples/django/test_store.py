@@ -14,6 +14,7 @@ from store.models import Booking
 from store.native import add, describe
 from worker import app
 
+from rabbitmq_workers import Reject, Retry
 from rabbitmq_workers.testing import MemoryBroker
 
 
@@ -137,6 +138,22 @@ def test_generator_behind_a_decorator_is_a_dead_letter():
     hidden = task(decorated)
     with MemoryBroker(app, raise_errors=False) as broker:
         hidden.enqueue()
+    assert broker.consumed("default").dead
+
+
+def return_reject():
+    return Reject("no")
+
+
+async def return_retry():
+    return Retry
+
+
+@pytest.mark.parametrize("function", [return_reject, return_retry])
+def test_task_that_returns_reject_or_retry_is_a_dead_letter(function):
+    returning = task(function)
+    with MemoryBroker(app, raise_errors=False) as broker:
+        returning.enqueue()
     assert broker.consumed("default").dead
 
 

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import closing, suppress
 from typing import Any
 
 import pytest
 
-from rabbitmq_workers import Message, Reject
+from rabbitmq_workers import App, Message, Reject, Retry
 from rabbitmq_workers.consume.delivery import Delivery, Outcome
 from rabbitmq_workers.consume.runners import create_runner
 from rabbitmq_workers.consume.runners.event_loop import EventLoop
 from rabbitmq_workers.message import Result
 from rabbitmq_workers.settings import ConsumerSettings
+from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.conftest import consumer_of
+from tests.rabbitmq_workers.consume.conftest import AppHarness
 from tests.support.waiting import wait_until
 
 HANDLED, FAILED, REJECTED = Result.HANDLED, Result.FAILED, Result.REJECTED
@@ -64,8 +66,60 @@ def test_exception_type_determines_result(error: BaseException, result: Result) 
     assert (outcome.result, outcome.failure.type) == (result, type(error).__name__)
 
 
-def test_handler_return_value_is_ignored() -> None:
-    assert results(lambda _message: False, Message(b"")) == [HANDLED]
+@pytest.mark.parametrize("returned", [False, "Retry", ValueError("bad"), ValueError], ids=repr)
+def test_handler_return_value_is_ignored(returned: object) -> None:
+    assert results(lambda _message: returned, Message(b"")) == [HANDLED]
+
+
+@pytest.mark.parametrize(
+    ("returned", "result"),
+    [
+        (Retry(after=5), Result.RETRY),
+        (Retry, Result.RETRY),
+        (Reject("no"), REJECTED),
+        (Reject, REJECTED),
+        ([None, Reject("no")], REJECTED),
+    ],
+    ids=repr,
+)
+def test_returned_retry_or_reject_counts_as_raised(returned: object, result: Result) -> None:
+    async def handle_async(_message: Message) -> object:
+        return returned
+
+    assert results(lambda _message: returned, Message(b"")) == [result]
+    assert results(handle_async, Message(b"")) == [result]
+    assert results(lambda _messages: returned, BATCH) == [result] * 4
+
+
+@pytest.mark.parametrize("context", [None, lambda: suppress(Retry)], ids=["plain", "in a context"])
+def test_task_that_returns_retry_ends_as_a_dead_letter_in_a_memory_broker(context: Any) -> None:
+    app = App(message_context=context)
+
+    @app.task("mail", retries=1)
+    def welcome() -> object:
+        return Retry
+
+    @app.task("texts", retries=1)
+    async def remind() -> object:
+        return Retry
+
+    with MemoryBroker(app, raise_errors=False) as broker:
+        welcome.send()
+        remind.send()
+
+    assert [len(broker.consumed(queue).dead) for queue in ("mail", "texts")] == [1, 1]
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_retry_that_a_process_returns_ends_as_a_dead_letter(shop: AppHarness) -> None:
+    source = "app = App()\napp.consumer(FIRST)(lambda _: rabbitmq_workers.Retry('busy'))"
+    shop.first.publish(b"")
+
+    worker = shop.run(source, pool="processes", retries=1)
+
+    [line] = worker.until(lambda: worker.find("dead_lettered"), "a dead letter", 30)
+    assert (line["attempts"], line["detail"]) == (2, "Retry: busy")
 
 
 class UnprintableError(Exception):
