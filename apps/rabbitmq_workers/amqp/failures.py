@@ -72,8 +72,11 @@ EXPLANATIONS = {
 
 LOGIN_ERRORS = (exceptions.ProbableAuthenticationError, exceptions.ProbableAccessDeniedError)
 """pika raises these for any connection that drops during the login."""
-REFUSAL = re.compile(r"ConnectionClosedByBroker: \((403|530)\) .(.*).")
-"""Matches the code and the text of a refused login (403) or virtual host (530)."""
+REFUSAL = re.compile(r"""ConnectionClosedByBroker: \((403|530)\) ['"](.*?)['"](?: \(host=|$)""")
+"""Matches the code and the text of a refused login (403) or virtual host (530).
+
+pika quotes the text, and may append the host and the port.
+"""
 BAD_CREDENTIALS = "refused the credentials (ACCESS_REFUSED)"
 
 TIMED_OUT = "timed out"

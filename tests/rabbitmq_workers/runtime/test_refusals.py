@@ -75,7 +75,7 @@ def test_missing_vhost_is_fatal_after_refusal_grace(harness: WorkerHarness, vhos
     worker = harness.start("run", url=harness.broker.url(vhost=vhost), refusal_grace=1)
     line = refusal(worker)
     assert line["reason"] == "refused"
-    assert vhost in line["detail"]
+    assert f"vhost {vhost} not found. Check the virtual host" in line["detail"]
 
 
 class Declarer(Waiter):
