@@ -73,6 +73,8 @@ def produce(_arguments: argparse.Namespace) -> Exit:
 
     if code is Exit.DRAINED and producer.reader.has_failed:
         code = Exit.FAILED
+    elif code is Exit.DRAINED and producer.reader.has_unsent:
+        code = Exit.UNDRAINED
     logs.event("ended", exit=code.name.lower())
     return code
 
@@ -115,6 +117,7 @@ class SourceReader:
     ) -> None:
         self.limiter = RateLimiter(settings.rate, monotonic())
         self.has_failed = False
+        self.has_unsent = False
         self._settings = settings
         self._drain = drain
         self._status = status
@@ -182,6 +185,7 @@ class SourceReader:
                 # Don't resume the source, or an outbox would mark these messages as sent.
                 detail = "These messages were not sent, because the producer stopped in an outage."
                 logs.event("unsent", logging.WARNING, count=unsent, detail=detail)
+                self.has_unsent = True
                 return
 
             # Resume the source after a fully published list, even the last one, so that an outbox

@@ -24,7 +24,7 @@ class Exit(IntEnum):
     FAILED = 1, "The command failed, for example because a lifespan or a source raised an error."
     MISCONFIGURED = 2, "The command line, a variable or the app is invalid."
     REFUSED = 3, "The broker refused the credentials or an operation, and retrying can't help."
-    UNDRAINED = 4, "MQ_SHUTDOWN_TIMEOUT or a second signal cut the work on some messages short."
+    UNDRAINED = 4, "MQ_SHUTDOWN_TIMEOUT, a second signal or an outage left messages unfinished."
 
     def __new__(cls, code: int, meaning: str) -> Exit:
         """Create a code with its meaning."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 from typing import Any
 
+from rabbitmq_workers.runtime.shutdown import Exit
 from tests.support.harness import WorkerHarness
 from tests.support.worker_process import WorkerProcess
 
@@ -118,4 +119,8 @@ class Fleet:
         if how == signal.SIGTERM:
             worker.wait_for("connected")  # Before that, SIGTERM may have no handler yet.
         worker.signal(how)
-        return worker.exit_code()
+
+        code = worker.exit_code()
+        # A producer may be stopped before it has reconnected after the previous fault.
+        is_expected = code == Exit.UNDRAINED and worker.find("unsent")
+        return 0 if is_expected else code

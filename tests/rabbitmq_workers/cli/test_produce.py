@@ -144,7 +144,7 @@ def test_sigterm_publishes_the_rest_of_a_list_regardless_of_the_rate(
     assert bodies(harness) == [b"one", b"two", b"three"]
 
 
-def test_outbox_stopped_before_it_has_a_broker_exits_with_0_and_marks_nothing(
+def test_outbox_stopped_before_it_has_a_broker_exits_with_4_and_marks_nothing(
     harness: WorkerHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     noted = tmp_path / "noted"
@@ -152,7 +152,7 @@ def test_outbox_stopped_before_it_has_a_broker_exits_with_0_and_marks_nothing(
     producer = harness.start("produce", source="sources:outbox", url="amqp://u:p@127.0.0.1:1")
     producer.wait_for("disconnected")
 
-    assert producer.stop() == 0
+    assert producer.stop() == 4
     assert not noted.exists()
 
 
@@ -167,8 +167,9 @@ def test_outbox_stopped_after_losing_the_broker_leaves_a_half_sent_list_unmarked
         producer.wait_for("confirmed")
     producer.wait_for("disconnected")
 
-    assert producer.stop() == 0
+    assert producer.stop() == 4
     assert producer.find("unsent", count=99)
+    assert producer.find("ended", exit="undrained")
     assert bodies(harness) == [b"1"]
     assert not noted.exists()
 

@@ -69,6 +69,6 @@ def test_later_second_signal_forces_immediate_exit(harness: WorkerHarness) -> No
 
 
 def test_worker_stopped_while_disconnected_exits_with_0(harness: WorkerHarness) -> None:
-    producer = harness.start("produce", url="amqp://u:p@127.0.0.1:1")
-    producer.wait_for("disconnected", reason="unreachable")
-    assert producer.stop() == 0
+    consumer = harness.start("run", url="amqp://u:p@127.0.0.1:1")
+    consumer.wait_for("disconnected", reason="unreachable")
+    assert consumer.stop() == 0
