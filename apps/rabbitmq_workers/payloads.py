@@ -27,6 +27,10 @@ MAX_FIELDS = 5
 """The most invalid fields that an error message names."""
 MAX_ERRORS = 1000
 """With more errors, it names none: pydantic can only list them all, at 2 kB of memory each."""
+ARRAY_ADVICE = (
+    "The body is a JSON array. To read it, annotate the handler's parameter with pydantic's"
+    " RootModel, such as RootModel[list[Order]]. A plain list means a batch of messages."
+)
 
 
 def message_type(name: str) -> Callable[[Class], Class]:
@@ -119,7 +123,7 @@ def create_decoder(annotation: Any) -> Decoder | None:
 
     if find_types(annotation) and _needs_type(members):
         return _UnionDecoder(annotation)
-    return JsonDecoder(annotation)
+    return JsonDecoder(annotation, explains_arrays=True)
 
 
 def find_types(annotation: Any) -> dict[str, type]:
@@ -185,7 +189,8 @@ def type_name(annotation: Any) -> str:
 class JsonDecoder:
     """Validates a body as one type. Creating it raises pydantic's errors for an unknown type."""
 
-    def __init__(self, annotation: Any) -> None:
+    def __init__(self, annotation: Any, explains_arrays: bool = False) -> None:
+        self._explains_arrays = explains_arrays
         self._name = type_name(annotation)
         self._adapter: TypeAdapter[object] = TypeAdapter(annotation)
         self._adapter.rebuild(raise_errors=True)  # Finds undefined names now.
@@ -200,10 +205,11 @@ class JsonDecoder:
             return self._adapter.validate_python(message.body)
         except ValidationError as error:
             kind = MalformedPayloadError if _is_malformed(error) else InvalidPayloadError
+            text = f"The message's body doesn't match {self._name}. {_format_errors(error)}"
+            if self._explains_arrays and _is_unexpected_array(error):
+                text += f" {ARRAY_ADVICE}"
             # Drop pydantic's error as the cause: it quotes the body, which may be secret.
-            raise kind(
-                f"The message's body doesn't match {self._name}. {_format_errors(error)}"
-            ) from None
+            raise kind(text) from None
 
 
 class _UnionDecoder:
@@ -254,6 +260,15 @@ def _is_malformed(error: ValidationError) -> bool:
 
     first = error.errors(include_input=False)[0]
     return not first["loc"] and first["type"] in ("json_invalid", "string_unicode")
+
+
+def _is_unexpected_array(error: ValidationError) -> bool:
+    """Return True if the whole body has the wrong type, and is a JSON array."""
+    if error.error_count() > 1:
+        return False
+
+    [only] = error.errors()
+    return not only["loc"] and only["type"].endswith("_type") and isinstance(only["input"], list)
 
 
 def _format_errors(error: ValidationError) -> str:

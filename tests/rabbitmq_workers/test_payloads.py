@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from pydantic import AfterValidator, BaseModel, Field, field_validator
+from pydantic import AfterValidator, BaseModel, Field, RootModel, field_validator
 from typing_extensions import TypeAliasType
 
 import rabbitmq_workers
@@ -24,7 +24,7 @@ from rabbitmq_workers import (
     Publishing,
 )
 from rabbitmq_workers.errors import InvalidPayloadError
-from rabbitmq_workers.payloads import JsonDecoder
+from rabbitmq_workers.payloads import JsonDecoder, create_decoder
 from rabbitmq_workers.testing import MemoryBroker
 from tests.rabbitmq_workers.fake_queue import consume
 
@@ -294,3 +294,28 @@ def test_body_with_thousands_of_errors_is_refused_without_listing_them() -> None
         tracemalloc.stop()
 
     assert peak < 1_000_000
+
+
+@pytest.mark.parametrize(
+    ("annotation", "body", "is_advised"),
+    [
+        (dict, b'[{"id": 1}]', True),
+        (Order, b'[{"id": 1}]', True),
+        (Placed, b"[]", True),
+        (int, b"[1]", True),
+        (dict, b"1", False),
+        (dict, b"[1", False),
+        (Placed, b'{"id": []}', False),
+        (RootModel[list[int]], b"[[]]", False),
+    ],
+)
+def test_error_names_root_model_only_if_the_body_is_an_unexpected_array(
+    annotation: Any, body: bytes, is_advised: bool
+) -> None:
+    decode = create_decoder(annotation)
+    assert decode
+
+    with pytest.raises(InvalidPayloadError) as caught:
+        decode(Message(body))
+
+    assert ("RootModel[list[Order]]" in str(caught.value)) == is_advised
