@@ -1,7 +1,8 @@
 """The entry point of `workers`.
 
 It lives outside the package, so that it still runs when a user's file hides a module that the
-package imports, and can name that file. For the same reason it avoids pathlib.
+package imports, and can name that file. For the same reason it avoids pathlib. It also names a
+dependency whose version breaks the import.
 """
 
 import gc
@@ -39,6 +40,10 @@ def main() -> None:
         gc.freeze()
         gc.enable()
     except Exception as error:
+        if problems := _describe_wrong_versions():
+            sys.stderr.writelines(problems)
+            sys.exit(2)
+
         for module, path in _list_user_modules(folders):
             if module in sys.stdlib_module_names or module in DEPENDENCIES:
                 _exit_for_shadowing(module, path, f" ({error})")
@@ -79,6 +84,26 @@ def _list_user_modules(folders: list[str]) -> list[tuple[str, str]]:
 
     # List imported modules first: a file that was never imported may be harmless.
     return sorted(modules, key=lambda module: module[0] not in sys.modules)
+
+
+def _describe_wrong_versions() -> list[str]:
+    """Return a line for each dependency whose installed version the library doesn't support."""
+    try:
+        from importlib.metadata import requires, version
+
+        from packaging.requirements import Requirement
+
+        requirements = map(Requirement, requires("rabbitmq-workers") or [])
+        installed = {requirement: version(requirement.name) for requirement in requirements}
+    except Exception:  # A package is missing, or a user's file hides one of these modules too.
+        return []
+
+    return [
+        f"{needed.name} {found} is installed, but the workers need {needed}. Change the version in"
+        f' your requirements, and run: pip install "{needed}"\n'
+        for needed, found in installed.items()
+        if not needed.specifier.contains(found, prereleases=True)
+    ]
 
 
 def _exit_for_shadowing(module: str, path: str, cause: str = "") -> None:

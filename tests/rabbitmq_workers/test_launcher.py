@@ -1,6 +1,7 @@
 """The entry point of `workers`."""
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -62,3 +63,19 @@ def test_user_file_that_shadows_an_import_is_named(tmp_path: Path, module: str) 
 
 def test_standard_library_on_python_path_is_not_reported_as_shadowing() -> None:
     assert launch("--version", python_path=Path(os.__file__).parent).returncode == 0
+
+
+@pytest.mark.parametrize(("package", "version"), [("pika", "1.4.4"), ("pydantic", "1.10.2")])
+def test_old_dependency_that_breaks_the_import_is_named_with_both_versions(
+    tmp_path: Path, package: str, version: str
+) -> None:
+    (tmp_path / f"{package}.py").touch()
+    record = tmp_path / f"{package}-{version}.dist-info"
+    record.mkdir()
+    (record / "METADATA").write_text(f"Name: {package}\nVersion: {version}\n")
+
+    done = launch("--version", python_path=tmp_path)
+
+    [line] = done.stderr.splitlines()
+    assert re.match(rf"{package} {version} is installed, but the workers need {package}.=\d", line)
+    assert done.returncode == 2
