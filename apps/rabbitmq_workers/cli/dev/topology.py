@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import logging
+import re
 from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
@@ -13,7 +14,7 @@ from urllib.parse import quote, urlsplit
 
 from pika.channel import Channel
 from pika.exceptions import ChannelClosedByBroker
-from pika.spec import NOT_FOUND
+from pika.spec import NOT_FOUND, PRECONDITION_FAILED
 
 from rabbitmq_workers.amqp.link import Link
 from rabbitmq_workers.consume.definitions import Definitions, Entry
@@ -85,10 +86,10 @@ def declare(link: Link, api: Management | None, definitions: Definitions, state:
     binding that the app has dropped. So the folder `state` records the queues and bindings that
     this command has created.
 
-    Raises like Link, or ManagementError.
+    Raises like Link, or ManagementError, or ConfigError if an exchange exists with other settings.
     """
     for exchange in definitions["exchanges"]:
-        link.call(Channel.exchange_declare, exchange["name"], exchange["type"], durable=True)
+        _declare_exchange(link, exchange["name"], exchange["type"])
 
     missing = [queue for queue in definitions["queues"] if not _exists(link, queue["name"])]
     ours = {*_read(state / "queues.json"), *(queue["name"] for queue in missing)}
@@ -101,6 +102,36 @@ def declare(link: Link, api: Management | None, definitions: Definitions, state:
         link.call(Channel.queue_declare, queue["name"], durable=True, arguments=queue["arguments"])
 
     _update_bindings(link, definitions["bindings"], state / "bindings.json")
+
+
+def _declare_exchange(link: Link, name: str, kind: str) -> None:
+    try:
+        link.call(Channel.exchange_declare, name, kind, durable=True)
+    except ChannelClosedByBroker as error:
+        if error.reply_code != PRECONDITION_FAILED:
+            raise
+        raise ConfigError(_explain_conflict(name, kind, error.reply_text)) from None
+
+
+def _explain_conflict(name: str, kind: str, reply: str) -> str:
+    """Say what to do about an exchange that exists with other settings than the app needs."""
+    if "arg 'durable'" in reply:
+        problem = (
+            f"The exchange {name!r} already exists, but it isn't durable. Add durable=True to the"
+            " exchange_declare call of the program that created it, and then replace the exchange."
+        )
+    elif current := re.search(r"arg 'type'.* current is '(.+)'", reply):
+        problem = (
+            f"The exchange {name!r} already exists with the type {current[1]!r}, but the app needs"
+            f" {kind!r}. Either set the type with app.declare_exchange(), or replace the exchange."
+        )
+    else:
+        problem = f"The exchange {name!r} already exists with other settings: {reply}."
+
+    return (
+        f"{problem}\nTo replace the exchange, restart `workers dev`. If you use --url, first delete"
+        " the exchange in that broker's management UI, which also deletes the exchange's bindings."
+    )
 
 
 def _exists(link: Link, queue: str) -> bool:
