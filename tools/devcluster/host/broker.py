@@ -8,10 +8,10 @@ import select
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from tempfile import TemporaryDirectory, TemporaryFile
 from typing import IO
@@ -53,25 +53,28 @@ class Installation:
 
 
 @cache
-def install_newest() -> Installation:
+def install_newest(report: Callable[[str], None] = lambda _step: None) -> Installation:
     """Return Debian's RabbitMQ 4.3, or conda-forge's 4.2 if Debian's can't be had or can't start.
 
-    Downloads it on first use. Raises ChartproofError.
+    Downloads it on first use, and calls `report` before each step. Raises ChartproofError.
     """
     try:
-        return _install_from_debian()
+        return _install_from_debian(report)
     except ChartproofError as error:
         notice = f"Using conda-forge's RabbitMQ {NEWEST_ON_CONDA_FORGE} instead of Debian's"
         sys.stderr.write(f"{notice}: {error}\n")
+        report("Installing RabbitMQ and Erlang from conda-forge.")
         return install_from_conda_forge(NEWEST_ON_CONDA_FORGE)
 
 
-def _install_from_debian() -> Installation:
+def _install_from_debian(report: Callable[[str], None]) -> Installation:
+    report("Installing RabbitMQ from Debian's package.")
     package = debian.unpack(standin.SUITE, "rabbitmq-server")
     home = next(package.glob(DEBIAN_HOME), None)
     if home is None:
         raise ChartproofError(f"its package has no {DEBIAN_HOME}")
 
+    report("Installing Erlang from conda-forge.")
     ERLANG.path()
     version = home.name.removeprefix("rabbitmq_server-")
     installation = Installation(version, home / "sbin", ERLANG.prefix, standin.UPSTREAM_DEFAULTS)
@@ -79,6 +82,7 @@ def _install_from_debian() -> Installation:
     # Debian testing updates RabbitMQ while our Erlang is pinned, so check once per download that
     # the two work together.
     def try_out(marker: Path) -> None:
+        report(f"Checking that RabbitMQ {version} starts on Erlang {ERLANG.version}.")
         if not _can_start(installation):
             raise ChartproofError(f"{version} doesn't start on Erlang {ERLANG.version}")
         marker.touch()
@@ -181,8 +185,12 @@ def run_broker(amqp_port: int, management_port: int) -> int:
     Its log goes to standard output. Returns the broker's exit code if it ends by itself, or else 0.
     Raises ChartproofError.
     """
+    report = partial(print, flush=True)
+    installation = install_newest(report)
+
+    report(f"Starting RabbitMQ {installation.version}.")
     with TemporaryDirectory(prefix="broker-") as folder, closing(ProcessGroup()) as group:
-        node = Node(install_newest(), Path(folder), amqp_port, management_port)
+        node = Node(installation, Path(folder), amqp_port, management_port)
         (node.settings / "clients.conf").write_text("\n".join([*CLIENT_SETTINGS, ""]))
 
         process = node.start(group, sys.stdout.buffer)

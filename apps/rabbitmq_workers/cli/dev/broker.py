@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import signal
 import socket
@@ -15,8 +16,8 @@ from contextlib import contextmanager, suppress
 from importlib import metadata
 from importlib.util import find_spec
 from pathlib import Path
-from tempfile import TemporaryFile
-from typing import IO, NamedTuple
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
 from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
@@ -24,6 +25,7 @@ from rabbitmq_workers.amqp.link import LinkError, open_link
 from rabbitmq_workers.cli.terminal import ignore_signals
 from rabbitmq_workers.errors import ConfigError, WorkersError
 from rabbitmq_workers.settings import load_connection
+from rabbitmq_workers.telemetry.logs import printable
 
 IMAGE = "docker.io/library/rabbitmq:4.3-management"
 CLIENT_SETTINGS = (
@@ -45,7 +47,10 @@ POLL_SECONDS = 0.2
 START_TIMEOUT_SECONDS = 900.0
 """How long the broker may take to start, including its first download."""
 STOP_TIMEOUT_SECONDS = 10.0
+PROGRESS_SECONDS = 10.0
+"""How often to say what a starting broker is doing."""
 LAST_LINES = 5
+COLOR = re.compile(r"\x1b\[[\d;]*m")
 DEVCLUSTER_MODULES = ("devcluster", "certifi", "cryptography", "kr8s", "rattler", "typer")
 """An editable install of chartproof has devcluster, but not the packages that devcluster needs."""
 
@@ -75,16 +80,17 @@ def dev_broker() -> Iterator[DevBroker]:
     """Run an empty local broker. Raises BrokerError, or ConfigError if nothing can run one."""
     amqp, management = _free_port(AMQP_PORT), _free_port(MANAGEMENT_PORT)
     launch = _container_launch(amqp, management) or _rootless_launch(amqp, management)
-    print(f"Starting RabbitMQ {launch.name}. The first start downloads it.", flush=True)
+    first_start = "The first start downloads it, which can take a few minutes."
+    print(f"Starting RabbitMQ {launch.name}. {first_start}", flush=True)
 
     broker = DevBroker(URL.format(port=amqp), f"http://127.0.0.1:{management}")
-    with TemporaryFile() as log:
+    with TemporaryDirectory(prefix="workers-dev-") as folder, Path(folder, "log").open("wb") as log:
         # Use a new process session, so that Ctrl-C doesn't stop the broker before the worker.
         process = subprocess.Popen(
             launch.command, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True
         )
         try:
-            _wait_for(broker.url, process, log)
+            _wait_for(broker.url, process, Path(log.name))
             yield broker
         finally:
             ignore_signals()
@@ -154,18 +160,29 @@ def _free_port(preferred: int) -> int:
         return int(listener.getsockname()[1])
 
 
-def _wait_for(url: str, process: subprocess.Popen[bytes], log: IO[bytes]) -> None:
+def _wait_for(url: str, process: subprocess.Popen[bytes], log: Path) -> None:
     settings = load_connection(url, environ={})
-    deadline = time.monotonic() + START_TIMEOUT_SECONDS
+    started_at = reported_at = time.monotonic()
+    deadline = started_at + START_TIMEOUT_SECONDS
     while process.poll() is None and time.monotonic() < deadline:
         with suppress(LinkError), open_link(settings):
             return
         time.sleep(POLL_SECONDS)
 
-    log.seek(0)
-    lines = log.read().decode(errors="replace").splitlines()[-LAST_LINES:]
+        if time.monotonic() >= reported_at + PROGRESS_SECONDS:
+            reported_at = time.monotonic()
+            newest = map(printable, _read_lines(log)[-1:])
+            print(f"Still starting after {reported_at - started_at:.0f} s.", *newest, flush=True)
+
+    lines = _read_lines(log)[-LAST_LINES:]
     advice = "If you already have a RabbitMQ for development, pass its URL with --url."
     raise BrokerError("\n".join(["RabbitMQ did not start. Its last output was:", *lines, advice]))
+
+
+def _read_lines(log: Path) -> list[str]:
+    """Return the lines of the broker's output that aren't blank, without colors."""
+    text = COLOR.sub("", log.read_text("utf-8", errors="replace"))
+    return [line for line in text.splitlines() if line.strip()]
 
 
 def _stop(launch: Launch, process: subprocess.Popen[bytes]) -> None:

@@ -1,6 +1,8 @@
 """How `workers dev` starts a broker."""
 
+import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -48,3 +50,25 @@ def test_brokers_with_and_without_docker_have_the_charts_settings_for_clients(
     assert launch
     assert [word for word in launch.command if " = " in word] == settings
     assert list(plain_broker.CLIENT_SETTINGS) == settings
+
+
+def test_slow_start_shows_the_newest_line_of_output_without_control_characters(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    log = tmp_path / "log"
+    log.write_text("Installing RabbitMQ.\n\x1b[1;31mInstalling\a Erlang.\x1b[0m\n\n")
+    shown = []
+    monkeypatch.setattr(broker, "PROGRESS_SECONDS", 0)
+
+    with subprocess.Popen(["sleep", "60"]) as process:
+
+        def show_and_give_up(*words: str, **_options: object) -> None:
+            shown.append(" ".join(words))
+            process.kill()
+
+        monkeypatch.setattr("builtins.print", show_and_give_up)
+        with pytest.raises(broker.BrokerError):
+            broker._wait_for("amqp://u:p@127.0.0.1:1", process, log)
+
+    assert shown[0].startswith("Still starting after ")
+    assert shown[0].endswith(r" s. Installing\x07 Erlang.")
