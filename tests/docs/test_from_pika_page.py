@@ -1,0 +1,71 @@
+"""The old and the new code of docs/guides/workers/from-pika.md work together on a real broker."""
+
+from __future__ import annotations
+
+import runpy
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from rabbitmq_workers.testing import MemoryBroker
+from tests.support.dev_terminal import declare_like_old_services, dev
+from tests.support.guide import File, check_page, read_files, read_page, section
+from tests.support.waiting import wait_until
+
+PAGE = "guides/workers/from-pika.md"
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    for name, text in read_files(PAGE).items():
+        File(name, text).write(tmp_path)
+    return tmp_path
+
+
+@pytest.mark.slow
+@pytest.mark.needs("broker")
+def test_both_producers_reach_both_consumers_on_the_broker_of_workers_dev(
+    project: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    commands = section(read_page(PAGE), "Run the old and the new code together")
+    with dev(project) as terminal:
+        url = terminal.expect(r"export MQ_URL=(\S+)")[1]
+        monkeypatch.setenv("MQ_URL", url)
+        terminal.expect("connected")
+        declare_like_old_services(url)
+
+        assert check_page(commands, project) == [0, 0]
+        terminal.expect("(?s)booked order 1.*booked order 2")
+
+        # End the new consumer but keep its broker, so that the old consumer gets every message.
+        (project / "shop.py").write_text("")
+        terminal.expect("Waiting for the next save")
+        assert check_page(commands, project) == [0, 0]
+        assert run_old_consumer(project, lines=2) == ["booked order 1", "booked order 2"]
+        terminal.end(signal.SIGINT, whole_group=True)
+
+
+def run_old_consumer(project: Path, lines: int) -> list[str]:
+    """Return what the old consumer prints, once it has printed this many lines or has ended."""
+    log = project / "old.log"
+    command = [sys.executable, "old_consumer.py"]
+    with log.open("w") as output, subprocess.Popen(command, cwd=project, stdout=output) as consumer:
+        try:
+            wait_until(lambda: consumer.poll() or log.read_text().count("\n") >= lines)
+        finally:
+            consumer.kill()
+    return log.read_text().splitlines()
+
+
+def test_root_model_reads_a_json_array_from_one_message(
+    project: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    app = runpy.run_path(str(project / "imports.py"))["app"]
+
+    with MemoryBroker(app) as broker:
+        broker.publish(b'[{"id": 1}, {"id": 2}]', "imports")
+
+    assert capsys.readouterr().out.splitlines() == ["booked order 1", "booked order 2"]
