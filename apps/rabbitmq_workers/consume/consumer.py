@@ -240,6 +240,8 @@ class Consumer(SessionListener, ABC):
 
         if not self._must_settle(delivery):
             self._metrics.stale.inc()  # The broker delivers it again.
+            if self._runs_may_overlap:
+                self._failures.record_lost_call(delivery)
         elif failure is None or result is Result.SKIPPED:
             self._acks.ack(delivery)
             if result is Result.HANDLED:

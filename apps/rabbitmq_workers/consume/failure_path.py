@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import socket
+from collections import Counter
 from collections.abc import Hashable, Iterable
 from datetime import UTC, datetime
 from functools import partial
@@ -24,7 +25,7 @@ from rabbitmq_workers.consume.retry_scheduler import (
 )
 from rabbitmq_workers.consume.runners.base import Runner
 from rabbitmq_workers.errors import HandlerTimeout, Reject
-from rabbitmq_workers.message import Result
+from rabbitmq_workers.message import Message, Result
 from rabbitmq_workers.telemetry import logs
 from rabbitmq_workers.telemetry.metrics import ConsumerMetrics
 
@@ -37,6 +38,12 @@ CONSUMER_TIMED_OUT = (
     " queue's consumer timeout. Give the handler a timeout, and then apply the output of"
     " `workers values` or `workers definitions` again, which raises the consumer timeout to match."
     " If the message was waiting behind other messages, lower MQ_PREFETCH instead."
+)
+MAX_LOST_CALLS = 10
+"""How many calls of one periodic run may lose their connection in this worker."""
+TOO_MANY_LOST_CALLS = (
+    f"This worker lost its connection during {MAX_LOST_CALLS} calls of this run. If the handler"
+    ' holds the GIL for a long time, give it the option pool="processes".'
 )
 
 
@@ -62,6 +69,7 @@ class FailurePath:
         self._dead_letters = Copies(sender, acks)
         self._dispatcher = runner.dispatcher
         self._timed_out: set[Hashable] = set()
+        self._lost_calls: Counter[Hashable] = Counter()
 
     @property
     def in_flight(self) -> int:
@@ -77,6 +85,9 @@ class FailurePath:
         elif self._timed_out and message.redelivered and identity(message) in self._timed_out:
             self._timed_out.remove(identity(message))
             error = HandlerTimeout(CONSUMER_TIMED_OUT)
+        elif self._lost_calls and self._lost_calls[_run_key(message)] >= MAX_LOST_CALLS:
+            del self._lost_calls[_run_key(message)]
+            error = Reject(TOO_MANY_LOST_CALLS)
         else:
             return None
 
@@ -105,6 +116,16 @@ class FailurePath:
         if len(self._timed_out) > MAX_REMEMBERED:
             self._timed_out.clear()
         self._timed_out.update(identity(delivery.as_received()) for delivery in running)
+
+    def record_lost_call(self, run: Delivery) -> None:
+        """Count a call of a periodic run that lost its connection, so that the run's repeats end.
+
+        The queue's delivery limit isn't enough. If the redelivery finds the handler busy with
+        another run, it waits as a copy, whose delivery count starts again at 0.
+        """
+        if len(self._lost_calls) > MAX_REMEMBERED:
+            self._lost_calls.clear()
+        self._lost_calls[_run_key(run.as_received())] += 1
 
     def tick(self) -> None:
         """Check for stalled copies. If a dead letter's copy is stalled, stop waiting for it."""
@@ -191,6 +212,11 @@ def annotate(
         end = _encode(failure.traceback)[-size:]
         copy.set_header(headers.EXCEPTION_STACKTRACE, end.decode(errors="ignore"))
     return copy
+
+
+def _run_key(run: Message) -> Hashable:
+    """Return a key that stays the same in a run's copies, and changes when the run is redriven."""
+    return identity(run), headers.read_count(run.headers, headers.REDRIVES)
 
 
 def _encode(text: str) -> bytes:

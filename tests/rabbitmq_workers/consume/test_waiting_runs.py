@@ -126,6 +126,26 @@ def test_run_that_loses_the_connection_in_every_call_ends_as_a_dead_letter(
     assert events(worker, "started", "finished") == ["started", "finished"] * limit + ["started"]
 
 
+def test_run_whose_redeliveries_reach_another_busy_worker_ends_as_a_dead_letter(
+    shop: AppHarness, proxy: FaultProxy
+) -> None:
+    limit = 2
+    publish(shop, "export", "other")
+    shop.run(APP.replace('"release"', '"never"')).wait_for("started")
+    source = f"{APP}rabbitmq_workers.consume.failure_path.MAX_LOST_CALLS = {limit}"
+    worker = shop.run(source, url=proxy.url, reconnect_wait=0.1)
+    publish(shop, "export", "daily")
+
+    for call in range(1, limit + 1):
+        wait_for_count(worker, "started", call)
+        proxy.cut()
+        wait_for_count(worker, "connected", call + 1)
+        finish_calls(shop, worker, 1)
+
+    wait_for_count(worker, "dead_lettered", 1, id="daily")
+    assert (len(worker.find("started")), shop.first.dead_letters) == (limit, 1)
+
+
 def test_heartbeat_runs_after_a_cut_and_a_shutdown_gives_the_waiting_runs_back(
     shop: AppHarness, proxy: FaultProxy
 ) -> None:
