@@ -136,4 +136,6 @@ def test_expired_client_certificate_is_reloaded_from_files(
     producer.until(lambda: len(producer.find("disconnected")) > 2, "a refusal of what ran out")
     renew(timedelta(days=1))
     producer.until(lambda: len(producer.find("connected")) > 1, "a new connection")
+    before = len(producer.confirmed)
+    producer.until(lambda: len(producer.confirmed) > before, "confirms on the new connection")
     assert producer.stop() == 0
