@@ -1,5 +1,9 @@
-"""Downloads with a memory limit, because Helm reads each response whole, however large."""
+"""Runs a download in a process that has a memory limit and none of Helm's plugins.
 
+The limit is needed because Helm reads each response whole, however large.
+"""
+
+import os
 import resource
 import sys
 from collections.abc import Callable
@@ -16,12 +20,14 @@ INDEX_MIB = 2048
 
 _GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
 """Limit Go's threads and keep its garbage collector on: stacks and garbage count as memory too."""
+_NO_PLUGINS = {"HELM_PLUGINS": os.devnull}
+"""A chart or an index chooses a plugin by a URL's scheme. With helm-git, that can run its code."""
 
 
 def download(fetch: Callable[[], None], limit_mib: int) -> None:
     """Call a picklable function in a child process; on Linux, limit its memory. Raises SdkError."""
     try:
-        with closing(Child(_GO_SETTINGS)) as child:
+        with closing(Child(_GO_SETTINGS | _NO_PLUGINS)) as child:
             error = child.call(partial(_fetch_within_limit, fetch, limit_mib))
     except CalledProcessError as crash:
         raise SdkError(
