@@ -1,6 +1,7 @@
 """A web server on loopback, to stand for a chart repository."""
 
 import threading
+from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -17,6 +18,8 @@ class Site:
     pages: dict[str, bytes | str] = field(default_factory=dict)
     has_password: list[bool] = field(default_factory=list)
     """For each request, whether it had an Authorization header."""
+    login: str = ""
+    """The `user:password` that every request must send, if any."""
 
 
 @contextmanager
@@ -26,12 +29,23 @@ def serving() -> Iterator[Site]:
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             site.has_password.append("Authorization" in self.headers)
+            expected = f"Basic {b64encode(site.login.encode()).decode()}"
+            if site.login and self.headers["Authorization"] != expected:
+                self.send_error(401)
+                return
+            if self.path not in site.pages:
+                self.send_error(404)
+                return
+
             page = site.pages[self.path]
             self.send_response(302 if isinstance(page, str) else 200)
             if isinstance(page, str):
                 self.send_header("Location", page)
             self.end_headers()
             self.wfile.write(page if isinstance(page, bytes) else b"")
+
+        def log_message(self, *_: object) -> None:
+            """Keep the requests out of the output that a test captures."""
 
     with HTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
@@ -42,6 +56,6 @@ def serving() -> Iterator[Site]:
             server.shutdown()
 
 
-def index(urls: dict[str, str]) -> bytes:
-    entries = [{"name": "shop", "version": it, "urls": [url]} for it, url in urls.items()]
-    return yamlio.dump({"apiVersion": "v1", "entries": {"shop": entries}}).encode()
+def index(urls: dict[str, str], name: str = "shop") -> bytes:
+    entries = [{"name": name, "version": it, "urls": [url]} for it, url in urls.items()]
+    return yamlio.dump({"apiVersion": "v1", "entries": {name: entries}}).encode()

@@ -1,16 +1,24 @@
 """Downloads use the logins of the user's Helm, leak none of them, and start no plugin."""
 
 import json
+import os
+import re
 import shutil
+import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from chartproof import yamlio
 from tests.support.archives import packed
+from tests.support.clones import commit
 from tests.support.command_line import Run
+from tests.support.guide import read_page, section
 from tests.support.helm import Helm, homes
 from tests.support.web_server import Site, index, serving
+
+PASSWORD = "correct-horse"
 
 needs_helm = pytest.mark.needs("helm3", "helm4")
 
@@ -70,6 +78,25 @@ def depend(version: str = "1.0.0", **repositories: str) -> None:
     Path("mall/Chart.yaml").write_text(json.dumps(metadata))
 
 
+def write_repositories(text: str) -> None:
+    """Write the file in which Helm keeps the user's repositories."""
+    folder = Path(os.environ["HELM_CONFIG_HOME"])
+    folder.mkdir(parents=True)
+    (folder / "repositories.yaml").write_text(text)
+
+
+def log_in_like_the_guide(site: Site) -> None:
+    """Make `site` private, and add it to Helm with the step from the guide to CI."""
+    site.login = f"ci:{PASSWORD}"
+    page = section(read_page("guides/chartproof/ci.md"), "Private subcharts")
+    (example,) = re.findall(r"^```yaml\n(.*?)^```$", page, re.M | re.S)
+    (step,) = yamlio.load(example)
+
+    script = step["run"].replace("https://charts.example.com", site.url)
+    secrets = dict.fromkeys(step["env"], PASSWORD)
+    subprocess.run(["/bin/bash", "-ec", script], env=os.environ | secrets, check=True)
+
+
 @pytest.mark.parametrize("is_variable_set", [False, True])
 def test_chart_starts_no_plugin_even_if_helm_plugins_is_set(
     is_variable_set: bool, plugin_trace: Path, chartproof: Run, monkeypatch: pytest.MonkeyPatch
@@ -82,6 +109,7 @@ def test_chart_starts_no_plugin_even_if_helm_plugins_is_set(
 
     assert not plugin_trace.exists()
     assert ended.code == 2
+    assert "helm dependency build" in ended.err
 
 
 def test_index_starts_no_plugin_in_diff(plugin_trace: Path, site: Site, chartproof: Run) -> None:
@@ -91,6 +119,7 @@ def test_index_starts_no_plugin_in_diff(plugin_trace: Path, site: Site, chartpro
 
     assert not plugin_trace.exists()
     assert ended.code == 2
+    assert "helm pull" in ended.err
 
 
 @needs_helm
@@ -109,6 +138,99 @@ def test_index_starts_no_plugin_through_helm(
 
     assert not plugin_trace.exists()
     assert ended.code == 2
+    assert "helm dependency build" in ended.err
 
     installed_helm.run("dependency", "build", "mall")
     assert plugin_trace.exists()
+
+
+@needs_helm
+@pytest.mark.usefixtures("installed_helm")
+def test_diff_fetches_private_subcharts_by_url_and_by_alias(site: Site, chartproof: Run) -> None:
+    write_repositories("repositories: [{name: unrelated, url: 's3://bucket'}]")
+    log_in_like_the_guide(site)
+    depend("1.0.0", shop=f"{site.url}/")
+    commit(Path.cwd())
+    depend("^1.0.0", shop="@company")
+    commit(Path.cwd())
+
+    ended = chartproof("diff", "HEAD~:mall", "HEAD:mall")
+
+    assert ended.code == 0, ended.err
+    assert "1.1.0" in ended.out
+
+
+@needs_helm
+@pytest.mark.usefixtures("installed_helm")
+def test_password_reaches_neither_a_second_repository_nor_the_output(
+    site: Site, chartproof: Run, tmp_path: Path
+) -> None:
+    log_in_like_the_guide(site)
+    with serving() as other:
+        other.pages["/index.yaml"] = index({"1.0.0": "cart-1.0.0.tgz"}, "cart")
+        other.pages["/cart-1.0.0.tgz"] = packed(tmp_path, "cart").read_bytes()
+        depend(shop="alias:company", cart=other.url)
+
+        ended = chartproof("dependencies", "mall")
+
+    assert ended == (0, "mall/charts/cart-1.0.0.tgz\nmall/charts/shop-1.0.0.tgz\n", "")
+    assert set(other.has_password) == {False}
+
+
+@needs_helm
+def test_wrong_password_shows_the_servers_answer_and_no_secret(
+    installed_helm: Helm, site: Site, chartproof: Run
+) -> None:
+    site.pages["/t0ken/index.yaml?key=t0ken"] = site.pages["/index.yaml"]
+    url = f"{site.url}/t0ken?key=t0ken"
+    installed_helm("repo", "add", "company", url, "--username", "ci", "--password", PASSWORD)
+    site.login = "ci:changed"
+    depend(shop="@company")
+
+    code, out, err = chartproof("dependencies")
+
+    assert (code, out) == (2, "")
+    assert re.search(r"shop: .*401 Unauthorized\n.*helm repo add", err, re.S)
+    assert PASSWORD not in err
+    assert "t0ken" not in err
+
+
+@needs_helm
+@pytest.mark.usefixtures("installed_helm")
+def test_broken_repositories_file_is_named_but_not_quoted(chartproof: Run) -> None:
+    write_repositories(f"repositories: [{{name: company, password: *{PASSWORD}}}]")
+    depend(shop="@company")
+
+    ended = chartproof("dependencies")
+
+    assert "repositories.yaml is not valid YAML" in ended.err
+    assert PASSWORD not in ended.err
+
+
+def test_private_repository_without_helm_shows_the_servers_answer_and_no_token(
+    site: Site, chartproof: Run
+) -> None:
+    site.login = f"ci:{PASSWORD}"
+    depend(shop=site.url.replace("//", "//t0ken@") + "/t0ken")
+
+    ended = chartproof("dependencies")
+
+    assert ended.code == 2
+    assert re.search(r"shop: .*401 Unauthorized\n.*install Helm", ended.err, re.S)
+    assert "t0ken" not in ended.err
+
+
+def test_login_page_in_place_of_one_archive_fails_and_changes_no_archive(
+    site: Site, chartproof: Run, tmp_path: Path
+) -> None:
+    old = {packed(Path("mall/charts"), name) for name in ("cart", "shop")}
+    site.pages["/public/index.yaml"] = index({"1.1.0": "cart-1.1.0.tgz"}, "cart")
+    site.pages["/public/cart-1.1.0.tgz"] = packed(tmp_path, "cart", "1.1.0").read_bytes()
+    site.pages["/shop-1.1.0.tgz"] = b"<html>Please sign in</html>"
+    depend("1.1.0", cart=f"{site.url}/public", shop=site.url)
+
+    ended = chartproof("dependencies")
+
+    assert ended.code == 2
+    assert re.search("the subcharts shop: .*login page", ended.err)
+    assert set(Path("mall/charts").iterdir()) == old

@@ -12,10 +12,10 @@ from tempfile import TemporaryDirectory
 from chartproof.chart.chart import Chart
 from chartproof.chart.dependencies import download_missing
 from chartproof.chart.helm import helm_sdk
-from chartproof.chart.helm.download import ARCHIVE_MIB, INDEX_MIB, download
+from chartproof.chart.helm.download import ARCHIVE_MIB, INDEX_MIB, download, needs_plugin
 from chartproof.errors import InputError
 from chartproof.git import Git, find_clone, path_in
-from chartproof.registry_login import registry_config
+from chartproof.helm_settings import registry_config
 from chartproof.workspace import Workspace, is_chart
 
 OCI, GIT = "oci://", "git:"
@@ -24,6 +24,10 @@ _TAGGED = re.compile(r"(?P<name>oci://[^@]*?/[^/:@]+):(?P<version>[^/:@]+)")
 FORMS = (
     "a folder, an archive, REVISION:PATH, git:REVISION, oci://..., https://.../NAME.tgz,"
     " or with --repo NAME@VERSION"
+)
+_PLUGIN_ADVICE = (
+    "  That address needs a Helm plugin, and chartproof starts no plugins.\n"
+    "  If you trust the repository, download the chart with `helm pull`, and pass the archive."
 )
 
 
@@ -99,7 +103,8 @@ def _pull(reference: str, target: Path, source: Source) -> Chart:
         download(pull, INDEX_MIB if source.repo else ARCHIVE_MIB)
     except helm_sdk.SdkError as error:
         at = f" in {source.repo}" if source.repo else ""
-        raise InputError(f"{reference}{at}: {error}") from error
+        advice = _PLUGIN_ADVICE if needs_plugin(str(error)) else None
+        raise InputError(f"{reference}{at}: {error}", details=[advice]) from error
 
     (archive,) = target.glob("*.tgz")
     return _unpack(archive, target / "unpacked")

@@ -10,8 +10,8 @@ from tempfile import TemporaryDirectory
 from chartproof.chart.helm import helm_sdk
 from chartproof.chart.helm.download import ARCHIVE_MIB, download
 from chartproof.errors import ChartproofError, InputError
+from chartproof.helm_settings import registry_config
 from chartproof.publish.archives import Archive, Outcome, sha256
-from chartproof.registry_login import registry_config
 
 _ADDRESS = re.compile(r"oci://(?P<host>[^/@\s]+)/[a-z0-9][a-z0-9._/-]*")
 

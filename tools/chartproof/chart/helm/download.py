@@ -4,6 +4,7 @@ The limit is needed because Helm reads each response whole, however large.
 """
 
 import os
+import re
 import resource
 import sys
 from collections.abc import Callable
@@ -22,6 +23,7 @@ _GO_SETTINGS = {"GOMAXPROCS": "2", "GOGC": "100"}
 """Limit Go's threads and keep its garbage collector on: stacks and garbage count as memory too."""
 _NO_PLUGINS = {"HELM_PLUGINS": os.devnull}
 """A chart or an index chooses a plugin by a URL's scheme. With helm-git, that can run its code."""
+_UNKNOWN_SCHEME = re.compile(r'could not find protocol handler for: \w|scheme ".+" not supported')
 
 
 def download(fetch: Callable[[], None], limit_mib: int) -> None:
@@ -36,6 +38,11 @@ def download(fetch: Callable[[], None], limit_mib: int) -> None:
 
     if error:
         raise SdkError(str(error))
+
+
+def needs_plugin(reason: str) -> bool:
+    """Return whether a download's error is about a plugin's scheme, such as s3://."""
+    return _UNKNOWN_SCHEME.search(reason) is not None
 
 
 def _fetch_within_limit(fetch: Callable[[], None], limit_mib: int) -> None:

@@ -430,3 +430,9 @@ def update_dependencies(chart: Path) -> None:
     """Download the dependencies into charts/, as `helm dependency update` does."""
     with _quiet_sdk() as helm:
         helm.dependency_update(chart)
+
+
+def check_repository(url: str) -> None:
+    """Raise SdkError, with the server's answer, unless a repository's index can be downloaded."""
+    with _quiet_sdk() as helm:
+        helm.repo_index(url)
