@@ -1,11 +1,13 @@
 """A web server on loopback, to stand for a chart repository."""
 
+import ssl
 import threading
 from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 
 from chartproof import yamlio
 
@@ -23,7 +25,8 @@ class Site:
 
 
 @contextmanager
-def serving() -> Iterator[Site]:
+def serving(certificate: tuple[Path, Path] | None = None) -> Iterator[Site]:
+    """Serve a site. For HTTPS, pass the certificate and key files as `certificate`."""
     site = Site()
 
     class Handler(BaseHTTPRequestHandler):
@@ -48,8 +51,13 @@ def serving() -> Iterator[Site]:
             """Keep the requests out of the output that a test captures."""
 
     with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(*certificate)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+
         threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
-        site.url = f"http://127.0.0.1:{server.server_port}"
+        site.url = f"{'https' if certificate else 'http'}://127.0.0.1:{server.server_port}"
         try:
             yield site
         finally:

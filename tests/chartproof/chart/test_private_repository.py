@@ -7,6 +7,8 @@ import httpx
 import pytest
 
 from chartproof.chart.helm import helm_sdk
+from chartproof.shell import run
+from tests.support.certificates import Authority, be_strict_like_python_3_13
 from tests.support.web_server import index, serving
 
 
@@ -59,3 +61,21 @@ def test_redirect_to_http_gets_no_password(monkeypatch: pytest.MonkeyPatch, tmp_
         httpx, "Client", partial(httpx.Client, transport=httpx.MockTransport(respond))
     )
     assert pull(tmp_path, "https://example.org/a.tgz") == b"anonymous"
+
+
+def test_private_ca_is_trusted_only_once_it_is_in_the_systems_store(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    be_strict_like_python_3_13(monkeypatch)
+    company = Authority(tmp_path / "company")
+    run(["openssl", "rehash", company.folder])
+    # While this is set, httpx ignores SSL_CERT_DIR, which can then stand for the system's store.
+    monkeypatch.setenv("SSL_CERT_FILE", str(Authority(tmp_path / "public").ca))
+
+    with serving(company.issue("127.0.0.1")) as repository:
+        repository.pages["/a.tgz"] = b"archive"
+        with pytest.raises(helm_sdk.SdkError, match="CERTIFICATE_VERIFY_FAILED"):
+            pull(tmp_path, f"{repository.url}/a.tgz")
+
+        monkeypatch.setenv("SSL_CERT_DIR", str(company.folder))
+        assert pull(tmp_path, f"{repository.url}/a.tgz") == b"archive"

@@ -5,6 +5,7 @@ names. And on a redirect Go compares only host names, so it also sends the passw
 or over plain HTTP.
 """
 
+import ssl
 from pathlib import Path
 
 import httpx
@@ -27,7 +28,7 @@ def pull(
     for the latest stable one.
     """
     try:
-        with httpx.Client(follow_redirects=True, timeout=TIMEOUT_SECONDS) as client:
+        with httpx.Client(follow_redirects=True, timeout=TIMEOUT_SECONDS, verify=_tls()) as client:
             url = login_url = httpx.URL(f"{repo.rstrip('/')}/index.yaml" if repo else chart)
             if repo:
                 index = _get(client, login_url, login).decode(errors="replace")
@@ -39,6 +40,15 @@ def pull(
         raise ChartproofError(f"the download failed: {error}") from error
 
     (destination / "chart.tgz").write_bytes(content)
+
+
+def _tls() -> ssl.SSLContext:
+    """Trust the system's CAs as Helm does. Keep httpx's too, as Python on macOS may find none."""
+    context = httpx.create_ssl_context()
+    context.load_default_certs()
+    # From Python 3.13, this flag refuses many company CAs that Helm accepts.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
 
 
 def _get(client: httpx.Client, url: httpx.URL, login: tuple[str, str] | None) -> bytes:
