@@ -7,6 +7,7 @@ import pytest
 from chartproof.chart.config.file import all_cases
 from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.lint.run import lint
+from tests.support.command_line import Run
 from tests.support.inline import write_chart
 from tests.support.inline_templates import CRASH, pod, when
 
@@ -14,6 +15,26 @@ CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"
 SERVICE = "apiVersion: v1\nkind: Service\nmetadata: {name: a}\nspec:\n  ports: [{port: 80}]\n"
 REQUIRED = '# {{ required "name it" .Values.cluster }}\n'
 BAD_CERTIFICATE = '# {{ (genSignedCert "a" (list "not.an.ip") nil 1 (genCA "a" 1)).Cert | len }}'
+AGENT = """\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: a}
+spec:
+  selector:
+    matchLabels: {app: a}
+  template:
+    metadata:
+      labels: {app: a}
+    spec:
+      containers:
+        - name: a
+          image: a:1
+          env:
+            - name: CLUSTER
+              value: {{ required "name it" .Values.cluster | quote }}
+            - name: PORT
+              value: "80"
+"""
 
 
 def alarms(folder: Path, values: str, template: str, **files: str) -> list[Finding]:
@@ -48,16 +69,43 @@ def test_required_values_that_lint_can_supply_are_a_warning_that_names_them(
     assert f"set {names} in ci/default-values.yaml" in finding.message
 
 
-def test_mistake_behind_a_required_value_is_an_error_only_with_a_case_and_lint_says_so(
-    tmp_path: Path,
+@pytest.mark.parametrize(
+    ("correct", "broken", "code"),
+    [
+        ("", "", 0),
+        ("matchLabels: {app: a}", "matchLabels: {app: b}", 1),
+        ("apps/v1", "extensions/v1beta1", 1),
+        ('value: "80"', "value: 80", 1),
+    ],
+)
+def test_chart_with_a_required_value_and_no_case_fails_only_if_it_is_broken(
+    chartproof: Run, tmp_path: Path, correct: str, broken: str, code: int
 ) -> None:
-    template = REQUIRED + CONFIG_MAP + "data: {port: 80}"
+    template = AGENT.replace(correct, broken)
+    write_chart(tmp_path, {"values.yaml": "cluster: ''", "templates/a.yaml": template})
 
-    required, mistake = alarms(tmp_path / "without", "cluster: ''", template)
-    with_case = alarms(tmp_path / "with", "cluster: ''", template, case="cluster: a")
+    assert chartproof("lint", tmp_path).code == code
 
-    assert (mistake.severity, severities(with_case)) == (Severity.WARNING, [Severity.ERROR])
-    assert "most errors only as warnings" in required.message
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        pod("ports: [{containerPort: {{ .Values.cluster }} }]"),
+        pod("ports: [{containerPort: {{ int .Values.cluster }} }]"),
+        '{{ define "a" }}{{ .Values.cluster }}{{ end }}\n'
+        + pod('imagePullPolicy: {{ include "a" . }}'),
+    ],
+)
+def test_finding_about_a_made_up_required_value_is_a_warning(tmp_path: Path, template: str) -> None:
+    assert severities(alarms(tmp_path, "cluster: ''", REQUIRED + template)) == ["warning"] * 2
+
+
+def test_mistake_behind_a_required_value_and_a_switch_is_a_warning(tmp_path: Path) -> None:
+    template = REQUIRED + when(".Values.enabled", CONFIG_MAP + "data: {port: 80}")
+
+    findings = alarms(tmp_path, "{cluster: '', enabled: false}", template)
+
+    assert severities(findings) == ["warning"] * 2
 
 
 @pytest.mark.parametrize(

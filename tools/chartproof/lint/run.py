@@ -204,8 +204,7 @@ def _ask_for_values(finding: Finding, first: Case, supplied: Sequence[str]) -> F
         return finding
 
     advice = (
-        "The chart requires values, so lint checked it with made-up ones,"
-        " and reports most errors only as warnings."
+        "The chart requires values, so lint checked it with made-up ones."
         f"\nFor a full check, set {', '.join(supplied)} in ci/default-values.yaml"
     )
     return replace(finding, severity=Severity.WARNING, message=f"{finding.message}\n{advice}")

@@ -31,6 +31,7 @@ from chartproof.lint.findings import Finding, Severity, without_notes
 from chartproof.lint.rules import RULES, Rule
 from chartproof.lint.synthetic.made_up import (
     MISSING_OBJECT_RULES,
+    holds_made_up_value,
     is_key_in_template,
     lacks_input,
     turns_off,
@@ -284,7 +285,12 @@ def _reproduce(search: Search, changes: Changes, finding: Finding) -> Finding | 
         return None
     if is_copied_guess(search, smallest, finding):
         return None
-    return replace(with_made_up_severity(finding, smallest), cases=(case.name,))
+
+    finding = replace(finding, cases=(case.name,))
+    has_only_required_values = search.needed and not smallest
+    if has_only_required_values and not holds_made_up_value(search.chart, finding, search.needed):
+        return finding
+    return with_made_up_severity(finding, smallest)
 
 
 def _is_chart_at_fault(finding: Finding, change: Change) -> bool:

@@ -2,6 +2,9 @@
 
 Perhaps nobody installs with these values. So only a crash or an unknown field is an error, and the
 rest are warnings. A problem that only means that the values are incomplete isn't reported.
+
+The exception is a finding that appears with only the required values, and isn't about one of them.
+Every user meets that problem, so the finding keeps its severity.
 """
 
 import re
@@ -11,6 +14,7 @@ from typing import Any
 
 from chartproof.chart.case_generation.changes import Changes
 from chartproof.chart.case_generation.expressions import ITEM
+from chartproof.chart.case_generation.samples import MARKER
 from chartproof.chart.case_generation.usage import Path, Usage
 from chartproof.chart.chart import Chart
 from chartproof.chart.values import merge
@@ -48,6 +52,16 @@ def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
     is_serious = finding.rule == TEMPLATES_RENDER.id or finding.kind is ProblemKind.UNKNOWN_FIELD
     is_error = is_serious and all(change.value != [] for change in changes)
     return replace(finding, severity=Severity.ERROR if is_error else Severity.WARNING)
+
+
+def holds_made_up_value(chart: Chart, finding: Finding, changes: Changes) -> bool:
+    """Return whether a finding shows a sample, or its template line reads one of the `changes`."""
+    if MARKER.search(f"{finding.message} {finding.value}"):
+        return True
+
+    # A number has no marker, and a function such as `int` removes the marker.
+    paths = _read_by(chart, finding)
+    return any(change.path in paths for change in changes)
 
 
 def is_key_in_template(finding: Finding) -> bool:
