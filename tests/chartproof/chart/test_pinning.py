@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from chartproof.chart.helm.options import RenderOptions
-from chartproof.chart.rendering.pinning import EARLY, LATE, Draw, render_pinned
+from chartproof.chart.rendering.pinning import EARLY, FIXED, LATE, Draw, render_pinned
 from chartproof.chart.rendering.render import TemplateError
 from tests.support.inline import write_chart
 
@@ -56,8 +56,26 @@ def test_calls_of_a_shared_helper_differ_in_an_early_draw(tmp_path: Path) -> Non
     assert len(set(output(tmp_path, expression, EARLY).split())) == 2
 
 
-@pytest.mark.parametrize("expression", ['randAlpha "3"', "keys 1", 'genCA "a" "1"', "randInt 1 1"])
+@pytest.mark.parametrize(
+    "expression",
+    ['randAlpha "3"', "keys 1", 'genCA "a" "1"', "randInt 1 1", "date now", "date 1 now"],
+)
 def test_wrong_argument_raises_the_charts_own_error(expression: str, tmp_path: Path) -> None:
     with pytest.raises(TemplateError) as raised:
         output(tmp_path, expression, LATE)
     assert "chartproof." not in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    ("expression", "expected"),
+    [
+        ('now | date "15:04 MST" | quote', '"12:00 UTC"'),
+        ("htmlDate now", "2020-01-01"),
+        ('date "15:04" 60', "00:01"),
+        ('toDate "15:04 -0700" "09:30 +0545" | date "15:04"', "09:30"),
+    ],
+)
+def test_date_is_formatted_in_its_own_zone_and_a_number_in_utc(
+    expression: str, expected: str, tmp_path: Path
+) -> None:
+    assert output(tmp_path, expression, FIXED) == expected

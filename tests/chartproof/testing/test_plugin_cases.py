@@ -18,6 +18,15 @@ stringData:
   password: {{ .Values.password | default (randAlphaNum 12) }}
 {{- if eq .Values.user "nobody" }}{{ fail "user: nobody cannot log in" }}{{ end }}
 """
+TIMES = """\
+now: {{ now }}
+epoch: {{ now | unixEpoch }}
+date: {{ now | date "15:04 MST" }}
+Tokyo: {{ dateInZone "15:04" now "Asia/Tokyo" }}
+evening: {{ now | dateModify "11h30m" | htmlDate }}
+number: {{ date "15:04" 0 }} {{ htmlDate 0 }}
+tpl: {{ tpl `{{ date "15:04" now }}` . }}
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -211,3 +220,18 @@ def test_invalid_command_input_is_reported_in_one_line(
     message = "chart/ci: no case 'gievn', did you mean given?\n"
     assert test("chart", "--case", "gievn") == (2, "", message)
     assert test("chrat") == (2, "", "chrat: no such chart folder\n")
+
+
+@pytest.mark.slow
+def test_pinned_times_that_were_written_in_berlin_pass_in_other_time_zones(
+    pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write("chart/templates/NOTES.txt", TIMES)
+    write("chart/chartproof.yaml", "snapshots: {pinRandom: true}")
+    monkeypatch.setenv("TZ", "Europe/Berlin")
+    assert pytester.run(CHARTPROOF, "test", "chart", "--update").ret == 0
+
+    for zone in ("UTC", "America/Los_Angeles"):
+        monkeypatch.setenv("TZ", zone)
+        assert pytester.run(CHARTPROOF, "test", "chart").ret == 0
+        assert pytester.runpytest_subprocess().ret == 0

@@ -1,7 +1,8 @@
 """Rewrites a chart so that its random functions give chosen, repeatable results.
 
 Helm's SDK can't replace a template function, so each call is piped into a named template. The
-functions are those of Sprig 3.3 that read the clock, a random source or Go's map order.
+functions are those of Sprig 3.3 that read the clock, a random source or Go's map order. `date` and
+`htmlDate` count too, because they read the machine's time zone.
 """
 
 import json
@@ -73,11 +74,13 @@ _INSTEAD_OF_CALL = {
     "htpasswd": "include `chartproof.htpasswd`",
     "encryptAES": "include `chartproof.encryptAES`",
     "randInt": "include `chartproof.randInt` | atoi",
+    "date": "include `chartproof.date`",
+    "htmlDate": "concat (list `2006-01-02`) | include `chartproof.date`",
     "tpl": "include `chartproof.tpl`",
 }
 """Functions that don't run, each with the pipeline that gets its arguments as a list instead."""
 _WITHOUT_ARGUMENTS = {
-    "now": "(include `chartproof.now` 0 | toDate `2006-01-02 15:04:05`)",
+    "now": "(include `chartproof.now` 0 | toDate `2006-01-02 15:04:05 MST`)",
     "uuidv4": "(include `chartproof.uuidv4` {seed})",
 }
 _RANDOM = frozenset({*_AFTER_CALL, *_INSTEAD_OF_CALL, *_WITHOUT_ARGUMENTS} - {"tpl"})
@@ -210,7 +213,7 @@ def _helpers(draw: Draw, replacements: Mapping[str, str]) -> bytes:
         "late": "true" if draw.is_late else "",
         "variant": str(draw.variant),
         "number": str(2 * draw.variant + draw.is_late + 1),
-        "now": str(noon if draw.is_late else noon - _AGE),
+        "now": f"{noon if draw.is_late else noon - _AGE} UTC",
         "replacements": json.dumps(replacements),
     }
     defines = "".join(

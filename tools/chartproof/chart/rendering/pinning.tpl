@@ -111,6 +111,16 @@ moves. Reversing would leave the middle item in place. */}}
   {{- end }}
 {{- end }}
 
+{{/* Takes (layout, time). Sprig's date would convert the time to the machine's zone. */}}
+{{- define "chartproof.date" }}
+  {{- if ne (len .) 2 }}{{ fail "chartproof: wrong number of arguments" }}{{ end }}
+  {{- if typeIs "time.Time" (last .) }}
+    {{- (last .).Format (first .) }}
+  {{- else }}
+    {{- dateInZone (first .) (last .) "UTC" }}
+  {{- end }}
+{{- end }}
+
 {{/* Takes (text, context), and rewrites the text's random actions before it runs them. */}}
 {{- define "chartproof.tpl" }}
   {{- $text := first . }}
