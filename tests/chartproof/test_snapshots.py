@@ -539,6 +539,7 @@ def test_mask_path_that_matches_in_no_case_fails_before_a_value_is_shown_or_writ
 
     assert (code, out) == (2, "")
     assert f"chart/chartproof.yaml:1: {problem} matches nothing" in err
+    assert "checksum~1config" in err
     assert not [*SNAPSHOTS.rglob("*secret*")]
 
 

@@ -88,7 +88,8 @@ class Suite:
             return failures
 
         advice = "Such a mask hides nothing: correct it, remove it, or add a case with that field"
-        raise InputError("\n".join([*problems, advice]))
+        slashes = "Write a slash inside a key as ~1, such as checksum~1config for checksum/config"
+        raise InputError("\n".join([*problems, advice, slashes]))
 
     def check(self, name: str, *, update: bool) -> Result:
         """Compare a case with its snapshots, or update them. `name` may be a deleted case."""
