@@ -110,7 +110,21 @@ def test_helm_3_and_4_refuse_the_same_charts(tmp_path: Path) -> None:
 def test_stray_file_of_900_kb_is_an_error_that_names_it(tmp_path: Path) -> None:
     (finding,) = size_findings(tmp_path, "dump.bin", 900_000)
     assert (finding.severity, finding.template) == (Severity.ERROR, str(tmp_path / "dump.bin"))
-    assert finding.message.endswith(".helmignore: dump.bin (100%)")
+    assert finding.message.endswith(".helmignore: dump.bin")
+    assert "dump.bin (100%)" in finding.message
+
+
+@pytest.mark.parametrize("name", ["values.yaml", "templates/_large.tpl", "crds/large.yaml"])
+def test_large_file_that_helm_needs_is_not_offered_for_helmignore(
+    tmp_path: Path, name: str
+) -> None:
+    text = random.Random(1).randbytes(900_000).hex()  # noqa: S311 - only test data
+    chart = write_chart(tmp_path, {name: f"a: {text}"})
+
+    (finding,) = RULES["release-fits-its-secret"].findings(render(chart))
+
+    assert name in finding.message
+    assert ".helmignore" not in finding.message
 
 
 def test_release_close_to_the_limit_is_a_warning(tmp_path: Path) -> None:

@@ -21,6 +21,14 @@ SEVERITIES = (Severity.ERROR, Severity.WARNING)
 _SAFE_BYTES = MAX_DATA_BYTES * 0.96
 _TOO_MANY_BYTES = MAX_DATA_BYTES * 1.01
 _NAMED_FILES = 3
+_READ_BY_HELM = (
+    "Chart.yaml",
+    "values.yaml",
+    "values.schema.json",
+    "templates/",
+    "crds/",
+    "charts/",
+)
 
 
 def check(release: Release) -> Iterator[Finding]:
@@ -32,11 +40,15 @@ def check(release: Release) -> Iterator[Finding]:
         return
 
     largest = Counter(sizes_by_file(release)).most_common(_NAMED_FILES)
-    shares = [(name, round(part / size * 100)) for name, part in largest]
-    files = ", ".join(f"{name.partition('/')[2]} ({share}%)" for name, share in shares if share)
+    shares = [(name.partition("/")[2], round(part / size * 100)) for name, part in largest]
+    files = ", ".join(f"{name} ({share}%)" for name, share in shares if share)
+    advice = f"Shrink the largest files: {files or 'none stands out'}"
+    if others := [name for name, share in shares if share and not name.startswith(_READ_BY_HELM)]:
+        advice += f". If no template reads them, list these in .helmignore: {', '.join(others)}"
+
     yield Finding(
         f"the release takes about {size / MAX_DATA_BYTES:.1f} MiB, and Helm's Secret holds 1 MiB. "
-        f"Shrink the largest files, or list them in .helmignore: {files or 'none stands out'}",
+        f"{advice}",
         Severity.ERROR if size > _TOO_MANY_BYTES else Severity.WARNING,
         template=str(release.chart.locate(largest[0][0])),
     )
