@@ -396,7 +396,7 @@ def test_integer_from_set_reaches_templates_as_integer(
 
 
 def test_unknown_function_names_the_built_in_helm(tmp_path: Path) -> None:
-    with pytest.raises(TemplateError, match=r"renders with Helm 4\.\d.* upgrade helm-python-sdk"):
+    with pytest.raises(TemplateError, match=r"renders with Helm 4\.\d.* upgrade chartproof"):
         render(write_chart(tmp_path, {"templates/a.yaml": "{{ fromTheFuture }}"}))
 
 

@@ -90,7 +90,7 @@ def _hint_missing_function(report: str) -> str | None:
         return None
     return (
         f"  chartproof renders with Helm {helm_sdk.helm_version()}. For newer functions,"
-        " upgrade helm-python-sdk"
+        " upgrade chartproof"
     )
 
 
