@@ -76,6 +76,8 @@ def test_required_values_that_lint_can_supply_are_a_warning_that_names_them(
         ("matchLabels: {app: a}", "matchLabels: {app: b}", 1),
         ("apps/v1", "extensions/v1beta1", 1),
         ('value: "80"', "value: 80", 1),
+        ("  selector:\n    matchLabels: {app: a}\n", "", 1),
+        ("- name: a\n          image", "- image", 1),
     ],
 )
 def test_chart_with_a_required_value_and_no_case_fails_only_if_it_is_broken(

@@ -56,7 +56,12 @@ def with_made_up_severity(finding: Finding, changes: Changes) -> Finding:
 
 def holds_made_up_value(chart: Chart, finding: Finding, changes: Changes) -> bool:
     """Return whether a finding shows a sample, or its template line reads one of the `changes`."""
-    if MARKER.search(f"{finding.message} {finding.value}"):
+    # For a missing field, the finding's value is the whole parent, such as a Deployment's spec.
+    # A sample somewhere in that parent is no excuse, unless lint may have made up the parent too.
+    are_scalars = not any(isinstance(change.value, dict | list) for change in changes)
+    is_omitted_by_template = finding.kind is ProblemKind.MISSING_FIELD and are_scalars
+    value = "" if is_omitted_by_template else finding.value
+    if MARKER.search(f"{finding.message} {value}"):
         return True
 
     # A number has no marker, and a function such as `int` removes the marker.
