@@ -234,3 +234,17 @@ def test_login_page_in_place_of_one_archive_fails_and_changes_no_archive(
     assert ended.code == 2
     assert re.search("the subcharts shop: .*login page", ended.err)
     assert set(Path("mall/charts").iterdir()) == old
+
+
+def test_error_marks_the_path_that_it_cuts_from_a_url(site: Site, chartproof: Run) -> None:
+    depend(shop=f"{site.url}/mistyped")
+    assert f"{site.url}/... : 404" in chartproof("dependencies").err
+
+
+def test_unknown_version_gets_no_advice_to_log_in(site: Site, chartproof: Run) -> None:
+    depend("9.0.0", shop=site.url)
+
+    ended = chartproof("dependencies")
+
+    assert "version in Chart.yaml" in ended.err
+    assert "helm repo add" not in ended.err

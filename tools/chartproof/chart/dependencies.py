@@ -86,7 +86,7 @@ def _download_archives(folder: Path, repository: str, entries: list[_Entry]) -> 
         except helm_sdk.SdkError as error:
             names = ", ".join(entry["name"] for entry in entries)
             # Any part of an address but its host may hold a token.
-            reason = _URL.sub(r"://\g<host>", str(error))
+            reason = _URL.sub(r"://\g<host>/...", str(error))
             raise InputError(
                 f"{folder}: cannot fetch the subcharts {names}: {reason}",
                 details=[f"  {line}" for line in _advice(repository, reason)],
@@ -132,13 +132,21 @@ def _advice(repository: str, reason: str) -> list[str]:
         ]
     if "unknown authority" in reason:
         return ["If the server uses your company's CA, add that CA to the system's trust store."]
+    if re.search("can't get a valid version|version .* not found", reason):
+        return ["Check the subchart's name and version in Chart.yaml."]
 
     run = "run" if helm_cli.is_installed() else "install Helm and run"
     if "no repository definition" in reason:
-        return [f"To define the alias @NAME, {run}: helm repo add NAME URL"]
+        return [
+            f"To define the alias @NAME, {run}: helm repo add NAME URL",
+            "If the repository needs a password, add `--username USER` to that command.",
+        ]
 
     is_registry = repository.startswith("oci://")
     login = "helm registry login HOST" if is_registry else "helm repo add NAME URL --force-update"
+    if "401 Unauthorized" in reason:
+        return [f"To log in, or to replace an old password, {run}: {login} --username USER"]
+
     return [
         "Check the subchart's repository and version in Chart.yaml.",
         f"If the repository needs a login, {run}: {login} --username USER",
