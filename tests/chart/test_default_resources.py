@@ -7,6 +7,7 @@ import pytest
 from chartproof import load_values
 from devcluster import CHART
 from tests.chart.support.broker import configuration
+from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.support.reconciler_pod import pod_spec
 
@@ -83,12 +84,15 @@ def test_worker_requests_a_changed_memory_limit_unless_the_request_is_set(
     assert worker["resources"]["requests"].get("memory") == expected
 
 
-def test_request_above_a_limit_that_the_user_set_changes_neither(render: Render) -> None:
+def test_request_above_a_limit_that_the_user_set_is_refused(render: Render) -> None:
     # The consumer's own CPU request and memory limit equal the chart's defaults.
     own = {"requests": {"cpu": "50m", "memory": "1Gi"}, "limits": {"cpu": "5m", "memory": "256Mi"}}
     shared = {"requests": {"cpu": "2", "memory": "2Gi"}, "limits": {"cpu": "1", "memory": "1Gi"}}
+    values = {"consumer": {"resources": own}, "workerDefaults": {"resources": shared}}
 
-    release = render({"consumer": {"resources": own}, "workerDefaults": {"resources": shared}})
-
-    assert pod_spec(release, "consumer")["containers"][0]["resources"] == own
-    assert pod_spec(release, "producer")["containers"][0]["resources"] == shared
+    assert {refusal.partition(", above ")[0] for refusal in refusals(render, values)} == {
+        "consumer.resources.requests.cpu is 50m",
+        "consumer.resources.requests.memory is 1Gi",
+        "workerDefaults.resources.requests.cpu is 2",
+        "workerDefaults.resources.requests.memory is 2Gi",
+    }

@@ -145,8 +145,8 @@ WITHOUT_PODS = (
     "--set=workerDefaults.nodeSelector.no=node",
 )
 LEFT_TO_THE_SERVER = [
-    ("consumer.resources.requests.cpu=2,consumer.resources.limits.cpu=1", "cpu limit"),
-    ("reconciler.resources.requests.cpu=2,reconciler.resources.limits.cpu=1", "cpu limit"),
+    (r"consumer.resources.requests.nvidia\.com/gpu=1", "Limit must be set"),
+    (r"reconciler.resources.requests.nvidia\.com/gpu=1", "Limit must be set"),
     ("broker.service.ipFamilies={IPv4,IPv6}", "'RequireDualStack' or 'PreferDualStack'"),
     (f"workers.{'w' * 64}.role=consumer", "must be no more than 63"),
 ]

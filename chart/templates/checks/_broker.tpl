@@ -29,16 +29,9 @@ leave the release without brokers.
 {{- end }}
 
 {{- /*
-Check the pod's resources and mounts here, because older Kubernetes doesn't validate a StatefulSet's
-pod template: it deletes a broker, and then can't create the replacement.
+Check the pod's mounts here, because older Kubernetes doesn't validate a StatefulSet's pod template:
+it deletes a broker, and then can't create the replacement.
 */}}
-{{- range $name, $limit := $.facts.resources.broker.limits }}
-{{- $request := dig "requests" $name "" $.facts.resources.broker }}
-{{- $limitAmount := include "rabbitmq-workers.amount" $limit }}
-{{- if and $limitAmount (gt (include "rabbitmq-workers.amount" $request | float64) (float64 $limitAmount)) }}
-- broker.resources.requests.{{ $name }} is {{ $request }}, above broker.resources.limits.{{ $name }}, {{ $limit }}: lower the request or raise the limit
-{{- end }}
-{{- end }}
 {{- if or $broker.extraVolumes $broker.extraVolumeMounts }}
 {{- with (include (print .Template.BasePath "/broker/statefulset.yaml") . | fromYaml).spec }}
 {{- include "rabbitmq-workers.checks.mounts" (dict "path" "broker" "pod" .template.spec "claims" .volumeClaimTemplates) }}

@@ -21,3 +21,53 @@
 {{- end }}
 {{- end }}
 {{- end -}}
+
+{{/*
+Reports each request that is above its limit. Kubernetes would refuse it in the middle of an upgrade.
+Older Kubernetes even accepts it in a StatefulSet, deletes a broker, and can't create the replacement.
+*/}}
+{{- define "rabbitmq-workers.checks.requests" -}}
+{{- range $path := .Values.broker.enabled | ternary (list "broker" "reconciler") (list "reconciler") }}
+{{- $values := get $.Values $path }}
+{{- $resources := get $.facts.resources $path }}
+{{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $resources) }}
+{{- include "rabbitmq-workers.checks.extraRequests" (dict "path" $path "componentValues" $values "own" $values) }}
+{{- end }}
+
+{{- range .facts.workers }}
+{{- $container := dict "path" .path "resources" .componentValues.resources "own" .own.resources }}
+{{- include "rabbitmq-workers.checks.containerRequests" $container }}
+{{- include "rabbitmq-workers.checks.extraRequests" . }}
+{{- end }}
+{{- end -}}
+
+{{/* Checks the requests of the containers that the user adds to a pod. Usage: SCOPE */}}
+{{- define "rabbitmq-workers.checks.extraRequests" -}}
+{{- range $key, $containers := pick .componentValues "extraContainers" "extraInitContainers" }}
+{{- $section := hasKey $.own $key | ternary $.path "workerDefaults" }}
+{{- range $i, $container := $containers }}
+{{- $path := printf "%s.%s[%d]" $section $key $i }}
+{{- include "rabbitmq-workers.checks.containerRequests" (dict "path" $path "resources" $container.resources) }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/*
+Checks the requests of one container. For a worker, pass the resources that it sets itself too, so
+that an inherited quantity is reported under workerDefaults.
+Usage: dict "path" PATH "resources" MAP ["own" MAP]
+*/}}
+{{- define "rabbitmq-workers.checks.containerRequests" -}}
+{{- $own := hasKey . "own" | ternary .own .resources | default dict }}
+{{- range $name, $limit := (.resources).limits }}
+{{- $request := get ($.resources.requests | default dict) $name }}
+{{- $requestAmount := include "rabbitmq-workers.amount" $request }}
+{{- $limitAmount := include "rabbitmq-workers.amount" $limit }}
+
+{{- if and $limitAmount (gt (float64 $requestAmount) (float64 $limitAmount)) }}
+{{- $requestPath := hasKey ($own.requests | default dict) $name | ternary $.path "workerDefaults" }}
+{{- $limitPath := hasKey ($own.limits | default dict) $name | ternary $.path "workerDefaults" }}
+- {{ $requestPath }}.resources.requests.{{ $name }} is {{ include "rabbitmq-workers.text" $request }}, above {{ $limitPath }}.resources.limits.{{ $name }}, {{ include "rabbitmq-workers.text" $limit }}: lower the request or raise the limit
+{{- end }}
+{{- end }}
+{{- end -}}

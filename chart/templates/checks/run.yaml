@@ -43,6 +43,7 @@ left to values.schema.json and the API server. A check prints one line per error
 {{- include "rabbitmq-workers.checks.deadLetterLoops" . }}
 {{- include "rabbitmq-workers.checks.targets" . }}
 {{- end }}
+{{- include "rabbitmq-workers.checks.requests" . }}
 {{- include "rabbitmq-workers.checks.units" . }}
 {{- include "rabbitmq-workers.checks.workers" . }}
 {{- include "rabbitmq-workers.checks.schedules" . }}

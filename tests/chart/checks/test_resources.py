@@ -65,6 +65,61 @@ def test_every_container_fits_a_limit_range_with_a_memory_ratio_of_4(
                 assert request <= limit <= 4 * request, (name, each["name"])
 
 
+@pytest.mark.parametrize(
+    ("requester", "limiter"),
+    [
+        ("broker", "broker"),
+        ("reconciler", "reconciler"),
+        ("consumer", "consumer"),
+        ("workers.mails", "workers.mails"),
+        ("workerDefaults", "workerDefaults"),
+        ("workerDefaults", "producer"),
+        ("consumer", "workerDefaults"),
+    ],
+)
+@pytest.mark.parametrize(
+    ("name", "high", "low"),
+    [("memory", "1Gi", "512Mi"), ("cpu", "2", "1500m"), ("ephemeral-storage", "1Gi", "1G")],
+)
+def test_request_above_its_limit_is_refused_with_the_paths_that_set_them(
+    render_with: Render, requester: str, limiter: str, name: str, high: str, low: str
+) -> None:
+    request, limit = f"{requester}.resources.requests.{name}", f"{limiter}.resources.limits.{name}"
+    sets = f"workers.mails.role=consumer,{request}={high}"
+
+    (refusal,) = refusals(render_with, f"{sets},{limit}={low}")
+
+    assert refusal.startswith(f"{request} is {high}, above {limit}, {low}: ")
+    assert render_with(f"{sets},{limit}={high}").manifests
+
+
+@pytest.mark.parametrize("path", ["broker", "workerDefaults", "consumer"])
+@pytest.mark.parametrize("key", ["extraContainers", "extraInitContainers"])
+def test_extra_containers_request_above_its_limit_is_refused(
+    render: Render, path: str, key: str
+) -> None:
+    resources = {"requests": {"memory": "1Gi"}, "limits": {"memory": "512Mi"}}
+    plain = {"name": "plain", "image": "proxy:1"}
+    large = {"name": "large", "image": "proxy:1", "resources": resources}
+
+    (refusal,) = refusals(render, {path: {key: [plain, large]}})
+
+    assert refusal.startswith(f"{path}.{key}[1].resources.requests.memory is 1Gi, above ")
+
+
+@pytest.mark.parametrize(
+    "sets",
+    [
+        "consumer.resources.limits.cpu=700m",
+        "consumer.resources.limits.cpu=100m,consumer.enabled=false",
+        "workerDefaults.resources.limits.cpu=100m,consumer.resources.limits.cpu=1",
+        "workerDefaults.resources.limits.cpu=100m,consumer.resources.limits.cpu=null",
+    ],
+)
+def test_request_is_accepted_if_no_pod_gets_a_lower_limit(render_with: Render, sets: str) -> None:
+    assert render_with(f"consumer.resources.requests.cpu=0.7,{sets}").manifests
+
+
 @pytest.mark.parametrize("requests", [{}, {"memory": "24Gi"}])
 def test_large_worker_leaves_the_hooks_and_the_test_pod_small(
     render: Render, requests: dict[str, str]
