@@ -41,18 +41,20 @@ it deletes a broker, and then can't create the replacement.
 
 {{/*
 Refuses Bitnami's image, and RabbitMQ 3 and 4.0, which can't boot with the chart's configuration. A
-custom image may have version numbers of its own, so a tag counts only if the image is called rabbitmq.
+custom image may have version numbers of its own, so a tag counts only if the image is called rabbitmq,
+or if the tag has -management, as RabbitMQ's own tags do.
 */}}
 {{- define "rabbitmq-workers.checks.version" -}}
 {{- $image := .Values.broker.image }}
 {{- $stated := .Values.broker.upgradeGuard.version }}
 {{- $tooOld := `^v?(3|4\.0)([.-]|$)` }}
+{{- $isRabbitmqTag := or (eq (base $image.repository) "rabbitmq") (contains "-management" $image.tag) }}
 {{- $migrate := "To bring over the queues and messages of an older broker, see docs/guides/chart/from-bitnami.md" }}
 {{- if regexMatch `bitnami\w*/rabbitmq$` $image.repository }}
 - broker.image.repository is {{ $image.repository }}, but the chart needs the folders of the official image. Remove broker.image. {{ $migrate }}
 {{- else if regexMatch $tooOld $stated }}
 - broker.upgradeGuard.version is {{ $stated }}, but the chart needs RabbitMQ 4.1 or newer. Use an image with a newer RabbitMQ, and set this value to that version. {{ $migrate }}
-{{- else if and (not $stated) (eq (base $image.repository) "rabbitmq") (regexMatch $tooOld $image.tag) }}
+{{- else if and (not $stated) $isRabbitmqTag (regexMatch $tooOld $image.tag) }}
 - broker.image.tag is {{ $image.tag }}, but the chart needs RabbitMQ 4.1 or newer. Use a newer tag, such as {{ .Chart.AppVersion }}-management. If the tag isn't RabbitMQ's version, put that version in broker.upgradeGuard.version. {{ $migrate }}
 {{- end }}
 {{- end -}}

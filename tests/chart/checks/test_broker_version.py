@@ -23,6 +23,15 @@ def test_tag_before_4_1_is_refused_and_the_advised_tag_is_accepted(
     render({"broker": {"image": {"repository": repository, "tag": advised}}})
 
 
+@pytest.mark.parametrize("tag", ["3.13.3-management", "3-management", "4.0.9-management-alpine"])
+def test_management_tag_before_4_1_is_refused_in_any_repository(render: Render, tag: str) -> None:
+    image = {"repository": "shop/rabbitmq-with-plugins", "tag": tag}
+
+    (refusal,) = refusals(render, {"broker": {"image": image}})
+
+    assert refusal.startswith(f"broker.image.tag is {tag}, ")
+
+
 @pytest.mark.parametrize(
     ("repository", "tag", "version"),
     [
@@ -33,6 +42,8 @@ def test_tag_before_4_1_is_refused_and_the_advised_tag_is_accepted(
         ("shop/rabbitmq", "3f2a9c1", ""),
         ("shop/rabbitmq", "3.0.0", "4.3.8"),
         ("shop/broker", "3.0.0", ""),
+        ("shop/broker", "3.0.0-management", "4.3.8"),
+        ("shop/broker", "4.1.3-management", ""),
         ("bitnami-exit/rabbitmq", "4.3.8", ""),
     ],
 )
