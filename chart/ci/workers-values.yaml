@@ -112,7 +112,7 @@ workers:
       minAvailable: 50%
   import:
     role: producer
-    queue: mails
+    queue: imports # No consumer lists this queue.
     source: mails:read
     rate: 0
     extraVolumes:

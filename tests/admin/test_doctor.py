@@ -88,6 +88,36 @@ def test_operator_policy_that_changes_a_queue_is_reported(deployment: Deployment
 
 
 @needs_broker
+@pytest.mark.slow
+def test_backlog_is_a_warning_only_in_a_producers_queue_that_nobody_consumes(
+    deployment: Deployment,
+) -> None:
+    produced = ("orders", "events", "paused", "foreign", "empty")
+    workers = {name: {"role": "producer", "queue": name} for name in produced}
+    consumer = {"queues": ["order", "paused"], "replicas": 0}
+    queues = {"events": {"type": "stream"}, "parked": {}}
+    deployment.upgrade({"workers": workers, "consumer": consumer, "queues": queues})
+    filled = {"orders", "events", "paused", "foreign", "parked"}
+    for name in filled:
+        deployment.publish(name, 2)
+
+    def current_report() -> Report | None:
+        report = doctor(deployment)
+        is_filled = filled <= {queue.name for queue in report.queues if queue.ready}
+        is_consumed = any(queue.consumers for queue in report.queues)
+        return report if is_filled and is_consumed else None
+
+    with deployment.broker.connection(OPERATOR, OPERATOR) as connection:
+        channel = connection.channel()
+        channel.basic_qos(prefetch_count=1)
+        channel.basic_consume("foreign", Mock())
+        report = wait_until(current_report, every_s=0.5)
+
+    (finding,) = (finding for finding in report.findings if finding.code == "unconsumed")
+    assert (finding.severity, finding.subject) == ("warning", "queue orders")
+
+
+@needs_broker
 def test_without_a_reconciler_the_queues_are_checked_even_one_with_odd_arguments(
     deployment: Deployment,
 ) -> None:

@@ -117,6 +117,9 @@ from its mounted Secret for another minute.
       "consumed_queues" (uniq $consumedQueues)
       "warnings" $warnings -}}
 {{- with .facts.ownImageQueues }}{{ $_ := set $release "own_image_queues" . }}{{ end -}}
+{{- with include "rabbitmq-workers.state.unconsumedQueues" . | fromJsonArray -}}
+{{- $_ := set $release "unconsumed_queues" . -}}
+{{- end -}}
 {{- with $classicQueues }}{{ $_ := set $release "classic_queues" . }}{{ end -}}
 {{- if .facts.isShared -}}
 {{- $_ := set $release "vhost" (include "rabbitmq-workers.externalVhost" .) -}}
@@ -129,4 +132,23 @@ from its mounted Secret for another minute.
 {{- $_ := set $release "has_generated_certificate" (and $broker.tls.enabled (eq $broker.tls.source "generated")) -}}
 {{- end -}}
 {{- toPrettyJson $release -}}
+{{- end -}}
+
+{{/*
+Prints the queues that a producer names and no consumer lists, as a JSON array of [VHOST, NAME].
+Usage: root
+*/}}
+{{- define "rabbitmq-workers.state.unconsumedQueues" -}}
+{{- $listed := list -}}
+{{- range .facts.workers -}}
+{{- if eq .role "consumer" }}{{ $listed = concat $listed .queues }}{{ end -}}
+{{- end -}}
+
+{{- $queues := list -}}
+{{- range .facts.workers -}}
+{{- if and (eq .role "producer") (not (has .componentValues.queue $listed)) -}}
+{{- $queues = append $queues (list .vhost .componentValues.queue) -}}
+{{- end -}}
+{{- end -}}
+{{- uniq $queues | toJson -}}
 {{- end -}}

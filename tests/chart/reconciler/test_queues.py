@@ -13,7 +13,7 @@ from chartproof import Release, load_values
 from tests.chart.support.refusals import refusals
 from tests.chart.support.rendering import Render
 from tests.chart.support.workers import queue_settings, settings
-from tests.support.reconciler_pod import desired
+from tests.support.reconciler_pod import described, desired
 
 Values = dict[str, Any]
 
@@ -264,3 +264,22 @@ def test_invalid_queue_value_is_refused_with_its_path(
 def test_control_character_in_an_argument_reaches_the_reconciler(render: Render) -> None:
     queues = desired(render({"queues": {"a": {"arguments": {"x-note": "\x7f"}}}}))["queues"]
     assert queues[0]["arguments"]["x-note"] == "\x7f"
+
+
+@pytest.mark.parametrize(
+    ("sets", "expected"),
+    [
+        ("consumer.queues={order}", [["/", "orders"]]),
+        ("consumer.enabled=false,vhosts={shop},producer.vhost=shop", [["shop", "orders"]]),
+        ("consumer.queues={mails,orders},queues.parked.maxLength=9", None),
+        ("consumer.queues={orders},consumer.replicas=0", None),
+        ("workers.packer.role=consumer,workers.packer.queues={orders}", None),
+        ("producer.enabled=false", None),
+    ],
+)
+def test_doctor_is_told_of_a_producers_queue_only_if_no_consumer_lists_it(
+    render_with: Render, sets: str, expected: list[list[str]] | None
+) -> None:
+    release = render_with(f"producer.queue=orders,{sets}")
+
+    assert described(release).get("unconsumed_queues") == expected

@@ -39,7 +39,7 @@ spec:
             - produce
           env:
             - name: MQ_QUEUE
-              value: mails
+              value: imports
             - name: MQ_SOURCE
               value: mails:read
             - name: PATH
@@ -162,7 +162,7 @@ spec:
             - wait
           env:
             - name: MQ_QUEUE
-              value: mails
+              value: imports
             - name: MQ_SOURCE
               value: mails:read
             - name: PATH

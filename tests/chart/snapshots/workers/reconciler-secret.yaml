@@ -20,6 +20,7 @@ stringData:
       "exchanges": [
       ],
       "queues": [
+        {"deadLetter":{"enabled":true},"name":"imports","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true},"name":"invoices","type":"quorum","vhost":"/"},
         {"arguments":{"x-delivery-limit":7,"x-single-active-consumer":true},"deadLetter":{"enabled":true},"described":true,"name":"ledger","type":"quorum","vhost":"/"},
         {"deadLetter":{"enabled":true,"queue":"invoices.dead"},"described":true,"name":"mails","type":"classic","vhost":"/"},
@@ -39,7 +40,7 @@ stringData:
         {"checksum":"8e70fdbd0400b7a21539fd15fb4ab86c129f7cbd99261dbb0d95c18df8dec177","passwordKey":"password","path":"broker.auth (administrator)","permissions":{"/":{"configure":".*","read":".*","write":".*"}},"role":"administrator","secret":"release-name-rabbitmq-workers-broker","tags":["administrator"],"username":"admin","usernameKey":"username"},
         {"checksum":"29f8912454408bd5204ca178f47dc31472bdf785378c7eada6cf04aeadde26ae","passwordKey":"password","path":"users.mailer","permissions":{"/":{"configure":"^$","read":"^(?:(?:mails)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|invoices\\.dead)$","write":"^(?:amq\\.default)$"}},"role":"mailer","secret":"release-name-rabbitmq-workers-broker-user-mailer","tags":[],"username":"mailer","usernameKey":"username"},
         {"checksum":"9bf7c834cc6e20c25607b1ec12cf1073e5d2479fcbb07df8be3e838309274390","passwordKey":"scaler-password","path":"broker.auth (scaler)","permissions":{"/":{"configure":"^$","read":"^$","write":"^$"}},"role":"scaler","secret":"release-name-rabbitmq-workers-broker","tags":["monitoring"],"username":"scaler","usernameKey":"scaler-username"},
-        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:invoices|invoices\\.dead|ledger|orders)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|mails\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|mails)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
+        {"checksum":"d6427e2e601580fd54053972db84abfe33e0494a2deecaa3ffc9fe93af1a28dd","passwordKey":"worker-password","path":"broker.auth (worker)","permissions":{"/":{"configure":"^$","read":"^(?:(?:invoices|invoices\\.dead|ledger|orders)(?:|\\.dead|\\.delay\\.(?:5s|1m|10m|6h))|imports\\.dead|test\\.helm-test)$","write":"^(?:amq\\.default|amq\\.direct|amq\\.fanout|amq\\.headers|amq\\.match|amq\\.topic|imports)$"}},"role":"worker","secret":"release-name-rabbitmq-workers-broker","tags":[],"username":"worker","usernameKey":"worker-username"}
       ],
       "importSecret": ""
     }
@@ -76,11 +77,18 @@ stringData:
       "owner": "chart",
       "plugins": [],
       "queues": [
+        "imports",
         "invoices",
         "ledger",
         "mails",
         "orders",
         "test.helm-test"
+      ],
+      "unconsumed_queues": [
+        [
+          "/",
+          "imports"
+        ]
       ],
       "version": "4.3.8",
       "warnings": [

@@ -99,13 +99,25 @@ def select_own(queues: Sequence[Queue], release: Release) -> list[Queue]:
 
 
 def abandoned_findings(queues: Sequence[Queue], release: Release) -> Iterator[Finding]:
-    """Warn about bound queues without consumers. Once full, they make publishing fail."""
+    """Warn about queues without consumers that a producer or an exchange keeps filling.
+
+    Any other backlog may be intended, as in a queue where messages are parked.
+    """
     for queue in queues:
-        is_abandoned = queue.exchanges and queue.ready and not queue.consumers
-        is_reported = [queue.vhost, queue.name] in release.consumed_queues
         needs_consumer = queue.type != "stream" and not queue.name.startswith(CELERY_DELAY_PREFIX)
-        if is_abandoned and needs_consumer and not is_reported:
-            subject = str(Key("queue", queue.vhost, queue.name))
+        if queue.consumers or not queue.ready or not needs_consumer:
+            continue
+
+        subject = str(Key("queue", queue.vhost, queue.name))
+        is_reported = [queue.vhost, queue.name] in release.consumed_queues
+        if [queue.vhost, queue.name] in release.unconsumed_queues:
+            message = f"it has a producer but no consumer, and its backlog is {queue.ready}"
+            step = (
+                "No consumer of this release lists it. Compare the producer's `queue` with the "
+                "consumers' `queues`, or start the application that should consume it."
+            )
+            yield Finding("warning", "unconsumed", subject, message, step)
+        elif queue.exchanges and not is_reported:
             message = f"it has no consumer, but fills from {', '.join(queue.exchanges)}"
             step = "Once it is full, publishing there fails. Start its consumer, or retire it."
             yield Finding("warning", "abandoned", subject, message, step, RETIRE)

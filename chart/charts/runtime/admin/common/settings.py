@@ -49,6 +49,8 @@ class Release:
     closed_ports: list[int] = field(default_factory=list)
     consumed_queues: list[list[str]] = field(default_factory=list)
     """The virtual host and name of each queue that should always have a consumer."""
+    unconsumed_queues: list[list[str]] = field(default_factory=list)
+    """The virtual host and name of each queue that a producer names, and no consumer lists."""
     own_image_queues: list[str] = field(default_factory=list)
     """The queues whose consumers have `framework: none`, and so lack the command `workers`."""
     classic_queues: list[str] = field(default_factory=list)
@@ -125,7 +127,8 @@ class Settings:
         # that with the external broker's real virtual host.
         vhost = release.vhost or self._vhost_of_workers()
         consumed = [[vhost, name] for _, name in release.consumed_queues]
-        return replace(release, vhost=vhost, consumed_queues=consumed)
+        unconsumed = [[vhost, name] for _, name in release.unconsumed_queues]
+        return replace(release, vhost=vhost, consumed_queues=consumed, unconsumed_queues=unconsumed)
 
     def management_login(self) -> Login:
         """Return the login for an external broker. Raises InputError."""
