@@ -422,7 +422,8 @@ exchanges: {}
 #  shop: {type: topic}
 
 # -- RabbitMQ policies, by name. Each takes `pattern`, `applyTo`, `priority`, `definition` and
-# `vhost`. The chart's own policies, which set the queues' limits, have priority 0.
+# `vhost`. The chart's own policies, which set the queues' limits, have priority 0. A policy
+# without a higher `priority` doesn't apply to the chart's queues: use `queueDefaults` for those.
 policies: {}
 # -- RabbitMQ users for your applications, by name. Each can have `tags`, a `username`, and
 # `permissions` for each virtual host. The chart generates a password once, unless you set
