@@ -23,6 +23,7 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 PYTHON_PACKAGES = (
     *("base-files", "bash", "coreutils", "dash", "findutils", "grep", "libc-bin", "sed"),
     *("python3", "python3-pip", "python3-venv"),
+    "libstdc++6",  # Wheels such as numpy's expect the system to have this library.
 )
 PYTHON_ACCOUNTS = {"etc/passwd": "root:x:0:0::/root:/bin/sh\n", "etc/group": "root:x:0:\n"}
 PYTHON_ROOT = Root("python", "trixie", PYTHON_PACKAGES, PYTHON_ACCOUNTS)
