@@ -24,6 +24,10 @@ EXIT_TIMEOUT_SECONDS = 3.0
 
 def run_and_exit(command: Callable[[], Exit]) -> NoReturn:
     """Run a command, report its error and exit."""
+    # A container's user without an account gets HOME=/, where no library can write its cache.
+    if os.environ.get("HOME") == "/":
+        os.environ["HOME"] = "/tmp"  # noqa: S108 - a container has its own /tmp
+
     restart.prepare()
     if restart.inherited:
         health.resume(restart.inherited.listener)
