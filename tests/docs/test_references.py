@@ -136,6 +136,7 @@ def test_example_values_render(chart: Chart, values: str) -> None:
     [
         (f"{INSTALLER}/install.py", "cannot reach the package index"),
         (f"{INSTALLER}/install.py", "installed in"),
+        (f"{INSTALLER}/install.py", "pip was killed"),
         (f"{INSTALLER}/wait_for_broker.py", "waiting for"),
         (f"{LIBRARY}/amqp/failures.py", "Can't reach the broker"),
         (f"{LIBRARY}/amqp/failures.py", "refused the credentials (ACCESS_REFUSED)"),

@@ -13,6 +13,7 @@ import sysconfig
 import threading
 import venv
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -136,6 +137,24 @@ def test_install_gives_a_working_command_and_the_pinned_versions(image: Path) ->
         assert (image / f"site-packages/{name.replace('-', '_')}-{version}.dist-info").is_dir()
 
 
+def test_workers_is_installed_by_a_single_pip_process_to_save_memory(
+    index: Index, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    pips = set()
+
+    def find_pips(*_: object) -> None:
+        for process in Path("/proc").glob("[0-9]*"):
+            with suppress(OSError):  # The process has ended.
+                command = (process / "cmdline").read_bytes()
+                if bytes(tmp_path) in command and b"--require-hashes" in command:
+                    pips.add(process.name)
+
+    monkeypatch.setattr(Handler, "log_message", find_pips)
+
+    assert install(index, tmp_path).returncode == 0
+    assert len(pips) == 1
+
+
 def test_second_run_in_a_pod_does_not_ask_the_index(index: Index, image: Path) -> None:
     index.paths.clear()
     assert install(index, image.parent).returncode == 0
@@ -152,6 +171,7 @@ def test_requirements_replace_a_pin_but_never_workers(index: Index, tmp_path: Pa
         f"rabbitmq_workers-{read_project()['version']}",
     }
     assert expected <= set(result.stdout.split())
+    assert result.stdout.count("prometheus_client-") == 1
     assert not [path for path in index.paths if "rabbitmq_workers-" in path]
 
 

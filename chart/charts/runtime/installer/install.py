@@ -145,7 +145,9 @@ class Environment:
 
     def install_workers(self) -> None:
         """Install the chart's copy of `workers`, and its dependencies by hash."""
-        self._pip("workers", "--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
+        # Unlike --python, --target starts no second pip process, which would cost about 25 MiB.
+        pins = ("--require-hashes", "--no-deps", "-r", HERE / REQUIREMENTS)
+        self._pip("workers", "install", "--target", self.packages, *pins)
         with tarfile.open(HERE / "workers.tar.bz2") as archive:
             for member in archive:
                 if content := archive.extractfile(member):
@@ -171,11 +173,14 @@ class Environment:
         # publish them. The constraints allow the installed `rabbitmq-workers`, and no `workers`.
         constraints = self.folder / "constraints.txt"
         constraints.write_text(f"{NAME}==={ours.version}\nworkers<0,>0\n")
-        self._pip(REQUIREMENTS, "-c", constraints, "-r", file, NAME)
+
+        # With --target, pip would ignore the packages that are already installed.
+        wanted = ("-c", constraints, "-r", file, NAME)
+        self._pip(REQUIREMENTS, "--python", self.python, "install", *wanted)
 
     def _pip(self, subject: str, *arguments: str | Path) -> None:
-        """Run pip install. `subject` names what needs the packages, for an InstallError."""
-        command = [*PIP, "--python", self.python, "install", *arguments]
+        """Install with pip. `subject` names what needs the packages, for an InstallError."""
+        command = [*PIP, *arguments]
         # Slim images have no compiler. This doesn't stop pip from building what a URL names.
         command += ["--only-binary=:all:", "--no-compile", "--no-cache-dir", "--no-input"]
         variables = {"PIP_RETRIES": "2", "PIP_DEFAULT_TIMEOUT": str(TIMEOUT_SECONDS)}
