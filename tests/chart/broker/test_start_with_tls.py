@@ -6,13 +6,14 @@ import os
 import shutil
 import subprocess
 from dataclasses import dataclass
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
 
 from devcluster.host.broker import install_newest
 from tests.chart.support.rendering import Render
-from tests.support.certificates import Authority
+from tests.support.certificates import VALID, Authority
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("broker")]
 
@@ -29,9 +30,13 @@ class Pod:
     render: Render
     folder: Path
 
-    def mount_certificate(self, name: str, for_servers_only: bool = False) -> None:
+    def mount_certificate(
+        self, name: str, for_servers_only: bool = False, valid: timedelta = VALID
+    ) -> None:
         authority = Authority(self.folder / "secrets-tls")
-        certificate, key = authority.issue(OUTSIDE, name, for_servers_only=for_servers_only)
+        certificate, key = authority.issue(
+            OUTSIDE, name, valid=valid, for_servers_only=for_servers_only
+        )
         shutil.copy(certificate, authority.folder / "tls.crt")
         shutil.copy(key, authority.folder / "tls.key")
 
@@ -79,6 +84,16 @@ def test_new_broker_with_an_unfit_certificate_stops_and_says_what_to_do(
     assert run.stderr.index(f"*.{DOMAIN}") < run.stderr.index("broker.tls.interNode to false")
     assert "unencrypted" in run.stderr
     assert "runbooks.md#stop-all-brokers" in run.stderr
+
+
+def test_new_broker_with_an_expired_certificate_stops_and_advises_only_renewal(pod: Pod) -> None:
+    pod.mount_certificate(f"*.{DOMAIN}", valid=timedelta(minutes=-1))
+
+    run = pod.start()
+
+    assert (run.returncode, run.stdout) == (1, "")
+    assert "Renew the certificate" in run.stderr
+    assert "interNode" not in run.stderr
 
 
 @pytest.mark.parametrize(

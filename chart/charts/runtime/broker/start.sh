@@ -50,7 +50,14 @@ check_certificate() {
   local host=${RABBITMQ_NODENAME#*@} alerts
   [[ -f $settings/inter_node_tls.config ]] || return 0
   alerts=$(inter_node_tls_alerts "$host") || return 0
-  cat >&2 <<END
+  if [[ $alerts == *"Certificate Expired"* ]]; then
+    cat >&2 <<END
+start.sh: the certificate or its CA has expired, or isn't valid yet:
+$alerts
+Renew the certificate: docs/guides/chart/broker.md#choose-and-renew-the-certificates
+END
+  else
+    cat >&2 <<END
 start.sh: the certificate doesn't work for TLS between brokers, which even a single broker uses:
 $alerts
 Use a certificate that covers *.${host#*.},
@@ -60,6 +67,7 @@ certificate. The traffic between brokers is then unencrypted. With several broke
 before that upgrade: docs/operations/runbooks.md#stop-all-brokers
 For details, see docs/guides/chart/broker.md#use-your-own-certificate
 END
+  fi
   # A single broker with data still serves its clients, although rabbitmqctl can't reach it.
   has_data && (($(cluster_size) == 1)) || exit 1
 }
