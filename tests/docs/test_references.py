@@ -142,6 +142,7 @@ def test_example_values_render(chart: Chart, values: str) -> None:
         (f"{LIBRARY}/amqp/failures.py", "refused the credentials (ACCESS_REFUSED)"),
         (f"{LIBRARY}/runtime/loader.py", "Its import raised"),
         (f"{LIBRARY}/amqp/publisher.py", "No queue is bound to the exchange"),
+        ("chart/charts/runtime/admin/commands/queues.py", "has a producer but no consumer"),
         ("chart/charts/runtime/broker/preflight.sh", "upgrade refused; the brokers are unchanged"),
         ("chart/templates/checks/_volumes.tpl", "but the volumes were created with"),
     ],
