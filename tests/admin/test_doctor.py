@@ -174,6 +174,7 @@ def test_queue_of_another_type_is_declared_again_after_its_printed_command(
     deployment.upgrade({"queues": {"jobs": queue | {"type": "classic"}}})
     (finding,) = deployment.upgrade({"queues": {"jobs": queue}})
     assert "stop its producers, and its consumers once it is empty" in finding.next_step
+    assert "clients.md#if-the-queue-already-exists" in finding.next_step
 
     deployment.broker.ctl(*finding.next_step.partition(" rabbitmqctl ")[2].split())
     assert deployment.pod.reconcile() == []

@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 
 from admin.common.definitions import Key, index, of_kind
-from admin.common.findings import DIFFERS, EDITED, LEFTOVER, Finding
+from admin.common.findings import DIFFERS, EDITED, LEFTOVER, REPLACE_QUEUE, Finding
 from admin.common.management import Management
 from admin.common.settings import Release
 from admin.topology.actual import Actual
@@ -95,6 +95,7 @@ def _difference_finding(difference: Difference, release: Release) -> Finding:
         command = delete_command([key], release)
         step = (
             "Use a new name. Or stop its producers, and its consumers once it is empty. "
+            f"If they can't empty it, set its messages aside as in {REPLACE_QUEUE}. "
             f"Then delete it, to have it declared again: {command}"
         )
 
