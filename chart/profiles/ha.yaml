@@ -24,6 +24,8 @@ workerDefaults:
     - topologyKey: kubernetes.io/hostname
       maxSkew: 1
       whenUnsatisfiable: ScheduleAnyway
+      # Otherwise a rollout also counts the pods that it replaces, and may leave a node empty.
+      matchLabelKeys: [pod-template-hash]
 producer:
   replicas: 2
 consumer:

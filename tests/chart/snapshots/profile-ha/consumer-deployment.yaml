@@ -202,6 +202,8 @@ spec:
               app.kubernetes.io/component: consumer
               app.kubernetes.io/instance: release-name
               app.kubernetes.io/name: rabbitmq-workers
+          matchLabelKeys:
+            - pod-template-hash
           maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
